@@ -16,7 +16,7 @@ internal sealed class ExpiredNames(int most)
     public int Count => _byAge.Count;
 
     /// <summary>The hashes, the oldest first.</summary>
-    public IEnumerable<UInt128> ByAge => _byAge;
+    public IReadOnlyCollection<UInt128> ByAge => _byAge;
 
     public bool Contains(string name) => _hashes.Contains(HashOf(name));
 

@@ -13,7 +13,7 @@ internal static class SessionCodec
 {
     private const byte Version = 3;
 
-    public static void Write(IReadOnlyCollection<Session> sessions, RecordedReplies replies, ExpiredNames expired, IBufferWriter<byte> destination)
+    public static void Write(IReadOnlyCollection<Session> sessions, IReadOnlyCollection<RecordedReply> replies, IReadOnlyCollection<UInt128> expired, IBufferWriter<byte> destination)
     {
         destination.Write([Version]);
         WriteLong(destination, sessions.Count);
@@ -26,8 +26,8 @@ internal static class SessionCodec
             WriteBytes(destination, session.Remnants);
         }
 
-        WriteLong(destination, replies.ByAge.Count);
-        foreach (var reply in replies.ByAge)
+        WriteLong(destination, replies.Count);
+        foreach (var reply in replies)
         {
             WriteLong(destination, reply.Session.Id);
             WriteLong(destination, reply.Sequence);
@@ -36,7 +36,7 @@ internal static class SessionCodec
         }
 
         WriteLong(destination, expired.Count);
-        foreach (var hash in expired.ByAge)
+        foreach (var hash in expired)
         {
             WriteLong(destination, (long)(ulong)hash);
             WriteLong(destination, (long)(ulong)(hash >> 64));

@@ -22,7 +22,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// byte for each, as long as their numbers lie above the low-water mark. So none runs again; its repetition is only told less.
 /// </para>
 /// </summary>
-public sealed class SessionTable
+public sealed partial class SessionTable
 {
     private SessionOptions _options;
     private readonly Dictionary<long, LinkedListNode<Session>> _byId = [];
@@ -144,7 +144,7 @@ public sealed class SessionTable
     }
 
     /// <summary>Writes the table for a snapshot; equal tables give equal bytes on every replica.</summary>
-    public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies, _expiredNames, destination);
+    public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
 
     /// <summary>Reads a table from a snapshot. Throws <see cref="InvalidDataException"/> for anything else.</summary>
     public static SessionTable Load(ReadOnlySpan<byte> source, SessionOptions options)
@@ -208,12 +208,16 @@ public sealed class SessionTable
 
     private void Remove(LinkedListNode<Session> node)
     {
+        Unlist(node);
+        if (node.Value.Name.Length > 0)
+            _expiredNames.Add(node.Value.Name);
+    }
+
+    private void Unlist(LinkedListNode<Session> node)
+    {
         node.Value.End(_replies);
         _byActivity.Remove(node);
         _byId.Remove(node.Value.Id);
-        if (node.Value.Name.Length == 0)
-            return;
         _byName.Remove(node.Value.Name);
-        _expiredNames.Add(node.Value.Name);
     }
 }

@@ -1,0 +1,126 @@
+using System.Buffers;
+using System.Text;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
+using Xunit;
+
+namespace Akka.Smr.Raft.Tests.Rules;
+
+/// <summary>A named session that goes to another group's table knows there what it knew here.</summary>
+public sealed class MovedSessionRules
+{
+    // There is room for two replies.
+    private static readonly SessionOptions Options = new() { ExpireAfter = TimeSpan.FromTicks(100), MaxReplyBytes = 300, MaxExpiredNames = 4 };
+
+    private readonly SessionTable _from = new(Options);
+    private readonly SessionTable _to = new(Options);
+    private long _index;
+
+    [Fact]
+    public void What_was_run_is_not_run_again()
+    {
+        Run(_from, "stays", 1);
+        for (var sequence = 1; sequence <= 4; sequence++)
+            Run(_from, "goes", sequence, lowWater: sequence / 4);
+
+        _to.Import(Export(), 0);
+        _from.Drop(Goes);
+
+        Assert.Equal((1, 1, 0), (_from.Count, _to.Count, _from.ReplyBytes));
+        Assert.Equal(SessionVerdict.Replay, _to.Recall(Command("goes", 3), out var reply));
+        Assert.Equal([3], reply.ToArray());
+        Assert.Equal(
+            [SessionVerdict.Stale, SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.Replay, SessionVerdict.Execute],
+            Enumerable.Range(1, 5).Select(sequence => Run(_to, "goes", sequence)).ToList());
+    }
+
+    [Fact]
+    public void It_takes_nobodys_id_and_expires_by_the_time_of_its_new_group()
+    {
+        Run(_from, "goes", 1);
+        _to.Open(new LogIndex(1), 1000);
+        _to.Import(Export(), 1000);
+        Run(_from, "goes too", 1);
+        _to.Import(Export(), 1000);
+
+        var saved = new ArrayBufferWriter<byte>();
+        _to.Save(saved);
+        var restored = SessionTable.Load(saved.WrittenSpan, Options);
+        restored.ExpireAt(1099);
+        Assert.Equal(3, restored.Count);
+        restored.ExpireAt(1100);
+        Assert.Equal(0, restored.Count);
+    }
+
+    [Fact]
+    public void An_older_copy_takes_nothing_away()
+    {
+        Run(_from, "goes", 1);
+        _to.Import(Export(), 0);
+        Run(_to, "goes", 2);
+
+        _to.Import(Export(), 0);
+
+        Assert.Equal((SessionVerdict.Replay, SessionVerdict.Replay), (Run(_to, "goes", 1), Run(_to, "goes", 2)));
+    }
+
+    [Fact]
+    public void Names_that_have_ended_go_along_once()
+    {
+        End(_from, "a");
+        var mark = _to.Import(Export(), 0);
+        End(_from, "b");
+        var other = new SessionTable(Options);
+        other.Import(Export(mark), 0);
+
+        Assert.Equal(SessionVerdict.Expired, Run(_to, "a", 1));
+        Assert.Equal((SessionVerdict.Execute, SessionVerdict.Expired), (Run(other, "a", 1), Run(other, "b", 1)));
+    }
+
+    [Fact]
+    public void Where_there_is_no_room_for_all_ended_names_the_latest_of_both_stay()
+    {
+        End(_from, "a", "b", "c", "d");
+        End(_to, "w", "x", "y", "z");
+
+        _to.Import(Export(), 0);
+
+        Assert.Equal("cdyz", string.Concat("abcdwxyz".Where(name => _to.Recall(Command($"{name}", 1), out _) == SessionVerdict.Expired)));
+    }
+
+    [Fact]
+    public void What_is_no_export_changes_nothing()
+    {
+        Run(_from, "goes", 1);
+
+        Assert.Throws<InvalidDataException>(() => _to.Import(Export()[..^1], 0));
+        Assert.Equal(0, _to.Count);
+    }
+
+    private static bool Goes(ReadOnlySpan<byte> name) => name.StartsWith("goes"u8);
+
+    private static SessionCommand Command(string name, long sequence, long lowWater = 0) => new(0, Encoding.UTF8.GetBytes(name), sequence, lowWater, default);
+
+    private ReadOnlySpan<byte> Export(UInt128 mark = default)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        _from.Export(Goes, mark, bytes);
+        return bytes.WrittenSpan;
+    }
+
+    private void End(SessionTable table, params string[] names)
+    {
+        foreach (var name in names)
+            Run(table, name, 1);
+        table.ExpireAt(100);
+    }
+
+    private SessionVerdict Run(SessionTable table, string name, long sequence, long lowWater = 0)
+    {
+        var command = Command(name, sequence, lowWater);
+        var verdict = table.Judge(command, new LogIndex(++_index), 0, out _);
+        if (verdict == SessionVerdict.Execute)
+            table.Record(command, new[] { (byte)sequence });
+        return verdict;
+    }
+}
