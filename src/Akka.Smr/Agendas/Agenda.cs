@@ -15,7 +15,7 @@ namespace Akka.Smr.Agendas;
 /// When the user's state is rolled back, commands are run again that have succeeded before. What they have put on the agenda stands there
 /// already, and may have been crossed out since; so they change nothing, and hear again what they were told the first time.
 /// </remarks>
-internal sealed class Agenda
+internal sealed partial class Agenda
 {
     private const int MostDue = 32;
 
@@ -161,11 +161,8 @@ internal sealed class Agenda
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         MustBeCommand(message);
-        if (MayNotChange("started"))
-            return;
-        var due = delay.Ticks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delay.Ticks;
-        var timer = new PendingTimer(key, due, interval.Ticks, NextOrigin(), Encode(message));
-        _timerChanges.Add((_timers.Put(timer), timer));
+        if (!MayNotChange("started"))
+            AddTimer(key, Encode(message), delay.Ticks, interval.Ticks);
     }
 
     public bool IsTimerActive(string key)
@@ -204,11 +201,8 @@ internal sealed class Agenda
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType()}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        if (MayNotChange("asked for"))
-            return;
-        var call = new OpenCall(NextOrigin(), Encode(message));
-        _calls.Add(call.Origin, call);
-        _callsAsked.Add(call);
+        if (!MayNotChange("asked for"))
+            AddCall(Encode(message));
     }
 
     public void Tell(ToldMessage message)

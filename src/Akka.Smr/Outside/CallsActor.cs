@@ -138,7 +138,7 @@ internal sealed class CallsActor : UntypedActor
         }
 
         _running++;
-        var toDo = new EffectCall(call.Message!, $"{_group}-{call.Open.Origin}", call.Attempts);
+        var toDo = new EffectCall(call.Message!, CallKeys.Of(_group, call.Open.Origin), call.Attempts);
         call.Worker = Context.ActorBeside(Attempt.Props(_worker, toDo, call.Open.Origin, _settings.Effects.AttemptTimeout));
     }
 

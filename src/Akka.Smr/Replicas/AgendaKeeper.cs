@@ -139,8 +139,7 @@ internal sealed class AgendaKeeper(ReplicaLife life)
 
         // The first ones of this leadership; what is open was said with the whole agenda, or there was nothing.
         _hasCalls = true;
-        var group = life.Core.Group;
-        calls.Tell(new TakeCallsOver($"{group.Id:N}-{group.Epoch}", news.Opened), _host.Me);
+        calls.Tell(new TakeCallsOver(CallKeys.PrefixOf(life.Core.Group), news.Opened), _host.Me);
     }
 
     private void Tell(ToldMessage told)

@@ -61,7 +61,7 @@ internal sealed partial class ReplicaLife
         if (!IsWitness)
         {
             Machine = host.Context.Watch(host.Context.ActorOf(stateMachine.OnThreadsOfItsOwn(), $"{ReplicaActor.MachineName}-{number}"));
-            Machine.Tell(new StartMachine(host.Settings) { TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
+            Machine.Tell(new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
         }
 
         Requests = new RequestDesk(this);

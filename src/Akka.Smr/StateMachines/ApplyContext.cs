@@ -28,7 +28,7 @@ public sealed class ApplyContext
     }
 
     /// <summary>Where the command stands in the log, from 1; in a query, the last entry applied.</summary>
-    public long Index => Inside._at.Index.Value;
+    public long Index => Inside._at.Index.Value + Shift.Index;
 
     /// <summary>The term in which the command was logged; in a query, the last applied entry's.</summary>
     public long Term => Inside._at.Term.Value;
@@ -37,7 +37,7 @@ public sealed class ApplyContext
     /// Replicated time since the group was founded: it never goes back, passes about as real time does while a leader is there, and
     /// stands still while there is none. In a query, as of the last entry applied.
     /// </summary>
-    public TimeSpan ClusterTime => new(Inside._clusterTimeTicks);
+    public TimeSpan ClusterTime => new(Inside._clusterTimeTicks + Shift.Ticks);
 
     /// <summary>
     /// The wall clock of the leader that logged the command: for information only, since it may jump, also backwards. In a query, as
@@ -75,6 +75,12 @@ public sealed class ApplyContext
     /// <summary>Is told of the position at which every query is run here; null but in simulations.</summary>
     internal Action<Position>? QueryEntered { get; set; }
 
+    /// <summary>
+    /// What is added to index and cluster time until the command or query is over. A part of the state that has come from another group goes on counting from
+    /// where it was there.
+    /// </summary>
+    internal (long Index, long Ticks) Shift { get; set; }
+
     private ApplyContext Inside => _phase != Phase.Outside
         ? this
         : throw new InvalidOperationException("Apply can be used while a command or a query is handled, and at no other time.");
@@ -109,5 +115,5 @@ public sealed class ApplyContext
         QueryEntered?.Invoke(position);
     }
 
-    internal void Leave() => _phase = Phase.Outside;
+    internal void Leave() => (_phase, Shift) = (Phase.Outside, default);
 }

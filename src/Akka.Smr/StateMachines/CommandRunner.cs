@@ -65,6 +65,10 @@ internal sealed class CommandRunner(
         }
     }
 
+    /// <summary>The outcome of a command that belongs to another group; null for one that belongs here.</summary>
+    public Outcome? Redirect(ReadOnlyMemory<byte> payload, EntryId at) =>
+        definition.Redirect?.Invoke(payload) is { } reply ? new Outcome(ReplyKind.Done, at, Encode(reply, payload)) : null;
+
     /// <summary>Runs a command again that has succeeded before, to bring back the state that it made.</summary>
     public void Again(Entry entry, in DoneCommand done)
     {

@@ -18,6 +18,9 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
 
     public SessionTable Sessions { get; private set; } = new(proposed);
 
+    /// <summary>Whose entries they are.</summary>
+    public GroupId Group { get; init; }
+
     public DigestChain Chain { get; } = new();
 
     /// <summary>The command that the last entry ran, whether to its end or not; see <see cref="CommandRunner"/>.</summary>
@@ -77,6 +80,8 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
     {
         if (!SessionCommand.TryDecode(payload, out var command))
             return null;
+        if (command.SessionId == 0 && versions.Present?.Commands.Redirect(command.Body, Position.At) is { } elsewhere)
+            return elsewhere;
         return Sessions.Recall(command, out var recorded) is { } verdict ? Remembered(verdict, recorded, Position.At) : null;
     }
 
@@ -141,11 +146,16 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
         if (!SessionCommand.TryDecode(entry.Payload, out var command))
             return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no session's command.");
 
+        // A caller's session has gone with what it speaks to, and this table must say nothing about it. A proxy's session stays, and keeps that the
+        // command was sent away: so no late copy of it is run, should its part of the state come back.
+        var elsewhere = versions.Present?.Commands.Redirect(command.Body, entry.Id);
+        if (elsewhere is not null && command.SessionId == 0)
+            return elsewhere.Value;
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
             return Remembered(verdict, recorded, entry.Id);
-        var outcome = Run(entry, command.Body, read);
-        Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: outcome.Kind != ReplyKind.Done);
+        var outcome = elsewhere ?? Run(entry, command.Body, read);
+        Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: elsewhere is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
     }
 

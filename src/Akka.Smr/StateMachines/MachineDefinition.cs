@@ -37,6 +37,15 @@ internal sealed class MachineDefinition
     /// </summary>
     public Action? Accept { get; init; }
 
+    /// <summary>
+    /// For a machine that gives parts of its state to other groups: by the bytes of a command, the reply that sends its caller elsewhere, or null for a command that
+    /// belongs here. It changes nothing, and never throws.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, object?>? Redirect { get; set; }
+
+    /// <summary>What runs the machine, for one whose sessions and calls go with such parts; null until it is started.</summary>
+    public EntryRunner? Runner { get; set; }
+
     public void Add(Handler handler)
     {
         ThrowIfClosed();

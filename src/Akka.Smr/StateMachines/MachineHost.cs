@@ -31,7 +31,8 @@ internal sealed partial class MachineHost
         _self = actor.Self;
         _replica = actor.Parent;
         _log = log;
-        _entries = new EntryRunner(versions, _settings.Sessions) { TakePart = TakePart };
+        _entries = new EntryRunner(versions, _settings.Sessions) { TakePart = TakePart, Group = start.Group };
+        versions.RunBy(_entries);
         _trustsCheckpoints = start.TrustsCheckpoints;
         BeginRollbackLog(versions.Present?.InitialAt(LogIndex.Zero));
     }

@@ -4,6 +4,7 @@ using Akka.Smr.Backups;
 using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Serialization;
 
@@ -104,6 +105,9 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
 /// <summary>To the machine, first of all. Answered by <see cref="MachineStarted"/>.</summary>
 internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 {
+    /// <summary>Whose machine it is.</summary>
+    public GroupId Group { get; init; }
+
     /// <summary>Whether it may take snapshots and checkpoints of its state, and rely on them.</summary>
     public bool TrustsCheckpoints { get; init; } = true;
 }

@@ -49,6 +49,13 @@ internal sealed class VersionLine
     public MachineCopy Current => Present ?? throw new UnknownVersionException(
         $"the group runs version {InForce} of its state machine, and the code of this node {(InForce > Newest.Definition.Version ? $"ends with version {Newest.Definition.Version}" : $"begins with version {_copies[^1].Definition.Since}")}.");
 
+    /// <summary>Tells the machines of all versions what runs them.</summary>
+    public void RunBy(EntryRunner runner)
+    {
+        foreach (var copy in _copies)
+            copy.Definition.Runner = runner;
+    }
+
     /// <summary>Everything is to be as of a time when this version was in force. The state is to be restored next.</summary>
     public void Restore(int version)
     {

@@ -28,7 +28,7 @@ internal sealed class PastMachine : UntypedActor
     {
         // It has nobody to compare itself with.
         var machine = Context.Watch(Context.ActorOf(stateMachine.OnThreadsOfItsOwn()));
-        machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }));
+        machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
         machine.Tell(new RestoreSnapshot(snapshot, store));
         for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
             machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));

@@ -1,0 +1,27 @@
+namespace Akka.Smr.Agendas;
+
+/// <content>Timers and calls as the bytes in which they are kept, and in which they go from one group's agenda to another's.</content>
+internal sealed partial class Agenda
+{
+    /// <summary>All timers, the first that is due first.</summary>
+    public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
+
+    /// <summary>The calls that are not answered, the oldest first.</summary>
+    public IReadOnlyCollection<OpenCall> Calls => _calls.Values;
+
+    /// <summary>Starts a timer, in a command that is run for the first time.</summary>
+    public void AddTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks)
+    {
+        var due = delayTicks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delayTicks;
+        var timer = new PendingTimer(key, due, intervalTicks, NextOrigin(), command);
+        _timerChanges.Add((_timers.Put(timer), timer));
+    }
+
+    /// <summary>Asks for a call, in a command that is run for the first time.</summary>
+    public void AddCall(ReadOnlyMemory<byte> message)
+    {
+        var call = new OpenCall(NextOrigin(), message);
+        _calls.Add(call.Origin, call);
+        _callsAsked.Add(call);
+    }
+}

@@ -1,0 +1,13 @@
+using Akka.Smr.Agendas;
+using Akka.Smr.Raft.Membership;
+
+namespace Akka.Smr.Outside;
+
+/// <summary>How <see cref="StateMachines.EffectCall.Key"/> is made. Other systems keep these keys, so it never changes.</summary>
+internal static class CallKeys
+{
+    /// <summary>What all keys of a group begin with.</summary>
+    public static string PrefixOf(GroupId group) => $"{group.Id:N}-{group.Epoch}";
+
+    public static string Of(string prefix, Origin call) => $"{prefix}-{call}";
+}
