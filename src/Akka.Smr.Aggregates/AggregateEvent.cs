@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Handovers;
+
 namespace Akka.Smr.Aggregates;
 
 /// <summary>What has happened to an aggregate, as those hear it who follow events.</summary>
@@ -14,4 +16,7 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
 
     /// <summary>Whether the aggregate has ended with it. Another one may begin under the same id, whose events count from 1 again.</summary>
     public bool IsLast { get; init; }
+
+    /// <summary>Up to where earlier events of the aggregate may stand in the feeds of other shards.</summary>
+    internal IReadOnlyList<FeedPlace> Follows { get; init; } = [];
 }

@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Placement;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// What an operator does with a region: see where everything is, hold it, empty a node, move a member by hand. From any node on which the region was started,
+/// What an operator does with a region: see where everything is, hold it, empty a node, move, split and merge by hand. From any node on which the region was started,
 /// as a proxy too, and from any thread. Every call ends within <c>group.request-timeout</c> with what is known. The answer is the plan, in which a move has
 /// begun: it is done when no group has anybody joining or leaving.
 /// </summary>
@@ -18,7 +18,7 @@ public sealed class RegionClient
     public Task<SmrResult<RegionPlan>> Plan(CancellationToken cancellationToken = default) =>
         _keepers.Query<RegionPlan>(new ShowPlan(), cancellationToken: cancellationToken);
 
-    /// <summary>Nothing moves by itself until <see cref="Release"/>, nor is anybody replaced. What has begun goes on.</summary>
+    /// <summary>Nothing moves, splits or merges by itself until <see cref="Release"/>, nor is anybody replaced. What has begun goes on.</summary>
     /// <param name="cancellationToken">Ends the waiting, not the command.</param>
     public Task<SmrResult<RegionPlan>> Hold(CancellationToken cancellationToken = default) =>
         _keepers.Execute<RegionPlan>(new HoldPlan(IsHeld: true), cancellationToken);
@@ -50,4 +50,25 @@ public sealed class RegionClient
     /// <param name="cancellationToken">Ends the waiting, not the command.</param>
     public Task<SmrResult<RegionPlan>> Move(int group, string from, string to, CancellationToken cancellationToken = default) =>
         _keepers.Execute<RegionPlan>(new MoveMember(group, from, to), cancellationToken);
+
+    /// <summary>What each shard holds and does, as of its last weighing; see <see cref="GrowthSettings.WeighInterval"/>.</summary>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    public Task<SmrResult<RegionLoad>> Load(CancellationToken cancellationToken = default) =>
+        _keepers.Query<RegionLoad>(new ShowLoad(), cancellationToken: cancellationToken);
+
+    /// <summary>
+    /// Has a shard give half of its slices to one that has none, or to a new one; also while the region is held. It is over when no
+    /// <see cref="RegionPlan.Handovers"/> name the shard. Slices that could not go have stayed then, and a warning in the log of the node that leads group 0 says why.
+    /// </summary>
+    /// <param name="shard">The number of its group. It must have two slices, and be in no handover; else the command fails and says so.</param>
+    /// <param name="cancellationToken">Ends the waiting, not the command.</param>
+    public Task<SmrResult<RegionPlan>> Split(int shard, CancellationToken cancellationToken = default) =>
+        _keepers.Execute<RegionPlan>(new SplitShard(shard), cancellationToken);
+
+    /// <summary>Has a shard give all of its slices to another; also while the region is held. It ends as a <see cref="Split"/> does.</summary>
+    /// <param name="shard">The number of the group that gives. Neither may be in a handover; else the command fails and says so.</param>
+    /// <param name="into">The number of the group that takes.</param>
+    /// <param name="cancellationToken">Ends the waiting, not the command.</param>
+    public Task<SmrResult<RegionPlan>> Merge(int shard, int into, CancellationToken cancellationToken = default) =>
+        _keepers.Execute<RegionPlan>(new MergeShard(shard, into), cancellationToken);
 }

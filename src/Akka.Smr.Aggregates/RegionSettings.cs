@@ -33,7 +33,7 @@ public sealed record RegionSettings
     /// <summary>How many members each shard has.</summary>
     public int Replicas { get; init; } = 3;
 
-    /// <summary>How many shards may change their members at the same time.</summary>
+    /// <summary>How many shards may change their members at the same time, and how many may split or merge.</summary>
     public int MovesAtOnce { get; init; } = 2;
 
     /// <summary>How often a node says that it is there, and asks whether anything has moved.</summary>
@@ -47,6 +47,9 @@ public sealed record RegionSettings
 
     /// <summary>How many aggregates of a shard are kept as objects on each node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
+
+    /// <summary>When shards split and merge.</summary>
+    public GrowthSettings Growth { get; init; } = new();
 
     /// <summary>The settings of each shard. Its name, members and beginning are the region's business.</summary>
     public required GroupSettings Group { get; init; }

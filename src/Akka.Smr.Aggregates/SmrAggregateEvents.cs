@@ -9,9 +9,12 @@ namespace Akka.Smr.Aggregates;
 /// <summary>What the aggregates of a region have done, as a stream: <c>Smr.Get(system).AggregateEvents("orders")</c>. For projections and read models.</summary>
 public static class SmrAggregateEvents
 {
+    private const int PageEvents = 512;
+
     /// <summary>
     /// The events of all aggregates, on any node where the region was started, if only as a proxy. Those of one aggregate come in their order, without a gap,
-    /// each of them once; those of different shards in any. The stream goes on over any failure, and ends with its materializer, or with an
+    /// each of them once, also when it has moved to another shard; those of different aggregates in any.
+    /// The stream goes on over any failure, and ends with its materializer, or with an
     /// <see cref="SmrEventsGoneException"/> for who comes too late.
     /// </summary>
     /// <param name="smr">That of the actor system.</param>
@@ -26,10 +29,40 @@ public static class SmrAggregateEvents
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(region);
         var shards = new ShardsOfRegion(smr, region);
-        return shards.Numbers.MergeMany(
-            Slices.Count,
-            number => smr
-                .Events(shards.NameOf(number), after is not null && after.TryGetValue(number, out var offset) ? Offset.Sequence(offset) : null)
-                .Select(happened => new RegionEvent(number, happened.SequenceNr, (AggregateEvent)happened.Event)));
+        var places = after?.ToDictionary() ?? [];
+        return shards.Numbers
+            .MergeMany(Slices.Count, number => Pages(number, smr.Events(shards.NameOf(number), places.TryGetValue(number, out var offset) ? Offset.Sequence(offset) : null)))
+            .StatefulSelectMany<FeedPage, RegionEvent, NotUsed>(() => new FeedWeaver(places).Add);
     }
+
+    /// <summary>Those of <see cref="AggregateEvents"/> that have a tag. There is no index: all events are read, and the others passed over.</summary>
+    /// <param name="smr">That of the actor system.</param>
+    /// <param name="region">The region's name.</param>
+    /// <param name="tag">As the aggregate has declared it.</param>
+    /// <param name="after">As for all events.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public static Source<RegionEvent, NotUsed> AggregateEventsByTag(this Smr smr, string region, string tag, IReadOnlyDictionary<int, long>? after = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(tag);
+        return smr.AggregateEvents(region, after).Where(read => read.Happened.Tags.Contains(tag));
+    }
+
+    /// <summary>Those of <see cref="AggregateEvents"/> that are of one aggregate, in whichever shards it has been. There is no index: all events are read.</summary>
+    /// <param name="smr">That of the actor system.</param>
+    /// <param name="region">The region's name.</param>
+    /// <param name="id">The aggregate's.</param>
+    /// <param name="after">As for all events.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public static Source<RegionEvent, NotUsed> AggregateEventsById(this Smr smr, string region, string id, IReadOnlyDictionary<int, long>? after = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        return smr.AggregateEvents(region, after).Where(read => read.Happened.AggregateId == id);
+    }
+
+    /// <summary>A shard's feed in pages, each when the one before has passed.</summary>
+    private static Source<FeedPage, NotUsed> Pages(int shard, Source<EventEnvelope, NotUsed> feed) => feed
+        .Select(happened => new RegionEvent(shard, happened.SequenceNr, (AggregateEvent)happened.Event))
+        .Batch(PageEvents, static first => new FeedPage().With(first), static (page, next) => page.With(next))
+        .SelectMany(static page => new[] { Task.FromResult(page), page.Passed.Task })
+        .SelectAsync(1, static page => page);
 }

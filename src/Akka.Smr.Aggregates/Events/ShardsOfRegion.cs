@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Clients;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Util;
@@ -51,12 +49,11 @@ internal sealed class ShardsOfRegion
 
     private List<int> Meet(RegionPlan plan, RegionPlan known)
     {
-        foreach (var group in plan.Groups.Where(static group => group.Number > 0))
-        {
-            var addresses = plan.AddressesOf(group);
-            _groups.Proxy(group.Number, addresses).Tell(new MembersKnown(addresses), ActorRefs.NoSender);
-        }
-
-        return [.. plan.Groups.Select(static group => group.Number).Except(known.Groups.Select(static group => group.Number)).Where(static number => number > 0)];
+        foreach (var number in Used(plan))
+            _groups.Meet(number, plan.AddressesOf(number));
+        return [.. Used(plan).Except(Used(known))];
     }
+
+    // One that is unused may never be founded.
+    private static IEnumerable<int> Used(RegionPlan plan) => plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number);
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Aggregates.Placement;
 
-/// <summary>Where the shards of a new region are founded: spread evenly, and the members of each over as many zones as there are.</summary>
+/// <summary>Where shards are founded: spread evenly, and the members of each over as many zones as there are.</summary>
 internal static class FirstPlacement
 {
     /// <summary>Gives a plan that has nodes its shards.</summary>
@@ -8,27 +8,32 @@ internal static class FirstPlacement
     /// <param name="shards">How many, from 1 to <see cref="Slices.Count"/>.</param>
     public static RegionPlan Of(RegionPlan plan, int shards)
     {
-        var members = plan.Nodes.ToDictionary(static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);
-        var first = plan.Nodes.ToDictionary(static node => node.Name, static _ => 0, StringComparer.Ordinal);
-        var groups = plan.Groups.ToList();
-        for (var number = 1; number <= shards; number++)
+        return plan with
+        {
+            Version = plan.Version + 1,
+            Groups = [.. plan.Groups, .. Place(plan, Enumerable.Range(1, shards), plan.Nodes)],
+            Slices = [.. Enumerable.Range(0, Slices.Count).Select(slice => Slices.FirstShardOf(slice, shards))],
+        };
+    }
+
+    /// <summary>One more shard for a plan, on some of these nodes.</summary>
+    public static RegionGroup Of(RegionPlan plan, int number, IReadOnlyList<RegionNode> nodes) => Place(plan, [number], nodes).Single();
+
+    private static IEnumerable<RegionGroup> Place(RegionPlan plan, IEnumerable<int> numbers, IReadOnlyList<RegionNode> nodes)
+    {
+        var members = nodes.ToDictionary(static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);
+        var first = nodes.ToDictionary(static node => node.Name, node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name), StringComparer.Ordinal);
+        foreach (var number in numbers)
         {
             var chosen = new List<RegionNode>();
-            while (chosen.Count < Math.Min(plan.Replicas, plan.Nodes.Count))
-                chosen.Add(Next(plan.Nodes, chosen, members, number));
+            while (chosen.Count < Math.Min(plan.Replicas, nodes.Count))
+                chosen.Add(Next(nodes, chosen, members, number));
 
             // Whoever stands first is to lead, and that is spread as well.
             var leader = chosen.MinBy(node => first[node.Name])!;
             first[leader.Name]++;
-            groups.Add(new RegionGroup(number, [leader.Name, .. chosen.Where(node => node != leader).Select(static node => node.Name)]));
+            yield return new RegionGroup(number, [leader.Name, .. chosen.Where(node => node != leader).Select(static node => node.Name)]);
         }
-
-        return plan with
-        {
-            Version = plan.Version + 1,
-            Groups = groups,
-            Slices = [.. Enumerable.Range(0, Slices.Count).Select(slice => 1 + (int)((long)slice * shards / Slices.Count))],
-        };
     }
 
     /// <summary>The least loaded node, in a zone of its own if there is one. Among equals it begins elsewhere for each shard, so that not the same ones share all.</summary>

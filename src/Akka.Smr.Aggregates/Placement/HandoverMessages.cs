@@ -1,28 +1,26 @@
+using Akka.Smr.Aggregates.Serialization;
+
 namespace Akka.Smr.Aggregates.Placement;
 
-/// <summary>To be done outside: bring the slices of a handover from the one shard to the other. It may be begun any number of times, and is done once.</summary>
+/// <summary>To be done outside: bring slices of a handover from the one shard to the other, and close it. It may be begun any number of times.</summary>
 /// <param name="What">Which slices, from where to where.</param>
 /// <param name="FromAt">Where the members of the one that gives are.</param>
 /// <param name="ToAt">Where the members of the one that takes are.</param>
-internal sealed record HandOver(RegionHandover What, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt)
-{
-    /// <summary>All slices that the one that gives has by the plan, those included.</summary>
-    public IReadOnlyList<int> HeldByGiver { get; init; } = [];
+internal sealed record CarrySlices(RegionHandover What, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt) : IRegionMessage;
 
-    /// <summary>All slices that the one that takes has by the plan, without those.</summary>
-    public IReadOnlyList<int> HeldByTaker { get; init; } = [];
-}
-
-/// <summary>The answer to <see cref="HandOver"/>: the slices are served where they were to go, and nowhere else.</summary>
-internal sealed record HandedOver(long Number);
-
-/// <summary>To be done outside: end a handover that could not be made. It may have been made all the same, and then it stands.</summary>
-/// <param name="What">As in the <see cref="HandOver"/>.</param>
-/// <param name="FromAt">As in the <see cref="HandOver"/>.</param>
-/// <param name="ToAt">As in the <see cref="HandOver"/>.</param>
-internal sealed record CallOff(RegionHandover What, IReadOnlyList<string> FromAt, IReadOnlyList<string> ToAt);
-
-/// <summary>The answer to <see cref="CallOff"/>.</summary>
+/// <summary>The answer to <see cref="CarrySlices"/>: it is closed.</summary>
 /// <param name="Number">Of the handover.</param>
-/// <param name="IsDone">Whether it had been made. Else everything is where it was.</param>
-internal sealed record CalledOff(long Number, bool IsDone);
+/// <param name="Slices">Those that have moved. All others are served where they were.</param>
+internal sealed record HandedOver(long Number, IReadOnlyList<int> Slices) : IRegionMessage;
+
+/// <summary>A node's: what the shards hold that it is to lead. It also shows that the node is of a version whose shards can split and merge.</summary>
+internal sealed record Weighed(string Node, GrowthSettings Limits, IReadOnlyList<ShardLoad> Loads) : IRegionMessage;
+
+/// <summary>An operator asks what the shards hold. The answer is a <see cref="RegionLoad"/>.</summary>
+internal sealed record ShowLoad : IRegionMessage;
+
+/// <summary>An operator's: half of a shard's slices are to go to one that has none. The answer is the plan.</summary>
+internal sealed record SplitShard(int Shard) : IRegionMessage;
+
+/// <summary>An operator's: all of a shard's slices are to go to another. The answer is the plan.</summary>
+internal sealed record MergeShard(int Shard, int Into) : IRegionMessage;

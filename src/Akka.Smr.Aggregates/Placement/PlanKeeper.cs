@@ -6,7 +6,7 @@ namespace Akka.Smr.Aggregates.Placement;
 /// Keeps a region's plan, as the state machine of the region's own group. It decides what moves, by the rules of <see cref="NextMove"/>, and has each
 /// move made by the member that leads: so a move that was begun goes on after any failure, and none is made twice.
 /// </summary>
-internal sealed class PlanKeeper : StateMachineActor<PlanState>
+internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
 {
     public PlanKeeper()
         : base(new PlanState(new RegionPlan(), null))
@@ -16,11 +16,12 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
         Query<ShowPlan>(static (state, _) => state.Plan);
         Command<BroughtIn>((state, done) => Answer(BroughtIn(state, done)));
         Command<SentOff>((state, done) => Answer(SentOff(state, done)));
-        Command<EffectGivenUp>((state, failed) => Answer(GivenUp(state, failed.Message)));
+        Command<EffectGivenUp>((state, failed) => Answer(failed.Message is CarrySlices call ? CarryAgain(state, call.What.Number) : GivenUp(state, failed.Message)));
         Command<Disowned>((state, lost) => Answer(Disown(state, lost)));
         Command<HoldPlan>((state, order) => Tell(Changed(state, state.Plan with { IsHeld = order.IsHeld })));
         Command<DismissNode>(Dismiss);
         Command<MoveMember>(MoveByHand);
+        DeclareGrowth();
         Snapshot(static state => state, static state => state);
     }
 
@@ -52,7 +53,7 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
 
     private (PlanState Next, object? Reply) MoveByHand(PlanState state, MoveMember order)
     {
-        var group = state.Plan.Groups.FirstOrDefault(group => group.Number == order.Group);
+        var group = state.Plan.Find(order.Group);
         var why = group is null ? $"there is no group {order.Group}"
             : group.IsMoving ? $"group {order.Group} is on the move already"
             : !group.Members.Contains(order.From) ? $"{order.From} is no member of it; {string.Join(", ", group.Members)} are"
@@ -65,10 +66,11 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
         return (next, next.Plan);
     }
 
-    /// <summary>Begins as many moves as there may be at once, and says who is to lead what stays.</summary>
+    /// <summary>Begins as many moves and handovers as there may be at once, and says who is to lead what stays.</summary>
     private PlanState Advance(PlanState state)
     {
         var now = Apply.ClusterTime;
+        state = Reshape(state).ForgetUnused();
         while (state is { Terms: { } terms, Plan: { IsFounded: true, IsHeld: false } plan }
             && plan.Groups.Count(static group => group.IsMoving) < terms.Moves
             && NextMove.Of(plan, node => state.PresenceOf(node, now)) is { } move)
@@ -76,7 +78,11 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
             state = Begin(state, move);
         }
 
-        return state.Plan is { IsFounded: true, IsHeld: false } ? state with { Plan = Leaderships.Spread(state.Plan, node => state.PresenceOf(node, now)) } : state;
+        while (Reshape(state).Next() is { } next)
+            state = Carry(state, next);
+        return state.Plan is { IsFounded: true, IsHeld: false }
+            ? state with { Plan = Leaderships.Spread(state.Plan, node => state.PresenceOf(node, now), state.Growth?.Loads) }
+            : state;
     }
 
     private PlanState Begin(PlanState state, Move move)
@@ -89,7 +95,7 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
 
     private PlanState BroughtIn(PlanState state, BroughtIn done)
     {
-        if (state.Plan.Groups.FirstOrDefault(group => group.Number == done.Group) is not { } group || group.Joining != done.Node)
+        if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
             return state;
         group = group with { Members = [.. group.Members, done.Node], Joining = null, HasMoved = true };
         state = state with { Plan = state.Plan.With(group) };
@@ -100,7 +106,7 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
 
     private PlanState SentOff(PlanState state, SentOff done)
     {
-        if (state.Plan.Groups.FirstOrDefault(group => group.Number == done.Group) is not { } group || group.Leaving != done.Node)
+        if (state.Plan.Find(done.Group) is not { } group || group.Leaving != done.Node)
             return state;
         group = group with { Members = [.. group.Members.Where(member => member != done.Node)], Leaving = null, HasMoved = true };
         return Advance((state with { Plan = state.Plan.With(group) }).ForgetGone(Apply.ClusterTime));
@@ -108,7 +114,7 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
 
     private PlanState Disown(PlanState state, Disowned lost)
     {
-        var group = state.Plan.Groups.FirstOrDefault(group => group.Number == lost.Group);
+        var group = state.Plan.Find(lost.Group);
         if (state.Plan.IsHeld || group is null or { IsMoving: true } or { Members.Count: 1 } || !group.Members.Contains(lost.Node))
             return state;
         Effects.Run(new SendOff(group.Number, lost.Node, state.Plan.AddressesOf(group)));
@@ -127,7 +133,7 @@ internal sealed class PlanKeeper : StateMachineActor<PlanState>
             SendOff send => (send.Group, send.Node),
             _ => throw new InvalidOperationException($"No call of this machine: {call.GetType()}."),
         };
-        if (state.Plan.Groups.FirstOrDefault(group => group.Number == number) is not { } group || (call is BringIn ? group.Joining : group.Leaving) != node)
+        if (state.Plan.Find(number) is not { } group || (call is BringIn ? group.Joining : group.Leaving) != node)
             return state;
         Effects.Run(new SendOff(number, node, state.Plan.AddressesOf(group)));
         return state with { Plan = state.Plan.With(group with { Joining = null, Leaving = node }) };

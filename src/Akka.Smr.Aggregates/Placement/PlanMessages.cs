@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Serialization;
+
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>A node is there, and may have members. Said again and again, for who is silent for long is replaced.</summary>
@@ -6,7 +8,7 @@ namespace Akka.Smr.Aggregates.Placement;
 /// <param name="Zone">What it shares the fate of.</param>
 /// <param name="Terms">What it would have the region be.</param>
 /// <param name="Known">The version of the plan that it has. The answer is a <see cref="PlanNews"/>.</param>
-internal sealed record Enlist(string Name, string Address, string Zone, RegionTerms Terms, long Known)
+internal sealed record Enlist(string Name, string Address, string Zone, RegionTerms Terms, long Known) : IRegionMessage
 {
     /// <summary>Whether it is a member of the group that keeps the plan.</summary>
     public bool IsKeeper { get; init; }
@@ -30,11 +32,11 @@ internal sealed record RegionTerms(int Nodes, int Shards, int Replicas)
 
 /// <summary>Asks for the plan, if there is one that is newer.</summary>
 /// <param name="Known">The version that the asker has. The answer is a <see cref="PlanNews"/>.</param>
-internal sealed record GetPlan(long Known);
+internal sealed record GetPlan(long Known) : IRegionMessage;
 
 /// <summary>The plan, if it is newer than the asker's.</summary>
 /// <param name="Plan">It; null for no news.</param>
-internal sealed record PlanNews(RegionPlan? Plan);
+internal sealed record PlanNews(RegionPlan? Plan) : IRegionMessage;
 
 /// <summary>An operator asks for the plan, whatever he knows.</summary>
-internal sealed record ShowPlan;
+internal sealed record ShowPlan : IRegionMessage;

@@ -1,10 +1,16 @@
+using Akka.Smr.Aggregates.Serialization;
+
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>What the region's own group keeps: the plan, and what the nodes' settings say about the region as a whole.</summary>
 /// <param name="Plan">Where everything is.</param>
 /// <param name="Terms">What was said last; null before the first node has come.</param>
-internal sealed record PlanState(RegionPlan Plan, RegionTerms? Terms)
+internal sealed record PlanState(RegionPlan Plan, RegionTerms? Terms) : IRegionMessage
 {
+    /// <summary>What splits and merges go by; null until a node has weighed its shards.</summary>
+    [OmittedWhileEmpty]
+    public GrowthState? Growth { get; init; }
+
     /// <summary>Takes in that a node is there. The plan has a new version only if something about it is new.</summary>
     public PlanState Hear(Enlist node, TimeSpan now)
     {
@@ -18,7 +24,7 @@ internal sealed record PlanState(RegionPlan Plan, RegionTerms? Terms)
         };
         if (!plan.IsFounded)
             plan = Found(plan, node);
-        return new PlanState(plan, node.Terms);
+        return this with { Plan = plan, Terms = node.Terms };
     }
 
     /// <summary>Whether a node can be counted on, by how long it was not heard.</summary>

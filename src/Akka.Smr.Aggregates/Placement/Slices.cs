@@ -13,6 +13,9 @@ internal static class Slices
 
     private const int MostBytesOnStack = 256;
 
+    /// <summary>The shard that a slice begins in, in a region that is founded with so many.</summary>
+    public static int FirstShardOf(int slice, int shards) => 1 + (slice * shards / Count);
+
     /// <summary>The slice of an id, from 0 to 1023, by its bytes in UTF-8.</summary>
     public static int Of(string id)
     {
@@ -21,7 +24,8 @@ internal static class Slices
         return Of(bytes[..Encoding.UTF8.GetBytes(id, bytes)]);
     }
 
-    private static int Of(ReadOnlySpan<byte> bytes)
+    /// <inheritdoc cref="Of(string)" />
+    public static int Of(ReadOnlySpan<byte> bytes)
     {
         // FNV-1a in 64 bits, and the end of MurmurHash3, which lets every byte count in the low bits.
         var hash = 14695981039346656037UL;

@@ -8,9 +8,6 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class AddressReader(IMessageExtractor? extractor)
 {
-    /// <summary>Between an aggregate's id and the session's name. No name that people choose has it.</summary>
-    private const char Separator = '\n';
-
     /// <summary>Reads a message.</summary>
     /// <param name="message">What a user has told the region.</param>
     /// <param name="id">The aggregate's; empty if the message names none.</param>
@@ -29,6 +26,9 @@ internal sealed class AddressReader(IMessageExtractor? extractor)
         id = found;
         return found.Length == 0 || content is null ? null : Address(found, content);
     }
+
+    /// <summary>A query that was read here, for the newest state whatever its asker would have made do with.</summary>
+    public static SmrQuery AsLinearizable(object query) => new(Inside(query) ?? query, ReadConsistency.Linearizable);
 
     private (string Id, object? Content) Extract(object message) => message switch
     {
@@ -49,14 +49,13 @@ internal sealed class AddressReader(IMessageExtractor? extractor)
     {
         SmrCommand command => command with { Message = content },
         SmrQuery query => query with { Message = content },
+
+        // An index is one of a shard's log, and the aggregate may be in another shard by now. The newest state is new enough for any.
+        SmrBoundedQuery { Bound.Index: > 0 } => new SmrQuery(content, ReadConsistency.Linearizable),
         SmrBoundedQuery query => query with { Message = content },
         _ => content,
     };
 
-    /// <summary>
-    /// A session belongs to one aggregate, for two may live in different groups, now or later. So the aggregate's id is part of its name, and says to which
-    /// slice the group's memory of it belongs.
-    /// </summary>
     private static object? Address(string id, object content)
     {
         if (Inside(content) is { } inside)
@@ -65,6 +64,6 @@ internal sealed class AddressReader(IMessageExtractor? extractor)
             return null;
         else
             return new Addressed(id, content);
-        return content is SmrCommand { Session.Length: > 0 } command ? command with { Session = $"{id}{Separator}{command.Session}" } : content;
+        return content is SmrCommand { Session.Length: > 0 } command ? command with { Session = SessionNames.Of(id, command.Session) } : content;
     }
 }

@@ -9,8 +9,10 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
     /// <summary>Begins the replicas that are missing, and ends those of groups that count this node no more.</summary>
-    public void Follow(RegionPlan plan)
+    public void Follow(RegionPlan before, RegionPlan plan)
     {
+        foreach (var given in before.Groups.Where(group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
+            smr.EndReplica(groups.NameOf(given.Number), before.AddressesOf(given));
         foreach (var group in plan.Groups)
         {
             var isHere = smr.HasReplica(groups.NameOf(group.Number));
@@ -41,6 +43,6 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
         if (group.Number == 0)
             smr.BeginReplica(replica, Props.Create(static () => new PlanKeeper()), Mover.Props(groups));
         else
-            smr.BeginReplica(replica, actors.Machine, actors.Effects);
+            smr.BeginReplica(replica, actors.Machine(group.Number, plan), actors.Effects);
     }
 }

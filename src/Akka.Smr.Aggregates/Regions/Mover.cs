@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
 /// Makes one change of a group's members, for the region's <see cref="PlanKeeper"/>. It first asks the group's leader whether it is done already, for an
-/// attempt before this one may have done it. A member that leads hands over before it goes.
+/// attempt before this one may have done it. A member that leads hands over before it goes. Slices it leaves to a <see cref="Courier"/>.
 /// </summary>
 internal sealed class Mover(RegionGroups groups) : UntypedActor
 {
@@ -35,6 +36,9 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
             case EffectCall { Message: SendOff send }:
                 Begin(send.Group, send.Node, send.At, new SentOff(send.Group, send.Node));
                 break;
+            case EffectCall { Message: CarrySlices order }:
+                Context.ActorOf(Courier.Props(groups, order, Sender));
+                break;
             case Told { About: GetStatus } told:
                 _unheard--;
                 if (told.Result.Value is StatusReport { Status: { Role: Leading } status })
@@ -60,8 +64,7 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
     private void Begin(int group, string node, IReadOnlyList<string> at, object answer)
     {
         (_asker, _node, _members, _answer) = (Sender, node, at, answer);
-        _group = groups.Proxy(group, at);
-        _group.Tell(new MembersKnown(at), ActorRefs.NoSender);
+        _group = groups.Meet(group, at);
         FindLeader();
     }
 

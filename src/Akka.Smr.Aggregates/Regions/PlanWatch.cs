@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class PlanWatch
 {
-    // While the region begins, or members are on their way.
+    // While the region begins, or members or slices are on their way.
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(250);
 
     private readonly SteadyTimers _timers;
@@ -22,6 +22,7 @@ internal sealed class PlanWatch
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayKeep;
+    private bool _isHurrying;
 
     public PlanWatch(IActorContext context, SteadyTimers timers, RegionSettings settings, IActorRef keepers, bool hasAggregates)
     {
@@ -44,11 +45,23 @@ internal sealed class PlanWatch
             Enlist(plan, isKeeper: false);
     }
 
+    /// <summary>Asks for the newest plan out of turn, for a shard has shown that there is one.</summary>
+    public void Hurry(RegionPlan plan)
+    {
+        if (_isHurrying)
+            return;
+        _isHurrying = true;
+        var question = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+        _keepers.Tell(new ClientRequest(question, Handling.Query, new Listener(_region, question)), ActorRefs.NoSender);
+    }
+
     /// <summary>Takes an answer in. Returns the plan, if it is a newer one.</summary>
     public RegionPlan? Hear(Told told, RegionPlan plan)
     {
         var news = told.Result is { IsDone: true, Value: PlanNews { Plan: { } found } } && found.Version > plan.Version ? found : null;
-        if (told.About is GetStatus)
+        if (told.About is SmrQuery)
+            _isHurrying = false;
+        else if (told.About is GetStatus)
             OnStatus(told.Result, plan);
         else if (told.About is Enlist || !_hasAggregates)
             LookLater(news ?? plan);

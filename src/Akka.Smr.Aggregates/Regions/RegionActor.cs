@@ -8,7 +8,7 @@ using Akka.Smr.Protocol;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// A region on one node, and the ref that users have of it. It knows where every aggregate lives by its copy of the plan, and hands each message on to the
+/// A region on one node, and the ref that users have of it. It knows where every aggregate lives by its <see cref="Routes"/>, and hands each message on to the
 /// ref of its shard, which answers whoever has asked.
 /// </summary>
 internal sealed class RegionActor : UntypedActor
@@ -16,26 +16,35 @@ internal sealed class RegionActor : UntypedActor
     private readonly SteadyTimers _timers = new(Context);
     private readonly RegionSettings _settings;
     private readonly AddressReader _reader;
-    private readonly RegionGroups _groups;
     private readonly Lodgings? _lodgings;
     private readonly PlanWatch _watch;
     private readonly Rounds? _rounds;
-    private readonly WaitingRoom _waiting;
-    private readonly Dictionary<int, IActorRef> _shards = [];
-    private RegionPlan _plan = new();
+    private readonly Scales? _scales;
+    private readonly WaitingRoom _waiting = new();
+    private readonly Routes _routes;
+    private long _letters;
+
+    // For when the timer is set that ends the waiting; null if it is not.
+    private TimeSpan? _armedFor;
 
     // In which the message in hand was sent; the default while nobody traces.
     private ActivityContext _span;
 
     public RegionActor(RegionSettings settings, AddressReader reader, RegionGroups groups, IActorRef keepers, Lodgings? lodgings)
     {
-        (_settings, _reader, _groups, _lodgings) = (settings, reader, groups, lodgings);
+        (_settings, _reader, _lodgings) = (settings, reader, lodgings);
         _watch = new PlanWatch(Context, _timers, settings, keepers, hasAggregates: lodgings is not null);
         _rounds = lodgings is null ? null : new Rounds(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, keepers);
-        _waiting = new WaitingRoom(settings.Group.MaxPendingRequests, settings.Group.RequestTimeout);
+        _routes = new Routes(Self, _timers, groups, _watch, _waiting);
+        _scales = lodgings is null ? null : new Scales(Self, settings, _routes.ShardOf, keepers);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private RegionPlan Plan => _routes.Plan;
+
+    /// <summary>Whoever has sent the message in hand; null for nobody.</summary>
+    private ActorCaller? Asker => Sender.IsNobody() || Sender.Equals(Context.System.DeadLetters) ? null : new ActorCaller(Sender, Self);
 
     /// <summary>The region of a node.</summary>
     /// <param name="settings">Complete and checked.</param>
@@ -46,13 +55,13 @@ internal sealed class RegionActor : UntypedActor
     public static Props Props(RegionSettings settings, AddressReader reader, RegionGroups groups, IActorRef keepers, Lodgings? lodgings) =>
         Actor.Props.Create(() => new RegionActor(settings, reader, groups, keepers, lodgings));
 
-    protected override void PreStart() => _watch.Look(_plan);
+    protected override void PreStart() => _watch.Look(Plan);
 
     protected override void PostStop()
     {
         _timers.CancelAll();
-        foreach (var letter in _waiting.TakeAll())
-            Refuse(letter.Asker, SmrRejection.Unavailable, "The region has stopped on this node.");
+        foreach (var letter in _waiting.Take(static _ => true))
+            Refuse(letter, SmrRejection.Unavailable, "The region has stopped on this node.");
     }
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -70,13 +79,20 @@ internal sealed class RegionActor : UntypedActor
         switch (message)
         {
             case PlanWatch.LookAgain:
-                _watch.Look(_plan);
-                _rounds?.Begin(_plan, Now);
+                _watch.Look(Plan);
+                _rounds?.Begin(Plan, Now);
+                _scales?.Begin(Plan, Now);
                 break;
-            case Told told when _rounds?.Hear(told) == true:
+            case Routes.Search search:
+                _routes.Seek(search);
+                break;
+            case Told told when _routes.Hear(told, Now):
+                Arm();
+                break;
+            case Told told when _rounds?.Hear(told) == true || _scales?.Hear(told) == true:
                 break;
             case Told told:
-                if (_watch.Hear(told, _plan) is { } plan)
+                if (_watch.Hear(told, Plan) is { } plan)
                     Follow(plan);
                 break;
             case Overdue:
@@ -102,80 +118,65 @@ internal sealed class RegionActor : UntypedActor
         }
         catch (Exception thrown)
         {
-            Refuse(Sender, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" has failed at {message.GetType()}: {thrown.Message}");
+            Refuse(Asker, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" has failed at {message.GetType()}: {thrown.Message}");
             return;
         }
 
         if (told is null)
         {
             var what = id.Length == 0 ? "names no aggregate" : "has nothing in it";
-            Refuse(Sender, SmrRejection.NotHandled, $"{message.GetType()} {what}, says the extractor of the region \"{_settings.Name}\": send a ShardingEnvelope, or have the extractor read it.");
+            Refuse(Asker, SmrRejection.NotHandled, $"{message.GetType()} {what}, says the extractor of the region \"{_settings.Name}\": send a ShardingEnvelope, or have the extractor read it.");
             return;
         }
 
-        var letter = new Letter(id, told, Sender, _span);
-        if (_plan.IsFounded)
-            Deliver(letter);
-        else if (_waiting.TryAdd(letter, Now))
-            Arm();
-        else
-            Refuse(Sender, SmrRejection.Overloaded, $"{_settings.Group.MaxPendingRequests} requests wait already for the region to begin; see group.max-pending-requests.", _settings.Group.RetryInterval);
-    }
+        var now = Now;
+        var letter = new Letter(Self, Asker) { Number = ++_letters, Slice = Slices.Of(id), Message = told, Until = now + _settings.Group.RequestTimeout, Span = _span };
+        if (_routes.TrySend(letter, now))
+            return;
+        if (_waiting.Count >= _settings.Group.MaxPendingRequests)
+        {
+            var what = Plan.IsFounded ? "aggregates that move" : "the region to begin";
+            Refuse(letter, SmrRejection.Overloaded, $"{_waiting.Count} requests wait already for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
+            return;
+        }
 
-    private void Deliver(Letter letter)
-    {
-        var shard = ShardOf(_plan.Slices[Slices.Of(letter.Id)]);
-        shard.Tell(letter.Span == default ? letter.Message : new TracedMessage(letter.Message, letter.Span), letter.Asker);
-    }
-
-    private IActorRef ShardOf(int number)
-    {
-        if (!_shards.TryGetValue(number, out var shard))
-            _shards.Add(number, shard = _groups.Proxy(number, _plan.AddressesOf(number)));
-        return shard;
+        _waiting.Add(letter);
+        Arm();
     }
 
     private void Follow(RegionPlan plan)
     {
-        var before = _plan;
-        _plan = plan;
-        _lodgings?.Follow(plan);
-        foreach (var (number, shard) in _shards)
-        {
-            var addresses = plan.AddressesOf(number);
-            if (!addresses.SequenceEqual(before.AddressesOf(number)))
-                shard.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
-        }
-
-        if (!plan.IsFounded)
-            return;
-        foreach (var letter in _waiting.TakeAll())
-            Deliver(letter);
+        _lodgings?.Follow(Plan, plan);
+        _routes.Follow(plan, Now);
+        _scales?.Begin(plan, Now);
     }
 
     private void GiveBackOverdue()
     {
-        while (_waiting.TakeDue(Now) is { } letter)
-        {
-            Refuse(letter.Asker, SmrRejection.Unavailable,
-                $"The region \"{_settings.Name}\" has not begun, as far as this node knows: {_plan.Nodes.Count} of {_settings.FoundingNodes} nodes have come. See that all of them run, and reach each other.");
-        }
-
+        var now = Now;
+        var why = Plan.IsFounded
+            ? $"The aggregate is on its way to another shard of the region \"{_settings.Name}\", and has not arrived. See that both shards, and group 0, have a majority of their members."
+            : $"The region \"{_settings.Name}\" has not begun, as far as this node knows: {Plan.Nodes.Count} of {_settings.FoundingNodes} nodes have come. See that all of them run, and reach each other.";
+        foreach (var letter in _waiting.Take(letter => letter.Until <= now))
+            Refuse(letter, SmrRejection.Unavailable, why);
+        _armedFor = null;
         Arm();
     }
 
     private void Arm()
     {
-        if (_waiting.NextDue is { } due && !_timers.IsTimerActive(Overdue.Instance))
-            _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, due - Now);
+        if (_waiting.NextDue is not { } due || _armedFor <= due)
+            return;
+        _armedFor = due;
+        _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)));
     }
 
-    private void Refuse(IActorRef asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)
+    private void Refuse(Caller? asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
-        if (asker.IsNobody() || asker.Equals(Context.System.DeadLetters))
-            Context.System.EventStream.Publish(new Event.UnhandledMessage(detail, asker, Self));
+        if (asker is null or Letter { HasAsker: false })
+            Context.System.EventStream.Publish(new Event.UnhandledMessage(detail, Context.System.DeadLetters, Self));
         else
-            new ActorCaller(asker, Self).Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
+            asker.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
     }
 
     /// <summary>The time of somebody who waits is over.</summary>

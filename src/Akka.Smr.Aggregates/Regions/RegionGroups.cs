@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -7,6 +8,8 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 {
     private const int LeadersPriority = 1;
+
+    public RegionSettings Settings => settings;
 
     /// <summary>What a group is called.</summary>
     public string NameOf(int number) => NameOf(settings.Name, number);
@@ -19,6 +22,14 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     {
         Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(static (address, place) => new MemberAddress($"{place + 1}", address))],
     });
+
+    /// <summary>The ref of a group, which is told where its members are now.</summary>
+    public IActorRef Meet(int number, IReadOnlyList<string> addresses)
+    {
+        var group = Proxy(number, addresses);
+        group.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
+        return group;
+    }
 
     /// <summary>
     /// The settings of a replica here. The members of a group that has never moved found it together, and whoever is to lead stands for election first;
@@ -45,5 +56,5 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         : settings.Group with { Name = NameOf(0), Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero }, Effects = MoveOptions, StateMachineVersionLimit = 0 };
 
     /// <summary>A member that catches up may take long, and what can't be done now is done later.</summary>
-    private static EffectOptions MoveOptions => new() { MaxConcurrent = 64, MaxAttempts = 10, AttemptTimeout = TimeSpan.FromMinutes(2), RetryInterval = TimeSpan.FromSeconds(1), MaxRetryInterval = TimeSpan.FromSeconds(30) };
+    private static EffectOptions MoveOptions => new() { MaxConcurrent = 128, MaxAttempts = 10, AttemptTimeout = TimeSpan.FromMinutes(2), RetryInterval = TimeSpan.FromSeconds(1), MaxRetryInterval = TimeSpan.FromSeconds(30) };
 }

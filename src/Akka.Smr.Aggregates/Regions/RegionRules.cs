@@ -50,6 +50,12 @@ internal static class RegionRules
             settings.ReplaceAfter > settings.AwayAfter && settings.ReplaceAfter <= TimeSpan.FromDays(30), "replace-after", settings.ReplaceAfter,
             $"it must exceed away-after, {Complaints.Show(settings.AwayAfter)}, and be at most 30 d");
         complaints.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
+        complaints.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
+        complaints.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
+        complaints.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);
+        complaints.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
+        complaints.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
+        complaints.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
         complaints.Throw();
         GroupRules.Check(settings.Group, $"{path}.group");
     }

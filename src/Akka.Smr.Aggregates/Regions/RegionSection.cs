@@ -42,9 +42,20 @@ internal static class RegionSection
             AwayAfter = reader.Time("away-after"),
             ReplaceAfter = reader.Time("replace-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
+            Growth = Growth(reader.Section("growth")),
             Group = OfRegion(GroupSection.Read(name, whole.GetString("akka.smr.node-name", ""), group)),
         };
     }
+
+    private static GrowthSettings Growth(SettingsReader reader) => new()
+    {
+        WeighInterval = reader.Time("weigh-interval"),
+        SplitAboveBytes = reader.LongBytes("split-above-bytes"),
+        SplitAboveCommands = reader.Count("split-above-commands"),
+        MergeAfter = reader.Time("merge-after"),
+        MinShards = reader.Count("min-shards"),
+        MaxShards = reader.Count("max-shards"),
+    };
 
     /// <summary>Without what all groups may have from akka.smr.group and those of a region can't.</summary>
     private static GroupSettings OfRegion(GroupSettings group) => group with

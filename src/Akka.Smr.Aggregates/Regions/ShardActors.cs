@@ -1,15 +1,16 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Shards;
 
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>What every shard of a region runs.</summary>
-/// <param name="Machine">Makes the state machine, which handles <see cref="AggregateCommand"/> and <see cref="AggregateQuery"/>.</param>
+/// <param name="Machine">Makes the state machine of a shard, by its number and the plan. It handles <see cref="AggregateCommand"/> and <see cref="AggregateQuery"/>.</param>
 /// <param name="Effects">Makes the actor that does outside what it asks for; null for none.</param>
-internal sealed record ShardActors(Props Machine, Props? Effects)
+internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? Effects)
 {
     /// <summary>For a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings) => new(
-        ShardMachine.Props(aggregate, new ShardOptions { MostAwake = settings.AwakeAggregates }),
+        (number, plan) => ShardMachine.Props(aggregate, new ShardOptions { MostAwake = settings.AwakeAggregates, Number = number, FirstShards = plan.FirstShards }),
         effects is null ? null : ShardMachine.Effects(effects));
 }

@@ -1,40 +1,24 @@
-using System.Diagnostics;
-using Akka.Actor;
-
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>A message whose shard is to be found.</summary>
-/// <param name="Id">The aggregate's.</param>
-/// <param name="Message">What its shard is told.</param>
-/// <param name="Asker">Who is answered.</param>
-/// <param name="Span">In which it was sent.</param>
-internal sealed record Letter(string Id, object Message, IActorRef Asker, ActivityContext Span);
-
-/// <summary>Messages that came before anybody knew where aggregates live. They go on in their order, or are given back when their time is over.</summary>
-internal sealed class WaitingRoom(int mostLetters, TimeSpan patience)
+/// <summary>Letters whose shard is to be found. They go on in the order in which they came to the region, or are given back when their time is over.</summary>
+internal sealed class WaitingRoom
 {
-    private readonly Queue<(Letter Letter, TimeSpan Until)> _waiting = new();
+    private readonly SortedSet<Letter> _letters = new(Comparer<Letter>.Create(static (one, other) => one.Number.CompareTo(other.Number)));
+
+    public int Count => _letters.Count;
 
     /// <summary>When the first one's time is over; null for nobody.</summary>
-    public TimeSpan? NextDue => _waiting.TryPeek(out var first) ? first.Until : null;
+    public TimeSpan? NextDue => _letters.Min?.Until;
 
-    /// <summary>Takes one in; false if there is no room.</summary>
-    public bool TryAdd(Letter letter, TimeSpan now)
+    public void Add(Letter letter) => _letters.Add(letter);
+
+    public bool HasAnyFor(int slice) => _letters.Any(letter => letter.Slice == slice);
+
+    /// <summary>Some of them, in order. They wait no more.</summary>
+    public List<Letter> Take(Func<Letter, bool> which)
     {
-        if (_waiting.Count >= mostLetters)
-            return false;
-        _waiting.Enqueue((letter, now + patience));
-        return true;
-    }
-
-    /// <summary>The next one whose time is over; null for none.</summary>
-    public Letter? TakeDue(TimeSpan now) => _waiting.TryPeek(out var first) && first.Until <= now ? _waiting.Dequeue().Letter : null;
-
-    /// <summary>All of them, in order. Nobody waits any more.</summary>
-    public IReadOnlyList<Letter> TakeAll()
-    {
-        Letter[] all = [.. _waiting.Select(static waiting => waiting.Letter)];
-        _waiting.Clear();
-        return all;
+        var taken = _letters.Where(which).ToList();
+        taken.ForEach(letter => _letters.Remove(letter));
+        return taken;
     }
 }

@@ -13,6 +13,8 @@ namespace Akka.Smr.Aggregates.Serialization;
 /// </summary>
 public sealed class AggregateSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
+    internal const int Id = 4110;
+
     // They stand in logs, snapshots and feeds: none is ever used for anything else.
     private const string Command = "c1";
     private const string Query = "q1";
@@ -26,7 +28,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>("Akka.Smr.Aggregates.serialization.conf");
 
     /// <inheritdoc />
-    public override int Identifier => 4110;
+    public override int Identifier => Id;
 
     /// <summary>
     /// Has an actor system use it. That is needed before aggregates are started or their events are read, whoever was started first; more often does no harm.
@@ -101,7 +103,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             Command => new AggregateCommand(read.Id, read.Message),
             Query => new AggregateQuery(read.Id, read.Message),
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
-            Call => new AggregateCall(read.Id, read.Message, read.Born),
+            Call => new AggregateCall(read.Id, read.Message, read.Born) { Key = read.Key },
             _ => new AggregateAnswer(read.Id, read.Message, read.Born),
         };
         return carrier with { Payload = read.Payload };

@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Runtime.Serialization;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
@@ -10,7 +13,7 @@ namespace Akka.Smr.Aggregates.Serialization;
 /// message Carrier {
 ///   string id = 1;
 ///   bytes message = 2;      // a UserPayload
-///   string key = 3;         // of a timer
+///   string key = 3;         // of a timer, and of a call that was first made by another shard
 ///   bool is_periodic = 4;
 ///   uint64 born = 5;        // of a call and its answer
 /// }
@@ -75,7 +78,41 @@ internal readonly struct CarrierCodec
             writer.Bool(4, timer.IsPeriodic);
         }
 
+        writer.String(3, (carrier as AggregateCall)?.Key);
         writer.Int64(5, (carrier as AggregateCall)?.Born ?? (carrier as AggregateAnswer)?.Born ?? 0);
         return writer.ToArray();
+    }
+
+    /// <summary>The slice of the aggregate that a <see cref="UserPayload"/> is for, without reading what it carries; null if it is no carrier.</summary>
+    public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
+
+    /// <summary>The payload of a call with a key in it: the one that it has, or else this.</summary>
+    public static byte[] KeepKey(ReadOnlyMemory<byte> payload, string key)
+    {
+        var writer = new ProtoWriter(ExpectedHead);
+        if (Find(payload, 3).IsEmpty)
+            writer.String(3, key);
+        return [.. payload.Span, .. writer.ToArray()];
+    }
+
+    private static ReadOnlyMemory<byte> Find(ReadOnlyMemory<byte> payload, int field)
+    {
+        var head = UserPayload.HeadOf(payload.Span);
+        if (head.Length <= sizeof(int) || BinaryPrimitives.ReadInt32LittleEndian(head[1..]) != AggregateSerializer.Id)
+            return default;
+        try
+        {
+            for (var reader = new ProtoReader(payload[head.Length..]); reader.Next();)
+            {
+                if (reader.Field == field)
+                    return reader.Bytes();
+            }
+        }
+        catch (SerializationException)
+        {
+            // Whoever reads the whole says what is wrong with it.
+        }
+
+        return default;
     }
 }

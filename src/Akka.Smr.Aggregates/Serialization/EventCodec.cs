@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 
@@ -13,7 +14,9 @@ namespace Akka.Smr.Aggregates.Serialization;
 ///   fixed64 utc_ticks = 4;
 ///   repeated string tags = 5;
 ///   bool is_last = 6;
+///   repeated FeedPlace follows = 7;
 /// }
+/// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
 /// </code>
 /// </summary>
 internal static class EventCodec
@@ -31,6 +34,14 @@ internal static class EventCodec
         foreach (var tag in happened.Tags)
             writer.String(5, tag);
         writer.Bool(6, happened.IsLast);
+        foreach (var place in happened.Follows)
+        {
+            var start = writer.Begin(7);
+            writer.Int64(1, place.Shard);
+            writer.Int64(2, place.Offset);
+            writer.End(start);
+        }
+
         return writer.ToArray();
     }
 
@@ -38,6 +49,7 @@ internal static class EventCodec
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         List<string>? tags = null;
+        FeedPlace[] follows = [];
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -61,13 +73,16 @@ internal static class EventCodec
                 case 6:
                     isLast = reader.Bool();
                     break;
+                case 7:
+                    follows = [.. follows, ReadPlace(reader.Message())];
+                    break;
             }
         }
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event is of no time");
         var happened = UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing");
-        return new AggregateEvent(id, sequence, Today(happened)) { At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero), Tags = tags ?? (IReadOnlyList<string>)[], IsLast = isLast };
+        return new AggregateEvent(id, sequence, Today(happened)) { At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero), Tags = tags ?? (IReadOnlyList<string>)[], IsLast = isLast, Follows = follows };
     }
 
     /// <summary>An event as what it is today.</summary>
@@ -76,5 +91,19 @@ internal static class EventCodec
         while (happened is IFormerEvent former)
             happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} does not say what it is today.");
         return happened;
+    }
+
+    private static FeedPlace ReadPlace(ProtoReader reader)
+    {
+        var place = default(FeedPlace);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                place = place with { Shard = reader.Small(int.MaxValue) };
+            else if (reader.Field == 2)
+                place = place with { Offset = reader.Count() };
+        }
+
+        return place;
     }
 }

@@ -28,7 +28,7 @@ internal static class PartCodec
         return writer.ToArray();
     }
 
-    public static ShardPart Read(byte[] bytes)
+    public static ShardPart Read(ReadOnlyMemory<byte> bytes)
     {
         var aggregates = new List<(string, ReadOnlyMemory<byte>)>();
         var reader = new ProtoReader(bytes);

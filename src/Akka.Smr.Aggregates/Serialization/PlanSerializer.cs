@@ -10,8 +10,8 @@ using Akka.Smr.Aggregates.Placement;
 namespace Akka.Smr.Aggregates.Serialization;
 
 /// <summary>
-/// What the region's own group is told, keeps and answers: JSON of its members, under names that have nothing to do with those of classes. It is
-/// said seldom, and stands in logs and snapshots for good: a member may be added, and is never renamed.
+/// What the region's own group is told, keeps and answers, and what shards say about their slices: JSON of its members, under names that have nothing to do with
+/// those of classes. It is said seldom, and stands in logs and snapshots for good: a member may be added, and is never renamed.
 /// </summary>
 internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -32,14 +32,24 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["news-1"] = typeof(PlanNews),
         ["plan-1"] = typeof(RegionPlan),
         ["state-1"] = typeof(PlanState),
-        ["hand-over-1"] = typeof(HandOver),
+        ["carry-1"] = typeof(CarrySlices),
         ["handed-over-1"] = typeof(HandedOver),
-        ["call-off-1"] = typeof(CallOff),
-        ["called-off-1"] = typeof(CalledOff),
+        ["weighed-1"] = typeof(Weighed),
+        ["show-load-1"] = typeof(ShowLoad),
+        ["load-1"] = typeof(RegionLoad),
+        ["split-1"] = typeof(SplitShard),
+        ["merge-1"] = typeof(MergeShard),
         ["weigh-1"] = typeof(WeighShard),
         ["weight-1"] = typeof(ShardWeight),
+        ["where-is-1"] = typeof(WhereIs),
         ["elsewhere-1"] = typeof(Elsewhere),
-        ["arrived-1"] = typeof(SlicesArrived),
+        ["give-1"] = typeof(Give),
+        ["giving-1"] = typeof(Giving),
+        ["read-cargo-1"] = typeof(ReadCargo),
+        ["piece-1"] = typeof(CargoPiece),
+        ["refuse-leg-1"] = typeof(RefuseLeg),
+        ["receipt-1"] = typeof(Receipt),
+        ["holdings-1"] = typeof(Holdings),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
@@ -70,9 +80,10 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
             throw new SerializationException($"A message about a plan could not be read: {malformed.Message}", malformed);
         }
     }
+
     private static void OmitWhatIsEmpty(JsonTypeInfo type)
     {
         foreach (var member in type.Properties.Where(static member => member.AttributeProvider?.IsDefined(typeof(OmittedWhileEmptyAttribute), inherit: false) == true))
-            member.ShouldSerialize = static (_, value) => value is ICollection { Count: > 0 };
+            member.ShouldSerialize = static (_, value) => value is not (null or 0 or false or ICollection { Count: 0 });
     }
 }

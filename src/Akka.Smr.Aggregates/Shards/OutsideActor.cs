@@ -18,7 +18,7 @@ internal sealed class OutsideActor(Props worker) : UntypedActor
         {
             case EffectCall { Message: AggregateCall call } given when _call is null:
                 (_group, _call) = (Sender, call);
-                Context.Watch(Context.ActorOf(worker, "worker")).Tell(given with { Message = call.Message });
+                Context.Watch(Context.ActorOf(worker, "worker")).Tell(given with { Message = call.Message, Key = call.Key.Length > 0 ? call.Key : given.Key });
                 break;
             case Terminated:
                 Context.Stop(Self);

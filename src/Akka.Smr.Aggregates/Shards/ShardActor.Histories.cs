@@ -8,7 +8,6 @@ internal sealed partial class ShardActor
 {
     private object? TakeHistory(string id, History history)
     {
-        _next.Clear();
         var life = _store.Find(id);
         if (life is { Plans.IsArriving: false })
             return Compare(id, life, history);

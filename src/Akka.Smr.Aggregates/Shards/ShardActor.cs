@@ -1,6 +1,9 @@
+using System.Buffers;
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.Feeds;
 using Akka.Smr.Snapshots;
@@ -37,11 +40,10 @@ internal sealed partial class ShardActor : StateMachineBase
         var codec = new LifeCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
         CheckState(codec);
         next.Store = _store = new AggregateStore(codec, options.MostAwake, WarnOfNotRested);
+        _slices = new SliceKeeper(Definition, Apply, _store, codec, options);
+        DeclareHandovers();
         DeclareHandlers();
-        Definition.Declare(new SnapshotInParts<ShardPart>(() => ShardParts.Of(_store.View(), codec), _store.Clear, Take));
-        Definition.Declare(destination => ShardParts.Digest(_store.View(), codec, _definition, destination));
-        if (_definition.Upgrade is { } upgrade)
-            Definition.Declare(new DeclaredUpgrade(ShardMachine.Props(upgrade.Before, options), part => TakeFromBefore((ShardPart)part!)));
+        DeclareState(codec, options);
     }
 
     /// <summary>How many aggregates there are, and how many of them as objects.</summary>
@@ -83,20 +85,47 @@ internal sealed partial class ShardActor : StateMachineBase
         Definition.Add(new CarrierHandler<AggregateTimer>(handlers, GoOff, isQuery: false));
         Definition.Add(new CarrierHandler<AggregateAnswer>(handlers, answer => TakeAnswer(answer.Id, answer.Born, answer.Message), isQuery: false));
         Definition.Add(new Handler<EffectGivenUp>(GiveUp, isQuery: false));
-        Definition.Add(new Handler<FeedOrder>(
-            order =>
+        DeclareOwn<FeedOrder>(order => Definition.Agenda.Do(order));
+    }
+
+    /// <summary>A command to the shard itself. What a failed command has left of an aggregate's next life must not be accepted with it.</summary>
+    private void DeclareOwn<T>(Func<T, object?> run) => Definition.Add(new Handler<T>(
+        command =>
+        {
+            _next.Clear();
+            return run(command);
+        },
+        isQuery: false));
+
+    private void DeclareState(LifeCodec codec, ShardOptions options)
+    {
+        Definition.Declare(new SnapshotInParts<IShardPart>(
+            () => Moved.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)),
+            () =>
             {
-                _next.Clear();
-                return Definition.Agenda.Do(order);
+                _store.Clear();
+                _slices.Restore(Holdings.Untouched);
             },
-            isQuery: false));
+            part => Take(part, static life => life.ToArray())));
+        Definition.Declare(destination =>
+        {
+            ShardParts.Digest(_store.View(), codec, _definition, destination);
+            foreach (var holdings in Moved)
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(holdings));
+        });
+        if (_definition.Upgrade is { } upgrade)
+            Definition.Declare(new DeclaredUpgrade(ShardMachine.Props(upgrade.Before, options), part => Take((IShardPart)part!, LifeCodec.AsOfVersionBefore)));
     }
 
     private object? Run(string id, object message)
     {
+        _next.Clear();
+        if (Enter(id) is { } elsewhere)
+            return elsewhere;
+        _commands++;
         if (message is History history)
             return TakeHistory(id, history);
-        _next.Clear();
+
         var life = _store.Find(id);
         if (life is { Plans.IsArriving: true })
             return Fail($"{id} is still being moved here.");
@@ -127,7 +156,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private void Happen(string id, long sequence, object happened, DateTimeOffset at, bool isLast)
     {
         _definition.HandlingOf(happened).Apply(happened);
-        Publish(new AggregateEvent(id, sequence, happened) { At = at, Tags = _definition.TagsOf(happened), IsLast = isLast });
+        Publish(new AggregateEvent(id, sequence, happened) { At = at, Tags = _definition.TagsOf(happened), IsLast = isLast, Follows = _past.Trail });
     }
 
     private void End(string id)
@@ -138,6 +167,8 @@ internal sealed partial class ShardActor : StateMachineBase
 
     private object? Answer(AggregateQuery query)
     {
+        if (Enter(query.Id) is { } elsewhere)
+            return elsewhere with { IsQuery = true };
         var life = _store.Find(query.Id);
         Begin(query.Id, life, life?.Plans ?? default);
         try
@@ -183,16 +214,16 @@ internal sealed partial class ShardActor : StateMachineBase
         ? TakeAnswer(call.Id, call.Born, givenUp with { Message = call.Message })
         : throw new InvalidOperationException($"{givenUp.Message.GetType().Name} was asked for by no aggregate.");
 
-    private void Take(ShardPart part)
+    private void Take(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
     {
-        foreach (var (id, life) in part.Aggregates)
-            _store.Add(id, life.ToArray());
-    }
+        if (part is Holdings holdings)
+        {
+            _slices.Restore(holdings);
+            return;
+        }
 
-    private void TakeFromBefore(ShardPart part)
-    {
-        foreach (var (id, life) in part.Aggregates)
-            _store.Add(id, LifeCodec.AsOfVersionBefore(life.Span));
+        foreach (var (id, life) in ((ShardPart)part).Aggregates)
+            _store.Add(id, keep(life.Span));
     }
 
     /// <summary>A state that can't be read back would be found out when it is too late.</summary>

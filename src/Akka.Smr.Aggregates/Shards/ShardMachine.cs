@@ -5,7 +5,7 @@ namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
 /// The state machine of one shard, which holds its aggregates. It handles <see cref="AggregateCommand"/> and <see cref="AggregateQuery"/>, and
-/// nothing else that comes from outside. What it tells proxies that it handles are these two, and the commands and queries of the aggregate.
+/// what moves slices between shards. What it tells proxies that it handles are these, and the commands and queries of the aggregate.
 /// </summary>
 internal static class ShardMachine
 {

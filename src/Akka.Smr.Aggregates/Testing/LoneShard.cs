@@ -42,6 +42,8 @@ internal sealed class LoneShard
 
     public MachineCopy Copy => _versions.Current;
 
+    public VersionLine Versions => _versions;
+
     public Agenda Agenda => _versions.Agenda;
 
     /// <summary>How many commands it has run.</summary>

@@ -37,5 +37,19 @@ public sealed class LeadershipRules
         Assert.Equal(first, Leaderships.Spread(plan, node => node.Name == first ? Presence.Away : Presence.Here).Groups[1].Members[0]);
     }
 
+    [Fact]
+    public void Busy_shards_get_leaders_of_their_own_and_keep_them_while_their_loads_waver()
+    {
+        var plan = PlacementRules.Found(PlacementRules.Nodes(3), 12, 3);
+        var busy = plan.Groups.Skip(1).Where(group => group.Members[0] == "n1").Take(3).Select(group => group.Number).ToList();
+
+        var spread = Leaderships.Spread(plan, _ => Presence.Here, Loads(1000, 1000, 1000));
+
+        Assert.Equal(["n1", "n2", "n3"], busy.Select(shard => spread.Groups[shard].Members[0]).Order());
+        Assert.Same(spread, Leaderships.Spread(spread, _ => Presence.Here, Loads(950, 1050, 1000)));
+
+        Dictionary<int, ShardLoad> Loads(params int[] commands) => busy.Zip(commands).ToDictionary(pair => pair.First, pair => new ShardLoad(pair.First, 1, 1, 1, pair.Second));
+    }
+
     private static int[] Leads(RegionPlan plan) => [.. plan.Nodes.Select(node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name))];
 }

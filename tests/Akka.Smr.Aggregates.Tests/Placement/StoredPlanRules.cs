@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
@@ -18,6 +19,16 @@ public sealed class StoredPlanRules
     private static readonly RegionTerms Terms = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
 
     private static readonly RegionHandover Handover = new(9, 3, 4, [5, 6]);
+    private static readonly LegId Leg = new(9, 70);
+    private static readonly Verdict Verdict = new(Leg, "no", 7);
+    private static readonly CargoPiece Piece = new(Leg, "AB", 9, 3, new byte[] { 251, 239, 190 });
+    private static readonly ShardLoad Load = new(5, 1, 2, 3, 4);
+
+    private const string LegJson = """{"Handover":9,"Index":70}""";
+    private const string VerdictJson = $$"""{"Leg":{{LegJson}},"Refusal":"no","Mark":7}""";
+    private const string PieceJson = $$"""{"Leg":{{LegJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
+    private const string LoadJson = """{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4}""";
+    private const string LimitsJson = """{"WeighInterval":"00:00:20","SplitAboveBytes":67108864,"SplitAboveCommands":5000,"MergeAfter":"00:10:00","MinShards":0,"MaxShards":256}""";
     private const string HandoverJson = """{"Number":9,"From":3,"To":4,"Slices":[5,6]}""";
 
     private const string PlanJson = """{"Version":7,"Replicas":3,"IsHeld":true,"Nodes":[{"Name":"n1","Address":"akka.tcp://s@h:1","Zone":"z","IsLeaving":true,"HeardAt":"00:00:05"}],"Groups":[{"Number":3,"Members":["n1","n2"],"Joining":"n4","Leaving":"n1","HasMoved":true}],"Slices":[3,3]}""";
@@ -50,14 +61,42 @@ public sealed class StoredPlanRules
         ("plan-1", PlanJson, Plan),
         ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{TermsJson}}}""", new PlanState(Plan, Terms)),
         ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""", new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
-        ("hand-over-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"],"HeldByGiver":[5,6,7],"HeldByTaker":[8]}""", new HandOver(Handover, ["a"], ["b"]) { HeldByGiver = [5, 6, 7], HeldByTaker = [8] }),
-        ("handed-over-1", """{"Number":9}""", new HandedOver(9)),
-        ("call-off-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new CallOff(Handover, ["a"], ["b"])),
-        ("called-off-1", """{"Number":9,"IsDone":true}""", new CalledOff(9, IsDone: true)),
+        ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new CarrySlices(Handover, ["a"], ["b"])),
+        ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandedOver(9, [5])),
+        ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new Weighed("n1", new GrowthSettings(), [Load])),
+        ("show-load-1", "{}", new ShowLoad()),
+        ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
+        ("split-1", """{"Shard":3}""", new SplitShard(3)),
+        ("merge-1", """{"Shard":3,"Into":4}""", new MergeShard(3, 4)),
         ("weigh-1", "{}", new WeighShard()),
-        ("weight-1", """{"Aggregates":1,"Bytes":2,"Commands":3,"Half":[5]}""", new ShardWeight(1, 2, 3, [5])),
-        ("elsewhere-1", """{"Shard":4}""", new Elsewhere(4)),
-        ("arrived-1", """{"From":3,"After":17}""", new SlicesArrived(3, 17)),
+        ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardWeight(1, 2, 3, 4, default)),
+        ("where-is-1", """{"Slice":5}""", new WhereIs(5)),
+        ("elsewhere-1", """{"Shard":4,"IsQuery":true}""", new Elsewhere(4, true)),
+        ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{VerdictJson}},"Next":2}""", new Give(Handover, Verdict, 2)),
+        ("giving-1", $$"""{"Open":{{LegJson}},"Slices":[5]}""", new Giving(Leg, [5])),
+        ("read-cargo-1", $$"""{"Leg":{{LegJson}},"Mark":1,"Offset":2,"MostBytes":3}""", new ReadCargo(Leg, 1, 2, 3)),
+        ("piece-1", PieceJson, Piece),
+        ("refuse-leg-1", $$"""{"Leg":{{LegJson}},"Why":"no"}""", new RefuseLeg(Leg, "no")),
+        ("receipt-1", $$"""{"Bytes":0,"Verdict":{{VerdictJson}}}""", new Receipt(0, Verdict)),
+        (
+            "holdings-1",
+            $$$"""{"Come":{"5":{"Index":1,"Ticks":-2,"Trail":[{"Shard":3,"Offset":4}]}},"Gone":{"5":0},"Leaving":{"Id":{{{LegJson}}},"To":4,"Slices":{},"Timers":[{"Key":"k","LeftTicks":1,"IntervalTicks":2,"Command":""}],"Calls":["AQ=="]},"Closed":8,"Arriving":[{{{PieceJson}}}],"Decided":{{{VerdictJson}}}}""",
+            new Holdings
+            {
+                Come = Of(new SlicePast(1, -2, [new FeedPlace(3, 4)])),
+                Gone = Of(0),
+                Leaving = new Leg(Leg, 4, Holdings.Untouched.Come, [new HaltedTimer("k", 1, 2, default)], [[1]]),
+                Closed = 8,
+                Arriving = [Piece],
+                Decided = Verdict,
+            }),
+        (
+            "state-1",
+            $$$"""{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[{"Number":3,"Members":[],"Joining":null,"Leaving":null,"HasMoved":false,"IsUnused":true}],"Slices":[],"FoundedWith":2},"Terms":null,"Growth":{"Limits":{{{LimitsJson}}},"Able":["n1"],"Loads":{"5":{{{LoadJson}}}},"SmallSince":{"5":"00:00:00"},"LastHandover":9,"LastShard":3}}""",
+            new PlanState(new RegionPlan { FoundedWith = 2, Groups = [new RegionGroup(3, []) { IsUnused = true }] }, null)
+            {
+                Growth = new GrowthState(new GrowthSettings()) { Able = ["n1"], Loads = Of(Load), SmallSince = Of(TimeSpan.Zero), LastHandover = 9, LastShard = 3 },
+            }),
     ];
 
     [Fact]
@@ -79,4 +118,18 @@ public sealed class StoredPlanRules
     [InlineData("enlist-9", "{}")]
     public void What_makes_no_sense_is_refused_by_the_exception_that_harms_no_connection(string manifest, string json) =>
         Assert.Throws<SerializationException>(() => _serializer.FromBinary(Encoding.UTF8.GetBytes(json), manifest));
+
+    [Fact]
+    public void Nor_does_that_of_a_cargo()
+    {
+        var leg = """{"Id":{"Handover":9,"Index":70},"To":4,"Slices":{},"Timers":[],"Calls":[]}"""u8;
+        byte[] bytes = [8, 2, 18, (byte)leg.Length, .. leg, 26, 8, 10, 6, 10, 1, (byte)'a', 18, 1, 7, 34, 1, 3];
+
+        var cargo = Cargo.Read(bytes);
+
+        Assert.Equal((2, Leg, "a", 1), (cargo.Version, cargo.Leg.Id, cargo.Aggregates.Aggregates.Single().Id, cargo.Sessions.Length));
+        Assert.Equal(bytes, cargo.Write());
+    }
+
+    private static ImmutableSortedDictionary<int, T> Of<T>(T value) => ImmutableSortedDictionary<int, T>.Empty.Add(5, value);
 }

@@ -1,3 +1,5 @@
+using Akka.Smr.StateMachines;
+
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 internal sealed record Add(int Number);
@@ -7,6 +9,11 @@ internal sealed record Added(int Number);
 internal sealed record GetHistory;
 
 internal sealed record Deny(string Why);
+
+/// <summary>After so many seconds the outside is asked for a number.</summary>
+internal sealed record FetchLater(int Seconds);
+
+internal sealed record Fetch(string For);
 
 /// <summary>What an aggregate was told, in order.</summary>
 internal sealed record History(IReadOnlyList<int> Numbers);
@@ -19,6 +26,18 @@ internal sealed class Ledger : Aggregate<History>
     {
         Command<Add>((_, add) => Persist(new Added(add.Number)).Reply(state => state.Numbers.Count));
         Command<Deny>((_, deny) => Refuse(deny.Why));
+        Command<FetchLater>((_, later) =>
+        {
+            Timers.StartSingleTimer("fetch", new Fetch(Id), TimeSpan.FromSeconds(later.Seconds));
+            return Reply(0);
+        });
+        Command<Fetch>((_, fetch) =>
+        {
+            Effects.Run(fetch);
+            return Reply(null);
+        });
+        Command<EffectGivenUp>((_, _) => Reply(null));
+        Tag<Added>(added => added.Number % 2 == 0 ? ["even"] : []);
         Event<Added>((state, added) => new History([.. state.Numbers, added.Number]));
         Query<GetHistory>(state => state);
     }

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Placement;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
@@ -27,6 +28,28 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
             first.Concat(rest).GroupBy(read => read.Happened.AggregateId),
             aggregate => Assert.Equal([1, 2, 3], aggregate.Select(read => read.Happened.Sequence)));
         Assert.Equal(Aggregates, rest.Select(read => read.Happened.AggregateId).Distinct().Count());
+    }
+
+    [Fact]
+    public async Task Those_of_an_aggregate_that_goes_to_and_fro_keep_their_order_by_id_and_by_tag()
+    {
+        var (smr, slice) = (Smr.Get(_nodes.System("n4")), Slices.Of("moved"));
+        using var materializer = _nodes.System("n4").Materializer();
+        var following = Numbers(smr.AggregateEventsById(RegionNodes.Region, "moved"), 6);
+        for (var number = 1; number <= 6; number++)
+        {
+            await _nodes.Ask<int>("n4", "moved", new Add(number));
+            var shard = (await _nodes.Plan("n1")).Slices[slice];
+            Assert.Null((await smr.Region(RegionNodes.Region).Merge(shard, into: shard == 1 ? 2 : 1)).Detail);
+            await _nodes.Until("n1", plan => !plan.IsMoving && plan.Slices[slice] != shard);
+        }
+
+        Assert.Equal([1, 2, 3, 4, 5, 6], await following);
+        Assert.Equal([1, 2, 3, 4, 5, 6], await Numbers(smr.AggregateEventsById(RegionNodes.Region, "moved"), 6));
+        Assert.Equal([2, 4, 6], await Numbers(smr.AggregateEventsByTag(RegionNodes.Region, "even").Where(read => read.Happened.AggregateId == "moved"), 3));
+
+        async Task<IEnumerable<int>> Numbers(Source<RegionEvent, NotUsed> events, int count) =>
+            await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(5 * RegionNodes.Patience);
     }
 
     [Fact]

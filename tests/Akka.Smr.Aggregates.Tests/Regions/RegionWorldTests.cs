@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Cluster.Sharding;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -16,7 +14,7 @@ public sealed class RegionWorldTests
         get
         {
             var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_SEED") ?? "1");
-            var count = int.Parse(Environment.GetEnvironmentVariable("SMR_SEEDS") ?? "1");
+            var count = int.Parse(Environment.GetEnvironmentVariable("SMR_SEEDS") ?? "3");
             var seeds = new TheoryData<ulong>();
             for (var number = 0; number < count; number++)
                 seeds.Add(first + (ulong)number);
@@ -58,7 +56,7 @@ public sealed class RegionWorldTests
         region.Kill("n1");
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        Judge(world, region, writers);
+        Assert.All(writers, writer => writer.Judge());
     });
 
     [Fact]
@@ -82,28 +80,6 @@ public sealed class RegionWorldTests
         region.Kill("n1");
         var before = writers[0].Written;
         world.RunUntil(() => writers[0].Written > before + 5, Long);
-        Judge(world, region, writers);
+        Assert.All(writers, writer => writer.Judge());
     });
-
-    /// <summary>Every number was answered and is there once, and in order.</summary>
-    private static void Judge(SimulatedWorld world, SimulatedRegion region, Writer[] writers)
-    {
-        foreach (var writer in writers)
-            writer.IsStopping = true;
-        world.RunUntil(() => Array.TrueForAll(writers, writer => writer.HasStopped), Long);
-        foreach (var writer in writers)
-        {
-            Assert.Null(writer.Fault);
-            Assert.InRange(writer.Written, 20, int.MaxValue);
-            Assert.Equal(Enumerable.Range(1, writer.Written), Read(writer.Id).Numbers);
-        }
-
-        History Read(string id)
-        {
-            object? answer = null;
-            region.Tell(region.Refs[0].Node, new ShardingEnvelope(id, new GetHistory()), found => answer = found);
-            world.RunUntil(() => answer is not null, Long);
-            return answer as History ?? throw ((Status.Failure)answer!).Cause;
-        }
-    }
 }

@@ -21,6 +21,12 @@ public sealed class SettingsTests
     [InlineData("away-after = 7 m", "AwayAfter = 00:07:00")]
     [InlineData("replace-after = 7 h", "ReplaceAfter = 07:00:00")]
     [InlineData("awake-aggregates = 7", "AwakeAggregates = 7")]
+    [InlineData("growth.weigh-interval = 7 s", "WeighInterval = 00:00:07")]
+    [InlineData("growth.split-above-bytes = 7 KiB", "SplitAboveBytes = 7168")]
+    [InlineData("growth.split-above-commands = 7", "SplitAboveCommands = 7")]
+    [InlineData("growth.merge-after = 7 h", "MergeAfter = 07:00:00")]
+    [InlineData("growth.min-shards = 7", "MinShards = 7, MaxShards = 256")]
+    [InlineData("growth.max-shards = 7", "MaxShards = 7")]
     [InlineData("group.retry-interval = 7 ms", "RetryInterval = 00:00:00.0070000")]
     [InlineData("group.raft.sleep-after = 7 m", "SleepAfter = 00:07:00")]
     public void Every_key_is_read_for_one_region_and_for_all(string line, string expected)
@@ -36,6 +42,7 @@ public sealed class SettingsTests
 
     [Theory]
     [InlineData("shard = 7", "akka.smr.regions.orders.shard is no setting. Did you mean shards?")]
+    [InlineData("growth.max-shard = 7", "akka.smr.regions.orders.growth.max-shard is no setting.")]
     [InlineData("group.rad = 7", "akka.smr.regions.orders.group.rad is no setting.")]
     [InlineData("group.members = []", "akka.smr.regions.orders.group.members is no setting: a region knows by itself")]
     [InlineData("shards = many", "akka.smr.regions.orders.shards = \"many\" is not a whole number")]
@@ -56,6 +63,12 @@ public sealed class SettingsTests
     [InlineData("away-after", "away-after = 1 s")]
     [InlineData("replace-after", "replace-after = 1 s")]
     [InlineData("awake-aggregates", "awake-aggregates = 0")]
+    [InlineData("growth.weigh-interval", "growth.weigh-interval = 1 ms")]
+    [InlineData("growth.split-above-bytes", "growth.split-above-bytes = 2000 GiB")]
+    [InlineData("growth.split-above-commands", "growth.split-above-commands = -1")]
+    [InlineData("growth.merge-after", "growth.merge-after = 31 d")]
+    [InlineData("growth.min-shards", "growth.min-shards = 257")]
+    [InlineData("growth.max-shards", "growth.max-shards = 0")]
     [InlineData("group.raft.heartbeat-interval", "group.raft.heartbeat-interval = 1 ms")]
     public async Task A_value_out_of_range_is_refused_when_the_region_starts(string key, string line)
     {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
@@ -16,22 +17,27 @@ internal sealed class SimulatedRegion
     private readonly SortedDictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
     private (string Node, TimeSpan Until)? _restarting;
 
-    public SimulatedRegion(SimulatedWorld world, int nodes)
+    public SimulatedRegion(SimulatedWorld world, int nodes, string more = "")
     {
         (_world, _chance) = (world, world.RandomOf("region"));
         Nodes = [.. Enumerable.Range(1, nodes).Select(static number => $"n{number}")];
         foreach (var node in Nodes)
-            world.AddNode(node, ConfigurationOf(node));
+            world.AddNode(node, ConfigurationOf(node, more));
     }
 
     public IReadOnlyList<string> Nodes { get; }
 
     /// <summary>The nodes that run, and the region's ref on each.</summary>
-    public IReadOnlyList<(string Node, IActorRef Region)> Refs => [.. _refs.Select(pair => (pair.Key, pair.Value))];
+    public IReadOnlyList<(string Node, IActorRef Region)> Refs => [.. _refs.Where(pair => _world[pair.Key].State == NodeState.Running).Select(pair => (pair.Key, pair.Value))];
+
+    /// <summary>Every attempt at a call to the outside.</summary>
+    public List<EffectCall> Calls { get; } = [];
 
     /// <summary>Starts a node with what it has stored, or with an empty disk.</summary>
     public void Start(string node, bool wiped = false) =>
-        _refs[node] = Smr.Get(_world[node].Restart(wiped)).StartAggregates(Name, Props.Create<Ledger>());
+        _refs[node] = Smr.Get(_world[node].Restart(wiped)).StartAggregates(Name, Props.Create<Ledger>(), effects: Props.Create(() => new SlowOutside(Calls)));
+
+    public void StartProxy(string node) => _refs[node] = Smr.Get(_world[node].Restart()).StartAggregatesProxy(Name);
 
     public void Kill(string node)
     {
@@ -42,12 +48,14 @@ internal sealed class SimulatedRegion
     /// <summary>Whether nodes are killed by chance, one at a time, and come back with what they have stored.</summary>
     public bool HasTroubles { get; set; }
 
+    public RegionClient Operator(string node) => Smr.Get(_world[node].System).Region(Name);
+
     /// <summary>Lets an operator do something on any node that runs, until it is done.</summary>
-    public RegionPlan Order(Func<RegionClient, Task<SmrResult<RegionPlan>>> order)
+    public T Order<T>(Func<RegionClient, Task<SmrResult<T>>> order)
     {
         while (true)
         {
-            var answer = _world.RunUntil(order(Smr.Get(_world[Refs[0].Node].System).Region(Name)), TimeSpan.FromMinutes(1));
+            var answer = _world.RunUntil(order(Operator(Refs[0].Node)), TimeSpan.FromMinutes(1));
             if (answer.IsDone)
                 return answer.Value!;
             if (answer.Outcome == SmrOutcome.Failed)
@@ -65,7 +73,7 @@ internal sealed class SimulatedRegion
             if (isRight(plan))
                 return plan;
             if (_world.Now > end)
-                throw new TimeoutException($"Seed {_world.Seed}: the plan is still {string.Join("; ", plan.Groups.Select(Describe))}.");
+                throw new TimeoutException($"Seed {_world.Seed}: the plan is still {string.Join("; ", plan.Groups.Select(Describe))}; {string.Join("; ", plan.Handovers)}.");
             RunFor(TimeSpan.FromMilliseconds(500));
         }
     }
@@ -102,9 +110,18 @@ internal sealed class SimulatedRegion
     public void Tell(string node, object message, Action<object> answered) =>
         _refs[node].Tell(message, _world[node].System.ActorOf(Props.Create(() => new Caller(answered))));
 
+    /// <summary>Asks an aggregate through a node, the first that runs unless one is named, and lets the world run until it has answered.</summary>
+    public T Ask<T>(string id, object message, string? node = null)
+    {
+        object? answer = null;
+        Tell(node ?? Refs[0].Node, new ShardingEnvelope(id, message), found => answer = found);
+        _world.RunUntil(() => answer is not null, TimeSpan.FromMinutes(1));
+        return answer is Status.Failure failure ? throw failure.Cause : (T)answer!;
+    }
+
     private static string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}";
 
-    private Config ConfigurationOf(string node) => ConfigurationFactory.ParseString($$"""
+    private Config ConfigurationOf(string node, string more) => ConfigurationFactory.ParseString($$"""
         akka {
           actor.provider = remote
           remote {
@@ -125,10 +142,20 @@ internal sealed class SimulatedRegion
               beacon-interval = 1 s
               away-after = 4 s
               replace-after = 15 s
+              {{more}}
             }
           }
         }
         """);
+
+    private sealed class SlowOutside(List<EffectCall> calls) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            calls.Add((EffectCall)message);
+            Context.System.Scheduler.ScheduleTellOnce(TimeSpan.FromSeconds(3), Sender, new Add(7), Self);
+        }
+    }
 
     private sealed class Caller(Action<object> answered) : UntypedActor
     {
@@ -137,66 +164,5 @@ internal sealed class SimulatedRegion
             answered(message);
             Context.Stop(Self);
         }
-    }
-}
-
-/// <summary>
-/// Tells one aggregate 1, 2, 3 and so on, each in a session and again through another node until it is answered: so in the end the aggregate knows each number once, and in order.
-/// </summary>
-internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, string id)
-{
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
-
-    private readonly SeededRandom _chance = world.RandomOf(id);
-    private long _attempt;
-
-    public string Id => id;
-
-    /// <summary>How many numbers were answered.</summary>
-    public int Written { get; private set; }
-
-    public bool IsStopping { get; set; }
-
-    public bool HasStopped { get; private set; }
-
-    /// <summary>What can't be; null for nothing.</summary>
-    public string? Fault { get; private set; }
-
-    public void Send()
-    {
-        var attempt = ++_attempt;
-        if (IsStopping)
-        {
-            HasStopped = true;
-            return;
-        }
-
-        var number = Written + 1;
-        var (node, _) = _chance.Pick(region.Refs);
-        region.Tell(node, new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)), answer => OnAnswer(attempt, number, answer));
-        world.After(Patience, $"{id} waits", () =>
-        {
-            if (attempt == _attempt)
-                Send();
-        });
-    }
-
-    private void OnAnswer(long attempt, int number, object answer)
-    {
-        if (attempt != _attempt)
-            return;
-        if (answer is int count)
-        {
-            if (count != number)
-                Fault ??= $"{id} has {count} numbers after {number}.";
-            Written = number;
-        }
-        else if (answer is not Status.Failure { Cause: SmrRejectedException or SmrUnknownOutcomeException { Reason: UnknownReason.TimedOut } })
-        {
-            Fault ??= $"{id} has answered {number} with {answer}.";
-        }
-
-        _attempt++;
-        world.After(_chance.Next(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(400)), $"{id} goes on", Send);
     }
 }

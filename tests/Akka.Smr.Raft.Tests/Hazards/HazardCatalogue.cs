@@ -88,7 +88,7 @@ internal static class HazardCatalogue
         ("72", "session ids and indexes given out again after a restore"),
         ("73", "whoever has heard a leader takes its state for recent"),
         ("74", "a node that lives is taken for a leader that leads"),
-        ("75", "leader dies while only the witness has the newest log"),
+        ("75", "merge that failed once loses data in the next; leader dies while only the witness has the newest log"),
         ("76", "a lease said to be had before it was written, or refused because its keeper was slow"),
         ("77", "watch that misses what was compacted while it was away"),
         ("78", "a probe kills who recovers slowly, or a pod waits for a readiness that needs it"),

@@ -1,0 +1,51 @@
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Shards;
+
+/// <content>Aggregates that come from other shards, and go to them.</content>
+internal sealed partial class ShardActor
+{
+    private const int BytesOfSession = 256;
+
+    private readonly SliceKeeper _slices;
+
+    // Of the aggregate whose turn it is.
+    private SlicePast _past = SlicePast.None;
+    private long _commands;
+
+    /// <summary>Nothing for a shard that has had no handover: its snapshot and digest are those of replicas that know of none.</summary>
+    private Holdings[] Moved => ReferenceEquals(_slices.Holdings, Holdings.Untouched) ? [] : [_slices.Holdings];
+
+    // Before the aggregate's handlers: a proxy goes by the first type that fits, and an aggregate may handle any object.
+    private void DeclareHandovers()
+    {
+        Definition.Redirect = payload => CarrierCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null;
+        DeclareOwn<Give>(_slices.Give);
+        DeclareOwn<CargoPiece>(_slices.Take);
+        DeclareOwn<RefuseLeg>(_slices.Refuse);
+        DeclareOwn<WhereIs>(question => new Elsewhere(_slices.ShardOf(question.Slice)));
+        Definition.Add(new Handler<ReadCargo>(_slices.Read, isQuery: true));
+        Definition.Add(new Handler<WeighShard>(_ => Weigh(), isQuery: true));
+    }
+
+    private Elsewhere? Redirect(int slice) => _slices.Serves(slice) ? null : new Elsewhere(_slices.ShardOf(slice));
+
+    /// <summary>Has index and time be those of an aggregate. Returns the reply for one that is not served here.</summary>
+    private Elsewhere? Enter(string id)
+    {
+        var slice = Slices.Of(id);
+        _past = _slices.PastOf(slice);
+        Apply.Shift = (_past.Index, _past.Ticks);
+        return Redirect(slice);
+    }
+
+    private ShardWeight Weigh()
+    {
+        var sessions = Definition.Runner!.Sessions;
+        var bytes = _store.Weigh() + sessions.ReplyBytes + ((long)sessions.Count * BytesOfSession);
+        return new ShardWeight(Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands, Apply.ClusterTime);
+    }
+}

@@ -1,0 +1,149 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Raft.Tests;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Handovers;
+
+/// <summary>
+/// Slices go to and fro between three shards while clients write. Several errands run at once, those of ended handovers too; they fail and close by chance, their
+/// answers are lost, whatever was said comes again later, and shards start anew from snapshots.
+/// </summary>
+[Collection(nameof(OneSystem))]
+public sealed class HandoverProperties(OneSystem one)
+{
+    private static readonly string[] Ids = ["a", "b", "c", "d", "e", "f"];
+
+    private readonly LoggedShard[] _shards = [.. Enumerable.Range(1, 3).Select(number => new LoggedShard(one.System, Props.Create<Account>(), number))];
+    private readonly List<RegionEvent>[] _feeds = [[], [], []];
+    private readonly Dictionary<int, int> _plan = Ids.ToDictionary(id => Slices.Of(id), _ => 1);
+    private readonly Dictionary<string, int> _written = Ids.ToDictionary(id => id, _ => 0);
+    private readonly List<(int Shard, object Question)> _said = [];
+    private readonly List<Errand> _errands = [];
+    private RegionHandover _handover = new(0, 1, 2, []);
+    private int _moved;
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    [Hazard(75)]
+    public void No_slice_is_served_twice_and_each_aggregate_has_one_history(int seed)
+    {
+        var chance = new Random(seed);
+        Begin(chance);
+        for (var step = 0; _handover.Number < 25; step++)
+        {
+            Assert.InRange(step, 0, 50_000);
+            Step(chance);
+            Assert.All(_plan.Keys, slice => Assert.InRange(Servers(slice).Count, 0, 1));
+        }
+
+        Assert.InRange(_moved, 10, int.MaxValue);
+        Assert.All(Ids, id => Assert.Equal(_written[id], _shards[_plan[Slices.Of(id)] - 1].Ask(id, new GetBalance())));
+        var events = Weave(chance).ToLookup(read => read.Happened.AggregateId, read => (int)read.Happened.Sequence);
+        Assert.All(Ids, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id]));
+    }
+
+    private static T Pick<T>(Random chance, IReadOnlyList<T> all) => all[chance.Next(all.Count)];
+
+    private List<int> Servers(int slice) => [.. _shards.Where(shard => shard.Tell(new WhereIs(slice)) is Elsewhere said && said.Shard == shard.Number).Select(shard => shard.Number)];
+
+    private void Step(Random chance)
+    {
+        var errand = Pick(chance, _errands);
+        switch (chance.Next(100))
+        {
+            case < 20:
+                Write(Pick(chance, _shards), Pick(chance, Ids));
+                break;
+            case < 32 when _said.Count > 0:
+                var (shard, question) = _said[^(1 + chance.Next(Math.Min(_said.Count, chance.Next(2) == 0 ? 20 : 500)))];
+                _shards[shard - 1].Tell(question);
+                break;
+            case < 34:
+                Pick(chance, _shards).Restart();
+                break;
+            case < 37 when _errands.Count < 3:
+                _errands.Add(new Errand(_handover, pieceBytes: 300 + chance.Next(3000)));
+                break;
+            case 37:
+                errand.Close();
+                break;
+            case 38 or 39:
+                _said.Add(errand.Next);
+                errand.Fail("By chance.");
+                break;
+            default:
+                Carry(errand, chance);
+                break;
+        }
+    }
+
+    /// <summary>The last command again, and the next one.</summary>
+    private void Write(LoggedShard shard, string id)
+    {
+        for (var (number, last) = (Math.Max(1, _written[id]), _written[id] + 1); number <= last; number++)
+        {
+            var reply = shard.Run(id, new Deposit(1), "writer", number);
+            if (reply is Elsewhere)
+                return;
+            Assert.Equal(_written[id] = number, reply);
+        }
+
+        var feed = _feeds[shard.Number - 1];
+        feed.Add(new RegionEvent(shard.Number, feed.Count + 1, shard.Lone.TakeEvents().Single()));
+    }
+
+    private void Carry(Errand errand, Random chance)
+    {
+        _said.Add(errand.Next);
+        var reply = _shards[errand.Next.Shard - 1].Tell(errand.Next.Question);
+        Assert.Null(reply as Exception);
+        if (chance.Next(10) > 0)
+            errand.Hear(reply);
+        if (errand.Outcome is not { } outcome)
+            return;
+        _errands.Remove(errand);
+        if (outcome.Number != _handover.Number)
+            return;
+        foreach (var slice in outcome.Slices)
+            _plan[slice] = _handover.To;
+        _moved += outcome.Slices.Count;
+        Assert.All(_plan, slice => Assert.Equal([slice.Value], Servers(slice.Key)));
+        Begin(chance);
+    }
+
+    private void Begin(Random chance)
+    {
+        var from = _plan[Slices.Of(Pick(chance, Ids))];
+        _handover = new RegionHandover(_handover.Number + 1, from, 1 + ((from + chance.Next(2)) % 3), [.. _plan.Keys.Where(slice => _plan[slice] == from && chance.Next(4) > 0).Order()]);
+        _errands.Add(new Errand(_handover, pieceBytes: 1000));
+    }
+
+    /// <summary>Reads the feeds at any speeds, and now and then begins anew from the places that it has kept.</summary>
+    private List<RegionEvent> Weave(Random chance)
+    {
+        var told = new List<RegionEvent>();
+        while (told.Count < _feeds.Sum(feed => feed.Count))
+        {
+            var (weaver, before) = (new FeedWeaver(_shards.ToDictionary(shard => shard.Number, shard => (long)Passed(shard.Number))), told.Count);
+            var pages = new FeedPage?[_feeds.Length];
+            for (var turn = 0; turn < 50; turn++)
+            {
+                var feed = chance.Next(_feeds.Length);
+                if (pages[feed] is not { Passed.Task.IsCompleted: false })
+                    told.AddRange(weaver.Add(pages[feed] = _feeds[feed].Skip(Passed(feed + 1)).Take(1 + chance.Next(3)).Aggregate(new FeedPage(), (page, next) => page.With(next))));
+            }
+
+            Assert.NotEqual(before, told.Count);
+        }
+
+        return told;
+
+        int Passed(int shard) => told.Count(read => read.Shard == shard);
+    }
+}

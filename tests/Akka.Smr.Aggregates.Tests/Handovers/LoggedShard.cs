@@ -1,0 +1,118 @@
+using System.Buffers;
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Agendas;
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.Outside;
+using Akka.Smr.Protocol;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Serialization;
+using Akka.Smr.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Handovers;
+
+/// <summary>A shard of a region that began with one, given entries as a replica gives them: with sessions, timers and answers from outside.</summary>
+internal sealed class LoggedShard
+{
+    private readonly ActorSystem _system;
+    private readonly Func<LoneShard> _make;
+    private EntryRunner _runner;
+
+    public LoggedShard(ActorSystem system, Props aggregate, int number)
+    {
+        (_system, Number) = (system, number);
+        _make = () => new LoneShard(system, aggregate, new ShardOptions { Number = number, MostAwake = 3 });
+        (Lone, _runner) = Start();
+    }
+
+    public int Number { get; }
+
+    public LoneShard Lone { get; private set; }
+
+    public TimeSpan Time { get; set; }
+
+    public SessionTable Sessions => _runner.Sessions;
+
+    /// <summary>The open calls, each with the key that the outside is told.</summary>
+    public IReadOnlyList<(Origin Origin, AggregateCall Call, string Key)> Calls =>
+    [
+        .. from open in Lone.Agenda.Calls
+           let call = (AggregateCall)UserPayload.Decode(_system.Serialization, open.Message)!
+           select (open.Origin, call, call.Key.Length > 0 ? call.Key : CallKeys.Of(CallKeys.PrefixOf(_runner.Group), open.Origin)),
+    ];
+
+    /// <summary>Gives the reply; for a failure its sentence in an exception, and for anything else its kind.</summary>
+    public object? Tell(object message) => message is ReadCargo or WeighShard or AggregateQuery
+        ? Read(Lone.Copy.Commands.Query(Lone.Encode(message), _runner.Position))
+        : Apply(EntryKind.VettedCommand, Lone.Encode(message));
+
+    public object? Run(string id, object command) => Tell(new AggregateCommand(id, command));
+
+    public object? Ask(string id, object query) => Tell(new AggregateQuery(id, query));
+
+    /// <summary>In a caller's session.</summary>
+    public object? Run(string id, object command, string session, long sequence) => Apply(EntryKind.VettedSessionCommand, Named(id, command, session, sequence));
+
+    /// <summary>In a proxy's session.</summary>
+    public object? Run(string id, object command, long session, long sequence) =>
+        Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode());
+
+    public object? Recall(string id, object command, string session, long sequence) => _runner.Recall(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
+
+    public long OpenSession()
+    {
+        Apply(EntryKind.OpenSession, []);
+        return _runner.Position.At.Index.Value;
+    }
+
+    /// <summary>Gives the reply of the first timer that is due then; null if none is.</summary>
+    public object? Pass(double seconds)
+    {
+        Time += TimeSpan.FromSeconds(seconds);
+        return Apply(EntryKind.TimeDue, []);
+    }
+
+    public void Answer((Origin Origin, AggregateCall Call, string Key) open, object answer) =>
+        Apply(EntryKind.EffectAnswer, CallAnswer.Encode(open.Origin, Lone.Encode(new AggregateAnswer(open.Call.Id, answer, open.Call.Born))));
+
+    /// <summary>Goes on as another replica would that has nothing but a snapshot.</summary>
+    public void Restart()
+    {
+        var (sessions, agenda) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var (parts, digest, before) = (Lone.Save(), Lone.Digest(), _runner);
+        before.Sessions.Save(sessions);
+        before.Agenda.Save(agenda);
+        (Lone, _runner) = Start();
+        Lone.Load(parts);
+        _runner.Restore(before.Position, SessionTable.Load(sessions.WrittenSpan, new SessionOptions()), before.Chain.Saved, agenda.WrittenMemory);
+        Lone.TakeEvents();
+        Assert.Equal(digest, Lone.Digest());
+    }
+
+    private byte[] Named(string id, object command, string session, long sequence) =>
+        new SessionCommand(0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode();
+
+    private (LoneShard, EntryRunner) Start()
+    {
+        var lone = _make();
+        var runner = new EntryRunner(lone.Versions, new SessionOptions()) { TakePart = _ => default, Group = new GroupId(Guid.Empty, Number) };
+        lone.Versions.RunBy(runner);
+        return (lone, runner);
+    }
+
+    private object? Apply(EntryKind kind, byte[] payload) =>
+        Read(_runner.Run(new Entry(new EntryId(_runner.Position.At.Index.Next, new Term(1)), kind, Time.Ticks, 0, payload)));
+
+    private object? Read(in Outcome outcome) => outcome.Kind switch
+    {
+        ReplyKind.Done => UserPayload.Decode(_system.Serialization, outcome.Payload),
+        ReplyKind.Failed => new InvalidOperationException(Encoding.UTF8.GetString(outcome.Payload.Span)),
+        var other => other,
+    };
+}

@@ -1,0 +1,174 @@
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Raft.Tests;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Placement;
+
+/// <summary>When shards split and merge, and what the plan makes of it.</summary>
+public sealed class ReshapingRules
+{
+    private GrowthSettings _limits = new() { SplitAboveBytes = 1000, SplitAboveCommands = 100, MergeAfter = TimeSpan.FromMinutes(10) };
+    private TimeSpan _now;
+    private PlanState _state = new(
+        PlacementRules.Found(PlacementRules.Nodes(3), shards: 2, replicas: 3),
+        new RegionTerms(3, 2, 3) { Moves = 2, AwayAfter = TimeSpan.FromDays(1), GoneAfter = TimeSpan.FromDays(3) });
+
+    private Reshaping Rules => new(_state, _now);
+
+    private int[] Sizes => [.. _state.Plan.Groups.Skip(1).Select(group => _state.Plan.SlicesOf(group.Number).Count)];
+
+    [Theory]
+    [InlineData(1001, 0, new[] { 256, 512, 256 })]
+    [InlineData(0, 101, new[] { 256, 512, 256 })]
+    [InlineData(1000, 100, new[] { 512, 512 })]
+    public void One_that_is_too_large_or_too_busy_splits_once(long bytes, long commands, int[] sizes)
+    {
+        var load = Load(1, bytes, commands);
+        Report(load);
+        Settle();
+        Report(load);
+        Settle();
+
+        Assert.Equal(sizes, Sizes);
+        Assert.Equal(2, _state.Plan.FirstShards);
+    }
+
+    [Fact]
+    public void Splits_that_have_begun_count_for_the_most_shards_and_the_fullest_goes_first()
+    {
+        _limits = _limits with { MaxShards = 3 };
+        Report(Load(1, 2000), Load(2, 3000));
+        Settle();
+
+        Assert.Equal([512, 256, 256], Sizes);
+    }
+
+    [Fact]
+    public void Those_that_were_small_for_long_merge_and_the_empty_one_serves_the_next_split()
+    {
+        Report(Load(1, 2000));
+        Settle();
+        foreach (var bytes in new[] { 10, 250, 10, 10, 10 })
+        {
+            Assert.Null(Rules.Next());
+            _now += TimeSpan.FromMinutes(6);
+            Report(Load(1, bytes), Load(2, bytes), Load(3, 5));
+        }
+
+        Settle();
+        Assert.Equal([512, 512, 0], Sizes);
+        Report(Load(1, 0), Load(2, 0));
+        _now += TimeSpan.FromHours(1);
+        Assert.Null(Rules.Next());
+
+        Report(Load(2, 2000));
+        Settle();
+        Assert.Equal([512, 256, 256], Sizes);
+    }
+
+    [Fact]
+    public void Limits_of_zero_are_none()
+    {
+        _limits = new GrowthSettings { SplitAboveBytes = 0, SplitAboveCommands = 0, MergeAfter = TimeSpan.Zero, MinShards = 1 };
+        Report(Load(1, 1L << 40, 1_000_000), Load(2, 0));
+
+        Assert.Null(Rules.Next());
+    }
+
+    [Fact]
+    public void Nothing_begins_by_itself_while_the_plan_is_held_or_a_member_is_away()
+    {
+        Report(Load(1, 2000));
+        Assert.Null(new Reshaping(_state with { Plan = _state.Plan with { IsHeld = true } }, _now).Next());
+        Silence("n2", days: 2);
+        Assert.Null(Rules.Next());
+        Assert.Equal("too few nodes are there for another shard", Rules.WhyNoSplit(1));
+    }
+
+    [Fact]
+    [Hazard(60)]
+    public void Nothing_begins_while_a_node_may_be_of_a_version_that_knows_no_handovers()
+    {
+        Report(Load(1, 2000));
+        _state = _state.Hear(new Enlist("old", "akka.tcp://shop@old:1", "", _state.Terms!, 0), _now);
+
+        Assert.Null(Rules.Next());
+        Assert.StartsWith("old has not weighed its shards yet", Rules.WhyNoMerge(1, 2), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_can_not_be_is_refused_with_its_reason()
+    {
+        Report();
+        Assert.Equal(["there is no shard 0", "there is no shard 3", "that is the same one"], [Rules.WhyNoSplit(0)!, Rules.WhyNoMerge(1, 3)!, Rules.WhyNoMerge(1, 1)!]);
+        _state = Rules.Merge(1, 2);
+        Assert.Equal("slices are on their way to or from shard 2 already", Rules.WhyNoSplit(2));
+        Settle();
+        Assert.Equal(["it has fewer than two slices", "it has no slices"], [Rules.WhyNoSplit(1)!, Rules.WhyNoMerge(1, 2)!]);
+    }
+
+    [Fact]
+    public void A_handover_goes_on_under_a_new_number_as_long_as_it_gets_somewhere()
+    {
+        Report();
+        _state = Rules.Merge(1, 2);
+        _state = Rules.End(new HandedOver(1, [0, 1]));
+        Assert.Equal([(2L, 510)], _state.Plan.Handovers.Select(handover => (handover.Number, handover.Slices.Count)));
+        Assert.Same(_state, Rules.End(new HandedOver(1, [0, 1, 2])));
+
+        _state = Rules.End(new HandedOver(2, []));
+
+        Assert.Empty(_state.Plan.Handovers);
+        Assert.Equal([510, 514], Sizes);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_shard_that_loses_a_member_is_forgotten_if_it_certainly_has_no_slice_and_its_number_is_never_used_again(bool hasTaken)
+    {
+        Report();
+        _state = Rules.Split(1);
+        Silence("n2", days: 4);
+        Assert.Same(_state, Rules.ForgetUnused());
+        _state = Rules.End(new HandedOver(1, hasTaken ? _state.Plan.Handovers[0].Slices : []));
+
+        _state = Rules.ForgetUnused();
+
+        Assert.Equal(hasTaken, _state.Plan.Find(3) is not null);
+        Silence("n2", days: 0);
+        Assert.Equal(4, Rules.Split(1).Plan.Handovers[0].To);
+    }
+
+    [Theory]
+    [InlineData(8, 1100, 1, 100L)]
+    [InlineData(8, 1100, 500, 2L)]
+    [InlineData(8, 50, 1, null)]
+    [InlineData(4, 1100, 1, null)]
+    public void A_replica_that_catches_up_or_starts_anew_is_not_taken_for_busy(int slices, long commands, int groupSeconds, long? expected) => Assert.Equal(
+        expected,
+        Scales.LoadOf(1, new ShardWeight(8, 0, 0, 100, default), new ShardWeight(slices, 0, 0, commands, TimeSpan.FromSeconds(groupSeconds)), TimeSpan.FromSeconds(10))?.Commands);
+
+    private ShardLoad Load(int shard, long bytes, long commands = 0) => new(shard, _state.Plan.SlicesOf(shard).Count, 1, bytes, commands);
+
+    private void Report(params ShardLoad[] loads)
+    {
+        foreach (var node in _state.Plan.Nodes)
+            _state = _state with { Growth = (_state.Growth ?? new GrowthState(_limits)).Hear(new Weighed(node.Name, _limits, loads), _state.Plan, _now) };
+    }
+
+    private void Silence(string name, int days) => _state = _state with
+    {
+        Plan = _state.Plan with { Nodes = [.. _state.Plan.Nodes.Select(node => node.Name == name ? node with { HeardAt = _now - TimeSpan.FromDays(days) } : node)] },
+    };
+
+    private void Settle()
+    {
+        while (Rules.Next() is { } next)
+            _state = next;
+        foreach (var handover in _state.Plan.Handovers)
+            _state = Rules.End(new HandedOver(handover.Number, handover.Slices));
+    }
+}

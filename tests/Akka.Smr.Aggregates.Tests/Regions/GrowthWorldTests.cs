@@ -1,0 +1,162 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Coordination.Tests.Nemesis;
+using Akka.Smr.Raft.Tests;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>Whole nodes in virtual time, whose shards split and merge while clients write.</summary>
+public sealed class GrowthWorldTests
+{
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+
+    [Theory]
+    [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    [Hazard(75)]
+    public void Each_aggregate_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var region = Begin(world, nodes: 4, "replace-after = 1 h, group { max-command-bytes = 8000, raft.snapshot-after-entries = 100, raft.trailing-entries = 20 }");
+        region.Start("n4");
+        string[] waiting = [.. Enumerable.Range(1, 40).Select(number => $"waits-{number}")];
+        foreach (var (place, id) in waiting.Index())
+            region.Ask<int>(id, new FetchLater(place));
+        var writers = Enumerable.Range(1, 4).Select(number => new Writer(world, region, $"order-{number}")).ToList();
+        var tellers = region.Nodes.Select(node => new Teller(world, region, node, $"told-{node}", TimeSpan.FromMilliseconds(400))).ToList();
+        writers.ForEach(writer => writer.Send());
+        tellers.ForEach(teller => teller.Send());
+
+        Rage(world, region);
+
+        tellers.ForEach(teller => teller.Stop());
+        region.Until(plan => !plan.IsMoving, Long);
+        writers.ForEach(writer => writer.Judge());
+        region.Until(_ => Array.TrueForAll(waiting, id => region.Ask<History>(id, new GetHistory()).Numbers.Count > 0), Long);
+        world.RunFor(TimeSpan.FromSeconds(8));
+        tellers.ForEach(teller => teller.Judge());
+        Assert.All(waiting, id => Assert.Equal([7], region.Ask<History>(id, new GetHistory()).Numbers));
+        Assert.All(region.Calls.GroupBy(call => call.Message, call => call.Key), keys => Assert.Single(keys.Distinct()));
+        foreach (var group in region.Order(region => region.Plan()).Groups)
+            Assert.All(group.Members, node => Assert.Null(world.RunUntil(Smr.Get(world[node].System).Status($"orders.{group.Number}"), Long).Fault));
+    });
+
+    [Fact]
+    public void Commands_keep_their_order_and_none_fails() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Begin(world, nodes: 4);
+        region.StartProxy("n4");
+        world.Network.All.Delay(Latency.LongTail(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(1)));
+        Teller[] tellers = [new(world, region, "n4", IdIn(300), TimeSpan.FromMilliseconds(4)), new(world, region, "n1", IdIn(511), TimeSpan.FromMilliseconds(4))];
+        Array.ForEach(tellers, teller => teller.Send());
+
+        region.Order(region => region.Split(1));
+        region.Until(plan => plan.SlicesOf(3).Count == 256, Long);
+        region.Order(region => region.Merge(3, 2));
+        region.Until(plan => plan.SlicesOf(2).Count == 768, Long);
+
+        Array.ForEach(tellers, teller => teller.Stop());
+        world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.All(tellers, teller => Assert.Equal(Enumerable.Range(1, teller.Told), teller.Judge()));
+    });
+
+    [Fact]
+    public void A_node_whose_plan_is_old_finds_a_new_shard_for_every_kind_of_query() => SimulatedWorld.Run(4, world =>
+    {
+        var region = Begin(world, nodes: 4, "beacon-interval = 20 s, away-after = 1 m, replace-after = 1 h");
+        object[] queries =
+        [
+            new GetHistory(), new SmrQuery(new GetHistory(), ReadConsistency.Local),
+            new SmrBoundedQuery(new GetHistory(), ReadBound.NoOlderThan(TimeSpan.FromSeconds(1))), new SmrBoundedQuery(new GetHistory(), ReadBound.AtLeast(100)),
+        ];
+        world.RunFor(TimeSpan.FromSeconds(10));
+        region.StartProxy("n4");
+        Assert.All(queries, (_, place) => region.Ask<int>(IdIn(300 + place), new Add(place), "n4"));
+
+        region.Order(region => region.Split(1));
+        region.Until(plan => plan.SlicesOf(3).Count == 256, Long);
+
+        Assert.All(queries, (query, place) => Assert.Equal([place], region.Ask<History>(IdIn(300 + place), query, "n4").Numbers));
+    });
+
+    [Fact]
+    public void A_busy_shard_splits_by_itself_merges_when_it_is_calm_and_is_weighed_in_its_sleep() => SimulatedWorld.Run(5, world =>
+    {
+        var region = Begin(world, nodes: 3, "group.raft.sleep-after = 3 s, growth { weigh-interval = 1 s, split-above-commands = 15, merge-after = 3 s }");
+        Teller[] tellers = [new(world, region, "n1", IdIn(100), TimeSpan.FromMilliseconds(100)), new(world, region, "n2", IdIn(400), TimeSpan.FromMilliseconds(100))];
+        Array.ForEach(tellers, teller => teller.Send());
+
+        region.Until(plan => plan.Slices[100] != plan.Slices[400], Long);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        var load = region.Order(region => region.Load());
+        Assert.Equal([(1, 256, 1L, true), (2, 512, 0L, false), (3, 256, 1L, true)], load.Shards.Select(shard => (shard.Shard, shard.Slices, shard.Aggregates, shard.Commands is > 7 and < 13)));
+
+        Array.ForEach(tellers, teller => teller.Stop());
+        var plan = region.Until(plan => plan.Slices.Distinct().Count() == 2, Long);
+        Assert.All(tellers, teller => Assert.Equal(Enumerable.Range(1, teller.Told), teller.Judge()));
+        world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.All(plan.Groups.Skip(1), group => Assert.True(world.RunUntil(Smr.Get(world["n1"].System).Status($"orders.{group.Number}"), Long).IsAsleep));
+    });
+
+    [Fact]
+    public void A_split_whose_new_shard_loses_a_founder_holds_nobody_up_and_can_be_made_again() => SimulatedWorld.Run(6, world =>
+    {
+        var region = Begin(world, nodes: 4);
+        var writer = new Writer(world, region, IdIn(300));
+        writer.Send();
+        region.Kill("n3");
+        Assert.Contains("n3", region.Order(region => region.Split(1)).Groups[3].Members);
+        region.Start("n4");
+
+        var plan = region.Until(plan => !plan.IsMoving && plan.Find("n3") is null, Long);
+        Assert.Equal([0, 1, 2], plan.Groups.Select(group => group.Number));
+        region.Order(region => region.Split(1));
+        region.Until(plan => plan.Slices[300] == 4, Long);
+
+        writer.Judge();
+        Assert.False(Smr.Get(world["n1"].System).HasReplica("orders.3"));
+    });
+
+    private static string IdIn(int slice) => Enumerable.Range(0, int.MaxValue).Select(number => $"id-{number}").First(id => Slices.Of(id) == slice);
+
+    private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more = "")
+    {
+        var region = new SimulatedRegion(world, nodes, more);
+        foreach (var node in region.Nodes.Take(3))
+            region.Start(node);
+        region.Until(plan => plan.IsFounded, Long);
+        world.RunFor(TimeSpan.FromSeconds(3));
+        return region;
+    }
+
+    /// <summary>Splits, moves and merges in turn. Troubles strike while each is under way, and the next is ordered whether it is over or not.</summary>
+    private static void Rage(SimulatedWorld world, SimulatedRegion region)
+    {
+        var chance = world.RandomOf("nemesis");
+        var turmoil = new Turmoil(world, node => region.Start(node.Name), () => chance.Pick(region.Nodes));
+        var layouts = new HashSet<string>();
+        for (var round = 0; round < 9 || layouts.Count < 5; round++)
+        {
+            Assert.InRange(round, 0, 100);
+            var plan = region.Order(region => region.Plan());
+            layouts.Add(string.Join(',', plan.Slices));
+            var (shard, hand) = (plan.Find(chance.Pick(plan.Slices))!, region.Operator(chance.Pick(region.Nodes)));
+            world.RunUntil(
+                (round % 3) switch
+                {
+                    0 => hand.Split(shard.Number),
+                    1 => hand.Move(shard.Number, chance.Pick(shard.Members), region.Nodes.Except(shard.Members).FirstOrDefault("n1")),
+                    _ => hand.Merge(shard.Number, chance.Pick([.. plan.Groups.Skip(1).Where(group => group != shard)]).Number),
+                },
+                Long);
+            for (var strike = 0; strike < 3; strike++)
+            {
+                world.RunFor(strike == 0 ? turmoil.Pause() / 20 : turmoil.Pause());
+                turmoil.Strike();
+            }
+
+            world.RunFor(turmoil.Pause());
+            turmoil.Heal();
+            world.RunFor(turmoil.Pause());
+        }
+    }
+}

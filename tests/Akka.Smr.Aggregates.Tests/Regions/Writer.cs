@@ -1,0 +1,77 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>
+/// Tells one aggregate 1, 2, 3 and so on, each in a session and again through another node until it is answered: so in the end the aggregate knows each number once, and in order.
+/// </summary>
+internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, string id)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
+
+    private readonly SeededRandom _chance = world.RandomOf(id);
+    private long _attempt;
+    private bool _isUnanswered;
+
+    /// <summary>How many numbers were answered.</summary>
+    public int Written { get; private set; }
+
+    public bool IsStopping { get; set; }
+
+    public bool HasStopped { get; private set; }
+
+    /// <summary>What can't be; null for nothing.</summary>
+    public string? Fault { get; private set; }
+
+    public void Send()
+    {
+        var attempt = ++_attempt;
+        if (IsStopping && !_isUnanswered)
+        {
+            HasStopped = true;
+            return;
+        }
+
+        _isUnanswered = true;
+        var number = Written + 1;
+        if (region.Refs.Count > 0)
+            region.Tell(_chance.Pick(region.Refs).Node, new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)), answer => OnAnswer(attempt, number, answer));
+        world.After(Patience, $"{id} waits", () =>
+        {
+            if (attempt == _attempt)
+                Send();
+        });
+    }
+
+    /// <summary>Stops. Every number was answered and is there once, and in order.</summary>
+    public void Judge()
+    {
+        IsStopping = true;
+        world.RunUntil(() => HasStopped || Fault is not null, TimeSpan.FromMinutes(5));
+        Assert.Null(Fault);
+        Assert.InRange(Written, 20, int.MaxValue);
+        Assert.Equal(Enumerable.Range(1, Written), region.Ask<History>(id, new GetHistory()).Numbers);
+    }
+
+    private void OnAnswer(long attempt, int number, object answer)
+    {
+        if (attempt != _attempt)
+            return;
+        if (answer is int count)
+        {
+            if (count != number)
+                Fault ??= $"{id} has {count} numbers after {number}.";
+            (Written, _isUnanswered) = (number, false);
+        }
+        else if (answer is not Status.Failure { Cause: SmrRejectedException or SmrUnknownOutcomeException { Reason: UnknownReason.TimedOut } })
+        {
+            Fault ??= $"{id} has answered {number} with {answer}.";
+        }
+
+        _attempt++;
+        world.After(_chance.Next(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(400)), $"{id} goes on", Send);
+    }
+}
