@@ -13,14 +13,14 @@ public static class KillTable
 
         Made by `dotnet run --project tests/mutants`; a run rewrites the cells of those mutants and suites that it has asked, and no others. `-` means
         that nobody in the suite noticed; an empty cell, that it was not asked. Of the explorer only the slices are asked that a mutant names, and
-        of the tests of the plugin and of the coordination service only those that one names, which are the only ones that are asked of it.
+        of the tests of the plugin and of what is built upon it only those that one names, which are the only ones that are asked of it.
 
         """;
 
     private const string Columns = """
 
-        | mutant | rules | scenarios | explorer | simulation | plugin | coordination |
-        |---|---|---|---|---|---|---|
+        | mutant | rules | scenarios | explorer | simulation | plugin | coordination | aggregates |
+        |---|---|---|---|---|---|---|---|
         """;
 
     private const string WholeRun = "The last run over all mutants and suites was made from commit ";

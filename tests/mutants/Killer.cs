@@ -20,6 +20,9 @@ public enum Suite
 
     /// <summary>The tests of the coordination service.</summary>
     Coordination,
+
+    /// <summary>The tests of aggregates and their regions.</summary>
+    Aggregates,
 }
 
 /// <summary>Who is expected to kill a mutant.</summary>

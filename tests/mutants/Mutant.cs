@@ -1,6 +1,6 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>One breakage of the core, of the plugin around it, or of the coordination service upon that.</summary>
+/// <summary>One breakage of the core, of the plugin around it, or of what is built upon that.</summary>
 /// <param name="Name">Its name, unique in the list.</param>
 /// <param name="Rule">The rule that it breaks.</param>
 /// <param name="File">The file, below the core's folder, or below that of the project whose own tests alone can notice.</param>
@@ -10,10 +10,10 @@ namespace Akka.Smr.Mutants;
 public sealed record Mutant(string Name, string Rule, string File, string Text, string Replacement, IReadOnlyList<Killer> Killers)
 {
     /// <summary>Whether it is one of the core, and not of what is built upon it.</summary>
-    public bool IsOfCore => !Killers.Any(static killer => killer.Suite is Suite.Plugin or Suite.Coordination);
+    public bool IsOfCore => Killers.All(static killer => killer.Suite < Suite.Plugin);
 
     /// <summary>The project that has the file.</summary>
-    public string Project => IsOfCore ? "Akka.Smr.Raft" : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : "Akka.Smr.Coordination";
+    public string Project => IsOfCore ? "Akka.Smr.Raft" : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
 
     /// <summary>The file, from the root of the repository.</summary>
     public string Path => $"src/{Project}/{File}";

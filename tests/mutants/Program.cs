@@ -137,7 +137,7 @@ internal static class Program
         var tests = new Dictionary<Suite, IReadOnlyCollection<string>>();
         foreach (var suite in suites)
         {
-            var isByName = suite is Suite.Explorer or Suite.Plugin or Suite.Coordination;
+            var isByName = suite is Suite.Explorer or >= Suite.Plugin;
             var named = isByName ? mutants.SelectMany(mutant => mutant.TestsIn(suite)).Distinct(StringComparer.Ordinal).ToArray() : [];
             if (isByName ? named.Length > 0 : mutants.Any(static mutant => mutant.IsOfCore))
                 tests.Add(suite, named);

@@ -41,6 +41,7 @@ public static partial class SuiteRun
         Suite.Rules or Suite.Scenarios => "Akka.Smr.Raft.Tests",
         Suite.Plugin => "Akka.Smr.Tests",
         Suite.Coordination => "Akka.Smr.Coordination.Tests",
+        Suite.Aggregates => "Akka.Smr.Aggregates.Tests",
         _ => "Akka.Smr.Simulation",
     };
 
@@ -49,7 +50,7 @@ public static partial class SuiteRun
         Suite.Rules => "Raft.Tests.Rules.",
         Suite.Scenarios => "Raft.Tests.Scenarios.",
         Suite.Explorer => "SliceTests.",
-        Suite.Plugin or Suite.Coordination => "",
+        >= Suite.Plugin => "",
         _ => "RaftSimulationTests.Every_seed",
     };
 

@@ -12,7 +12,7 @@ public sealed class Workshop : IDisposable
 
     // No project names it: the mutants' sources are compiled into a test project.
     private const string UnnamedFolder = "tests/mutants";
-    private static readonly string[] TestProjects = ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests"];
+    private static readonly string[] TestProjects = ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
 
     // Mutants leave variables unused and code unreachable, and nobody reads their documentation. A compiler that stays warm
     // makes a mutant in a second, if it need not serve all the other builds of the machine.

@@ -13,8 +13,8 @@ public sealed class RegionWorldTests
     {
         get
         {
-            var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_SEED") ?? "1");
-            var count = int.Parse(Environment.GetEnvironmentVariable("SMR_SEEDS") ?? "3");
+            var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_REGION_FROM") ?? "1");
+            var count = int.Parse(Environment.GetEnvironmentVariable("SMR_REGION_SEEDS") ?? "3");
             var seeds = new TheoryData<ulong>();
             for (var number = 0; number < count; number++)
                 seeds.Add(first + (ulong)number);
