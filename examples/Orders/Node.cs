@@ -11,6 +11,9 @@ internal static class Node
 {
     public const string Region = "orders";
 
+    /// <summary>Few, for four nodes on one machine.</summary>
+    public const int Shards = 8;
+
     private const int Founders = 3;
 
     /// <summary>Starts a node that has its share of the orders, with its data in a folder.</summary>
@@ -46,7 +49,7 @@ internal static class Node
           remote.log-remote-lifecycle-events = off
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", ports.Take(Founders).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
-            shards = 8                         # for four nodes on one machine
+            shards = {{Shards}}
             group.request-timeout = 20 s       # the first orders wait until the region has begun
           }
         }

@@ -2,15 +2,16 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 
 namespace Orders;
 
-/// <summary>Four chapters. After each of them the books are compared with what the customers were told.</summary>
+/// <summary>Five chapters. After each of them the books are compared with what the customers were told.</summary>
 internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
 {
-    private const int Chapters = 4;
+    private const int Chapters = 5;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
@@ -43,6 +44,12 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
                 {
                     await Empty("n1", Smr.Get(system).Region(Node.Region));
                     await nodes["n1"].Leave();
+                })
+                && await Chapter(5, "a shard splits, and two merge", async () =>
+                {
+                    var region = Smr.Get(system).Region(Node.Region);
+                    await Reshape(region, () => region.Split(1), plan => plan.Slices.Distinct().Count() > Node.Shards);
+                    await Reshape(region, () => region.Merge(2, into: 3), plan => !plan.Slices.Contains(2));
                 });
         }
         finally
@@ -57,6 +64,22 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         {
             while (await region.Dismiss(node) is not { IsDone: true, Value: { } plan } || plan.Groups.Any(group => group.Members.Contains(node)))
                 await Task.Delay(100);
+        }
+
+        // Shards do it by themselves when they are large or busy enough. These are not.
+        static async Task Reshape(RegionClient region, Func<Task> order, Predicate<RegionPlan> isDone)
+        {
+            while (true)
+            {
+                if (await region.Plan() is { IsDone: true, Value: { Handovers: [] } plan })
+                {
+                    if (isDone(plan))
+                        return;
+                    await order();
+                }
+
+                await Task.Delay(100);
+            }
         }
 
         // They are a moment behind. If they stand still and are wrong, they stay wrong.

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Examples;
 
-/// <summary>The example with orders, as users run it: nodes are processes that are killed, join and leave.</summary>
+/// <summary>The example with orders, as users run it: nodes are processes that are killed, join and leave, and shards split and merge.</summary>
 public sealed class OrdersTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
@@ -36,7 +36,7 @@ public sealed class OrdersTests
             var (said, wrong) = (story.StandardOutput.ReadToEndAsync(patience.Token), story.StandardError.ReadToEndAsync(patience.Token));
             await story.WaitForExitAsync(patience.Token);
             Assert.True(story.ExitCode == 0, await said + await wrong);
-            Assert.Equal(4, (await said).Split('\n').Count(line => line.Contains("the books say the same", StringComparison.Ordinal)));
+            Assert.Equal(5, (await said).Split('\n').Count(line => line.Contains("the books say the same", StringComparison.Ordinal)));
         }
         finally
         {
