@@ -8,7 +8,8 @@ namespace Akka.Smr.Aggregates.Shards;
 /// <content>Aggregates that come from other shards, and go to them.</content>
 internal sealed partial class ShardActor
 {
-    private const int BytesOfSession = 256;
+    // Its objects and its name. With the default limits a shard splits before its table of sessions is full.
+    private const int BytesOfSession = 600;
 
     private readonly SliceKeeper _slices;
 

@@ -242,6 +242,17 @@ public sealed class HandoverRules
         Assert.Equal(before with { Commands = 0 }, _two.Tell(new WeighShard()));
     }
 
+    [Fact]
+    public void Sessions_weigh_so_much_that_a_shard_splits_before_it_has_no_room_for_another()
+    {
+        for (var i = 0; i < 100; i++)
+            _one.Run("a", new Deposit(1), $"{i}", 1);
+
+        var whenFull = ((ShardWeight)_one.Tell(new WeighShard())!).Bytes / 100 * new Raft.Sessions.SessionOptions().MaxSessions;
+
+        Assert.InRange(whenFull, new GrowthSettings().SplitAboveBytes, long.MaxValue);
+    }
+
     private (LoggedShard, LoggedShard) Shards<T>()
         where T : AggregateBase => (new LoggedShard(_system, Props.Create<T>(), 1), new LoggedShard(_system, Props.Create<T>(), 2));
 
