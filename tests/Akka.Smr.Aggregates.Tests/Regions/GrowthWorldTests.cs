@@ -1,6 +1,10 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -114,6 +118,33 @@ public sealed class GrowthWorldTests
 
         writer.Judge();
         Assert.False(Smr.Get(world["n1"].System).HasReplica("orders.3"));
+    });
+
+    [Fact]
+    public void Who_asks_for_a_slice_that_does_not_arrive_is_told_so_and_its_handover_is_taken_up_where_it_was() => SimulatedWorld.Run(8, world =>
+    {
+        var region = Begin(world, nodes: 3, "group.max-pending-requests = 8");
+        var (id, smr) = (IdIn(0), Smr.Get(world["n1"].System));
+        region.Ask<int>(id, new Add(1));
+
+        // As by a courier that has ended there.
+        var handover = new RegionHandover(1, 1, 2, [0]);
+        Assert.NotNull(world.RunUntil(smr.Client("orders.1").Execute<Giving>(new Give(handover, null, Next: 1)), Long).Value!.Open);
+        var refusals = new List<SmrRejection>();
+        for (var i = 0; i < 10; i++)
+        {
+            region.Tell("n1", new ShardingEnvelope(id, new Add(9)), answer => refusals.Add(((SmrRejectedException)((Status.Failure)answer).Cause).Reason));
+            world.RunFor(TimeSpan.FromMilliseconds(50));
+        }
+
+        Assert.Equal(1, region.Ask<int>(IdIn(1), new Add(1)));
+        world.RunUntil(() => refusals.Count == 10, Long);
+        Assert.Equal([.. Enumerable.Repeat(SmrRejection.Overloaded, 2), .. Enumerable.Repeat(SmrRejection.Unavailable, 8)], refusals);
+
+        region.Order(region => region.Merge(1, into: 2));
+        Assert.Null(world.RunUntil(smr.Client("orders.0").Execute<object>(new EffectGivenUp(new CarrySlices(handover, [], []), "It took too long.")), Long).Detail);
+        region.Until(plan => !plan.Slices.Contains(1), Long);
+        Assert.Equal(2, region.Ask<int>(id, new Add(2)));
     });
 
     private static string IdIn(int slice) => Enumerable.Range(0, int.MaxValue).Select(number => $"id-{number}").First(id => Slices.Of(id) == slice);

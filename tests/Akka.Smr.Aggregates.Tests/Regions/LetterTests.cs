@@ -1,0 +1,28 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Clients;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>What somebody is told whose message one shard has sent on, and the next has not taken.</summary>
+public sealed class LetterTests
+{
+    [Theory]
+    [InlineData(true, true, SmrOutcome.Unknown)]
+    [InlineData(true, false, SmrOutcome.Rejected)]
+    [InlineData(false, true, SmrOutcome.Rejected)]
+    public async Task A_command_whose_session_has_moved_is_not_said_to_be_without_effect(bool isInSession, bool wasSentOn, SmrOutcome expected)
+    {
+        var asker = new TaskCaller<int>();
+        var letter = new Letter(ActorRefs.Nobody, asker) { Number = 1, Slice = 0, Until = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
+
+        if (wasSentOn)
+            letter.Answer(Results.Done(new Elsewhere(2), default));
+        Assert.False(asker.Result.IsCompleted);
+        letter.Answer(Results.Rejected(SmrRejection.NoLeader, ""));
+
+        Assert.Equal(expected, (await asker.Result).Outcome);
+    }
+}
