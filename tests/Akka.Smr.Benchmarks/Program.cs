@@ -10,6 +10,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["all"] = AllBenchmarks.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["groups"] = GroupsBenchmark.Run,
+    ["growth"] = GrowthBenchmark.Run,
     ["idle"] = IdleBenchmark.Run,
     ["load"] = LoadBenchmark.Run,
     ["local"] = LocalBenchmark.Run,

@@ -37,6 +37,9 @@ internal enum Verb
 
     /// <summary>Host <see cref="NodeRequest.Groups"/> further groups, with the same members. Answered by true, when each has done a command.</summary>
     Host,
+
+    /// <summary>Split a region's only shard, or merge its two. Answered by true, when that is done.</summary>
+    Reshape,
 }
 
 /// <inheritdoc cref="Verb"/>
