@@ -19,6 +19,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["raft"] = RaftCoreBenchmark.Run,
     ["recover"] = RecoveryBenchmark.Run,
     ["soak"] = SoakBenchmark.Run,
+    ["spread"] = SpreadBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
 };
 

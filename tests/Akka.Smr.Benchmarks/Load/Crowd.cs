@@ -3,13 +3,13 @@ using Akka.Actor;
 namespace Akka.Smr.Benchmarks.Load;
 
 /// <summary>The clients of one workload on one node; they end with it.</summary>
-internal sealed class Crowd(IActorRef target, Workload workload, Sampler sampler) : UntypedActor
+internal sealed class Crowd(IReadOnlyList<IActorRef> targets, Workload workload, Sampler sampler) : UntypedActor
 {
     protected override void PreStart()
     {
         for (var i = 0; i < workload.Clients; i++)
         {
-            var requests = workload.RequestsOf(i);
+            var (target, requests) = (targets[(workload.FirstSlot + i) % targets.Count], workload.RequestsOf(i));
             Context.ActorOf(Props.Create(() => new ClosedLoopClient(target, requests, sampler)));
         }
     }

@@ -12,11 +12,15 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     private readonly LoadMeter _meter = new();
     private IActorRef _crowd = ActorRefs.Nobody;
 
+    /// <summary>See <see cref="Workload.Groups"/>.</summary>
+    public List<IActorRef> FurtherGroups { get; } = [];
+
     public void Start(Workload workload)
     {
         Stop();
-        var (target, sampler) = (TargetOf(workload), _meter.Renew());
-        _crowd = system.ActorOf(Props.Create(() => new Crowd(target, workload, sampler)));
+        var targets = workload.Groups > 0 ? FurtherGroups[..workload.Groups] : [TargetOf(workload)];
+        var sampler = _meter.Renew();
+        _crowd = system.ActorOf(Props.Create(() => new Crowd(targets, workload, sampler)));
     }
 
     public void Stop()

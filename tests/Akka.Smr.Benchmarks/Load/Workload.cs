@@ -28,9 +28,10 @@ internal enum Target
 /// <param name="Consistency">Of the reads.</param>
 /// <param name="EchoAt">The node of <see cref="Target.Echo"/>, by its address; null for this one.</param>
 /// <param name="Journal">The journal plugin of the one actor that persists; empty for the one that the node uses by default.</param>
+/// <param name="Groups">Over how many of the node's further groups the clients are spread; zero for none.</param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
-    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "")
+    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0)
 {
     /// <summary>The requests of one client, without end, and the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client)

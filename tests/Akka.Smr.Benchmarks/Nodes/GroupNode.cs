@@ -78,7 +78,7 @@ internal sealed class GroupNode : PlainNode
         for (var i = 0; i < groups; i++)
         {
             var name = string.Create(CultureInfo.InvariantCulture, $"{NodeConfiguration.Group}-{i}");
-            smr.Start(settings with { Name = name }, Props.Create(() => new BlobMachine(_size)));
+            FurtherGroups.Add(smr.Start(settings with { Name = name }, Props.Create(() => new BlobMachine(_size))));
             clients.Add(smr.Client(name));
         }
 

@@ -28,6 +28,8 @@ internal class PlainNode : INode
 
     protected ActorSystem System { get; }
 
+    protected List<IActorRef> FurtherGroups => _load.FurtherGroups;
+
     public virtual async Task<object> Answer(NodeRequest request)
     {
         switch (request.Verb)
