@@ -65,7 +65,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
             {
                 return await target.Ask<object>(request, patience) is not Status.Failure;
             }
-            catch (AskTimeoutException)
+            catch (Exception failure) when (failure is AskTimeoutException or SmrRejectedException or SmrUnknownOutcomeException)
             {
                 return false;
             }
