@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Dispatch;
-using Akka.Event;
 
 #pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
 
@@ -55,79 +54,6 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
                 if (_crew is { HasEnded: false } crew)
                     return crew;
                 return _crew = new Crew(Id, _threads, Configurator.Prerequisites.EventStream);
-            }
-        }
-    }
-
-    private sealed class Crew
-    {
-        private readonly Queue<IRunnable> _work = new();
-        private readonly string _id;
-        private readonly EventStream _log;
-        private int _asleep;
-
-        public Crew(string id, int threads, EventStream log)
-        {
-            (_id, _log) = (id, log);
-            for (var number = 1; number <= threads; number++)
-                new Thread(Run) { IsBackground = true, Name = $"{id}_{number}" }.Start();
-        }
-
-        public bool HasEnded { get; private set; }
-
-        /// <summary>False if it has ended and takes nothing.</summary>
-        public bool Take(IRunnable run)
-        {
-            lock (_work)
-            {
-                if (HasEnded)
-                    return false;
-                _work.Enqueue(run);
-                if (_asleep > 0)
-                    Monitor.Pulse(_work);
-                return true;
-            }
-        }
-
-        public void End()
-        {
-            lock (_work)
-            {
-                HasEnded = true;
-                Monitor.PulseAll(_work);
-            }
-        }
-
-        /// <summary>What an actor throws is its supervisor's. Anything else is told, and ends neither the thread nor the process.</summary>
-        private void Run()
-        {
-            while (Next() is { } run)
-            {
-                try
-                {
-                    run.Run();
-                }
-                catch (Exception failure)
-                {
-                    _log.Publish(new Error(failure, _id, typeof(SleepingThreads), failure.Message));
-                }
-            }
-        }
-
-        private IRunnable? Next()
-        {
-            lock (_work)
-            {
-                while (_work.Count == 0)
-                {
-                    if (HasEnded)
-                        return null;
-                    _asleep++;
-                    Monitor.Wait(_work);
-                    _asleep--;
-                }
-
-                return _work.Dequeue();
             }
         }
     }
