@@ -20,6 +20,9 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
     /// <inheritdoc />
     public override MessageDispatcher Dispatcher() => _dispatcher;
 
+    /// <summary>Has the threads run the work of another dispatcher.</summary>
+    public void Run(IRunnable run) => _dispatcher.Run(run);
+
     private sealed class SleepingDispatcher : MessageDispatcher
     {
         private readonly object _hiring = new();
@@ -39,11 +42,13 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
         }
 
         /// <summary>Akka.NET ends a dispatcher that has no actors for a while, and may need it again.</summary>
-        protected override void ExecuteTask(IRunnable run)
+        public void Run(IRunnable run)
         {
             while (!(Volatile.Read(ref _crew) ?? Hire()).Take(run))
                 Hire();
         }
+
+        protected override void ExecuteTask(IRunnable run) => Run(run);
 
         protected override void Shutdown() => Interlocked.Exchange(ref _crew, null)?.End();
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Groups;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
@@ -16,6 +17,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
           dedicated-thread-pool.thread-count = 3
           shutdown-timeout = 1 ms
         }
+        alone { type = "Akka.Smr.Groups.SleepingThreads, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
         """;
 
     public SleepingThreadsTests()
@@ -58,6 +60,31 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
         }
 
         await There_are_as_many_as_the_section_says_and_all_of_them_work();
+    }
+
+    [Fact]
+    public void Who_serves_all_groups_has_long_turns_on_the_same_threads()
+    {
+        var servant = Sys.ActorOf(Props.Create(() => new Parrot()).WithDispatcher(LongTurns.On(Sys, "alone")));
+        var other = Sys.ActorOf(Props.Create(() => new Parrot()).WithDispatcher("alone"));
+        foreach (var actor in new[] { other, servant })
+        {
+            actor.Tell(0, TestActor);
+            ExpectMsg((0, "alone_1"), Patience);
+        }
+
+        Sys.Dispatchers.Lookup("alone").Schedule(() =>
+        {
+            for (var number = 0; number <= 1000; number++)
+                (number < 1000 ? servant : other).Tell(number, TestActor);
+        });
+
+        Assert.Equal((1000, "alone_1"), ReceiveN(1001, Patience).Last());
+    }
+
+    private sealed class Parrot : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(((int)message, Thread.CurrentThread.Name));
     }
 
     private sealed class Meeting(Barrier barrier) : UntypedActor

@@ -1,0 +1,52 @@
+using Akka.Actor;
+using Akka.Dispatch;
+
+namespace Akka.Smr.Groups;
+
+/// <summary>
+/// A dispatcher on the threads of another one, for an actor that does a little for each group. It has one turn while each of a thousand
+/// replicas has one, and with their thirty messages a turn it would fall behind for as long as the threads are busy.
+/// </summary>
+internal sealed class LongTurns : MessageDispatcherConfigurator
+{
+    private const int MessagesInTurn = 8192;
+
+    private readonly Guest _dispatcher;
+
+    private LongTurns(string id, SleepingThreads host)
+        : base(host.Config, host.Prerequisites) => _dispatcher = new Guest(id, this, host);
+
+    /// <summary>Its id. A dispatcher of another type, a simulation's for one, is taken as it is.</summary>
+    public static string On(ActorSystem system, string dispatcher)
+    {
+        if (system.Dispatchers.Lookup(dispatcher).Configurator is not SleepingThreads host)
+            return dispatcher;
+        var id = $"{dispatcher}-long-turns";
+        system.Dispatchers.RegisterConfigurator(id, new LongTurns(id, host));
+        return id;
+    }
+
+    /// <inheritdoc />
+    public override MessageDispatcher Dispatcher() => _dispatcher;
+
+    private sealed class Guest : MessageDispatcher
+    {
+        private readonly SleepingThreads _host;
+
+        public Guest(string id, LongTurns configurator, SleepingThreads host)
+            : base(configurator)
+        {
+            (Id, _host) = (id, host);
+            Throughput = MessagesInTurn;
+            ThroughputDeadlineTime = null;
+            ShutdownTimeout = host.Dispatcher().ShutdownTimeout;
+        }
+
+        protected override void ExecuteTask(IRunnable run) => _host.Run(run);
+
+        protected override void Shutdown()
+        {
+            // The threads end with their own dispatcher.
+        }
+    }
+}
