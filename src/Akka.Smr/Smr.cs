@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Groups;
+using Akka.Smr.Packets;
 using Akka.Smr.Settings;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Vigils;
@@ -16,6 +17,7 @@ public sealed class Smr : IExtension
 {
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _guardian;
+    private readonly IActorRef _post;
     private readonly ConcurrentDictionary<string, Lazy<RunningGroup>> _running = new(StringComparer.Ordinal);
 
     internal Smr(ExtendedActorSystem system)
@@ -25,7 +27,9 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrRules.Check(Settings);
         _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnThreads(GroupThreads.Replicas), GroupPaths.Guardian);
-        system.SystemActorOf(VigilActor.Props(Settings).OnThreads(GroupThreads.Replicas), GroupPaths.Vigil);
+        var longTurns = LongTurns.On(system, GroupThreads.Replicas);
+        _post = system.SystemActorOf(PostActor.Props().OnThreads(longTurns), GroupPaths.Post);
+        system.SystemActorOf(VigilActor.Props(Settings).OnThreads(longTurns), GroupPaths.Vigil);
         Leaving.Arrange(system, _guardian, Settings);
     }
 
@@ -146,6 +150,8 @@ public sealed class Smr : IExtension
         try
         {
             running.Value.MustFit(settings, stateMachine);
+            if (running == mine && _running.Count > 1)
+                Post.Of(_system).Open(_post);
             return running.Value;
         }
         catch when (!running.IsValueCreated)

@@ -1,3 +1,4 @@
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 
@@ -6,6 +7,7 @@ namespace Akka.Smr.Clients;
 /// <content>What goes out when: batches, and the one timer.</content>
 internal sealed partial class GroupProxy
 {
+    private readonly Post _post = Post.Of(Context.System);
     private bool _flushIsTold;
     private TimeSpan _tickDue;
 
@@ -55,7 +57,8 @@ internal sealed partial class GroupProxy
             var flight = _flights.Send(lane, target, batch, now + SilenceOf(lane));
             var requests = flight.Transmissions.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
             _metrics.BatchSent();
-            replica.Tell(
+            _post.Tell(
+                replica,
                 lane.Consistency is { } consistency ? new QueryBatch(consistency, requests) { IsForNow = lane == _atOnce } : new CommandBatch(requests) { Spans = SpansOf(flight) },
                 Self);
         }

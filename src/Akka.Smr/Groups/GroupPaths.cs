@@ -16,6 +16,9 @@ internal static class GroupPaths
     /// <summary>What watches over the groups that sleep, under "system".</summary>
     public const string Vigil = "smr-vigil";
 
+    /// <summary>What carries the messages of many groups together, under "system". That it is there says that the node reads packets.</summary>
+    public const string Post = "smr-post";
+
     /// <summary>The name of a group's replica, under "system".</summary>
     public static string Replica(string group) => $"smr-replica-{group}";
 
@@ -27,4 +30,10 @@ internal static class GroupPaths
 
     /// <summary>The replica of a group on the node at an address.</summary>
     public static ActorPath ReplicaAt(Address node, string group) => new RootActorPath(NodeAddress.Spell(node)) / "system" / Replica(group);
+
+    /// <summary>The post of the node at an address.</summary>
+    public static ActorPath PostAt(Address node) => new RootActorPath(node) / "system" / Post;
+
+    /// <summary>Whether it is one of those beside the guardian, on any node.</summary>
+    public static bool IsOfPlugin(ActorPath path) => path is { Depth: 2, Parent.Name: "system" } && path.Name.StartsWith("smr-", StringComparison.Ordinal);
 }

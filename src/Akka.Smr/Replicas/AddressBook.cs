@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Groups;
+using Akka.Smr.Packets;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Replicas;
@@ -18,6 +19,7 @@ internal sealed class AddressBook
     private const int MaxLines = 256;
 
     private readonly ExtendedActorSystem _system;
+    private readonly Post _post;
     private readonly string _group;
     private readonly Address _own;
     private readonly TimeSpan _silence;
@@ -29,6 +31,7 @@ internal sealed class AddressBook
     public AddressBook(ExtendedActorSystem system, GroupSettings settings)
     {
         _system = system;
+        _post = Post.Of(system);
         _group = settings.Name;
         _own = system.Provider.DefaultAddress;
         _silence = settings.Raft.ElectionTimeoutMax;
@@ -97,11 +100,12 @@ internal sealed class AddressBook
     {
         var line = _lines.GetValueOrDefault(member);
         var present = line?.Present ?? _listed.GetValueOrDefault(member.Member);
-        present?.Replica.Tell(message, sender);
+        if (present is not null)
+            Tell(present, message, sender);
         if (line is not { Elsewhere.Length: > 0 } || _system.Scheduler.MonotonicClock - line.HeardAt < _silence)
             return;
         foreach (var place in line.Elsewhere)
-            place.Replica.Tell(message, sender);
+            Tell(place, message, sender);
     }
 
     /// <summary>The replica of a member, or null if nobody knows where it is.</summary>
@@ -163,6 +167,15 @@ internal sealed class AddressBook
     /// <summary>The replica on the node at an address.</summary>
     public IActorRef RefAt(Address address) =>
         _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group).ToSerializationFormat());
+
+    private void Tell(Place place, object message, IActorRef sender)
+    {
+        // The pieces of a snapshot go straight, and are of no use before its offer.
+        if (message is Raft.Messages.Envelope { Body: Raft.Messages.InstallSnapshot })
+            place.Replica.Tell(message, sender);
+        else
+            _post.Tell(place.Replica, message, sender);
+    }
 
     private Place PlaceAt(Address address) => new(address, RefAt(address));
 

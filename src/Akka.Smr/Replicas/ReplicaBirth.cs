@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Groups;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -141,7 +142,7 @@ internal sealed class ReplicaBirth
     private void Introduce(FoundingConversation founding)
     {
         foreach (var peer in founding.Peers)
-            _host.Book.RefAt(peer).Tell(founding.Introduce(), _host.Me);
+            Post.Of(_host.Context.System).Tell(_host.Book.RefAt(peer), founding.Introduce(), _host.Me);
         var again = ReplicaSignals.IntroduceAgain.Instance;
         _host.Timers.StartSingleTimer(again, again, _host.Settings.IntroductionInterval);
         TryFound(founding);

@@ -15,6 +15,7 @@ internal static class Manifests
     public const string WhichVersion = "VQ1";
     public const string VersionKnown = "VK1";
 
+    public const string Packet = "P1";
     public const string Beats = "VB1";
     public const string Pulse = "VP1";
     public const string PulseAnswer = "VO1";

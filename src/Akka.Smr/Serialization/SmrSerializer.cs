@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Snapshots;
@@ -24,6 +25,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     public override string Manifest(object o) => o switch
     {
         Envelope => Manifests.Envelope,
+        Packet => Manifests.Packet,
         CommandBatch => Manifests.CommandBatch,
         ReplyBatch => Manifests.ReplyBatch,
         QueryBatch => Manifests.QueryBatch,
@@ -104,6 +106,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static byte[] Write(object message) => message switch
     {
         Envelope m => EnvelopeCodec.Write(m),
+        Packet m => PacketCodec.Write(m),
         CommandBatch m => RequestCodec.Write(m),
         ReplyBatch m => RequestCodec.Write(m),
         QueryBatch m => RequestCodec.Write(m),
@@ -155,6 +158,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {
         Manifests.Envelope => EnvelopeCodec.Read(bytes),
+        Manifests.Packet => PacketCodec.Read(bytes),
         Manifests.CommandBatch => RequestCodec.ReadCommands(bytes),
         Manifests.ReplyBatch => RequestCodec.ReadReplies(bytes),
         Manifests.QueryBatch => RequestCodec.ReadQueries(bytes),

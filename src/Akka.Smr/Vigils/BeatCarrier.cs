@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Groups;
+using Akka.Smr.Packets;
 
 namespace Akka.Smr.Vigils;
 
@@ -35,7 +36,7 @@ internal sealed class BeatCarrier(ActorSystem system, IActorRef self)
         foreach (var (node, beats) in _waiting)
         {
             foreach (var packet in beats.Chunk(MostInPacket))
-                VigilActor.At(system, node).Tell(new Beats(packet), self);
+                Post.Of(system).Tell(VigilActor.At(system, node), new Beats(packet), self);
         }
 
         _waiting.Clear();

@@ -52,6 +52,10 @@ internal sealed class PluginWorld
             system.EventStream.Subscribe(listener, type);
         var isMember = Members.Contains(node.Name);
         var group = _groups[node.Name] = isMember ? Smr.Get(system).Start(Group, _scene.Machine(node.Name)) : Smr.Get(system).StartProxy(Group);
+
+        // A node with a second group sends in packets.
+        if (World.Seed % 3 == 1)
+            Smr.Get(system).StartProxy(GroupSettings.Create(Group, system.Settings.Config) with { Name = "other" });
         for (var i = 0; i < ClientsPerNode; i++)
         {
             var session = $"{node.Name}-{World.Now.Ticks}-{i}";

@@ -1,3 +1,4 @@
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -110,6 +111,7 @@ internal static class Samples
         new CommandTried(Group, Ann, 12, "not handled"),
         new WhichVersion(Group),
         new VersionKnown(Group, Ann, 3),
+        new Packet([new Letter(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]), new Letter(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
         new Beats([new Beat("bank", SmallEnvelope)]),
         new Pulse(12, [new Led("bank", 7), new Led("", 0)]),
         new PulseAnswer(12, ["bank", ""]),

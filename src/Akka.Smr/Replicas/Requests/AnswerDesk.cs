@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Observability;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -12,8 +13,8 @@ namespace Akka.Smr.Replicas.Requests;
 /// <summary>What a replica says to proxies: the answers to their requests, those of one turn together, and who leads.</summary>
 internal sealed class AnswerDesk(ReplicaHost host)
 {
-    private readonly ReplyBook _replies = new(host.Settings.MaxBatchBytes);
-    private readonly ProxiesToTell _proxies = new();
+    private readonly ReplyBook _replies = new(host.Settings.MaxBatchBytes, Post.Of(host.Context.System));
+    private readonly ProxiesToTell _proxies = new(Post.Of(host.Context.System));
 
     /// <summary>The form in which proxies may write users' objects.</summary>
     public PayloadForm Form { get; private set; } = PayloadForm.First;

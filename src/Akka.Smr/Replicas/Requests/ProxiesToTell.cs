@@ -1,10 +1,11 @@
 using Akka.Actor;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Replicas;
 
 /// <summary>Proxies to be told who leads: the one of this node always, the others once, when they were sent away for want of a leader.</summary>
-internal sealed class ProxiesToTell
+internal sealed class ProxiesToTell(Post post)
 {
     // Beyond, a proxy finds the leader by asking again.
     private const int MaxSentAway = 1024;
@@ -28,7 +29,7 @@ internal sealed class ProxiesToTell
     {
         Neighbour.Tell(news, self);
         foreach (var proxy in _sentAway)
-            proxy.Tell(news, self);
+            post.Tell(proxy, news, self);
         _sentAway.Clear();
         _isSentAway.Clear();
     }

@@ -1,11 +1,12 @@
 using Akka.Actor;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Replicas;
 
 /// <summary>Collects the answers of one turn, so that each proxy gets them together; cut so that a batch fits a frame.</summary>
-internal sealed class ReplyBook(int maxBatchBytes)
+internal sealed class ReplyBook(int maxBatchBytes, Post post)
 {
     // What an answer costs beside its payload, generously.
     private const int ReplyOverheadBytes = 48;
@@ -44,7 +45,7 @@ internal sealed class ReplyBook(int maxBatchBytes)
             var size = ReplyOverheadBytes + replies[i].Payload.Length;
             if (i > first && bytes + size > maxBatchBytes)
             {
-                page.Proxy.Tell(heading.Over(replies.GetRange(first, i - first)), self);
+                post.Tell(page.Proxy, heading.Over(replies.GetRange(first, i - first)), self);
                 first = i;
                 bytes = 0;
             }
@@ -52,7 +53,7 @@ internal sealed class ReplyBook(int maxBatchBytes)
             bytes += size;
         }
 
-        page.Proxy.Tell(heading.Over(first == 0 ? replies : replies.GetRange(first, replies.Count - first)), self);
+        post.Tell(page.Proxy, heading.Over(first == 0 ? replies : replies.GetRange(first, replies.Count - first)), self);
     }
 
     private Page PageOf(IActorRef proxy)

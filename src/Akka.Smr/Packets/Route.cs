@@ -1,0 +1,32 @@
+using Akka.Actor;
+using Akka.Smr.Serialization;
+
+namespace Akka.Smr.Packets;
+
+/// <summary>The way to a node that reads packets, and the one that is being filled for it.</summary>
+/// <param name="post">That node's.</param>
+/// <param name="self">This node's.</param>
+/// <param name="maxBytes">Of a packet; a single larger letter goes alone.</param>
+internal sealed class Route(IActorRef post, IActorRef self, long maxBytes)
+{
+    private readonly List<Letter> _letters = [];
+    private long _bytes;
+
+    public bool IsEmpty => _letters.Count == 0;
+
+    public void Add(in Letter letter)
+    {
+        var bytes = PacketCodec.MostBytesOf(letter);
+        if (!IsEmpty && _bytes + bytes > maxBytes)
+            Send();
+        _letters.Add(letter);
+        _bytes += bytes;
+    }
+
+    public void Send()
+    {
+        post.Tell(new Packet(_letters.ToArray()), self);
+        _letters.Clear();
+        _bytes = 0;
+    }
+}

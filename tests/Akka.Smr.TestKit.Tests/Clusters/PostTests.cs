@@ -1,0 +1,179 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Groups;
+using Akka.Smr.Packets;
+using Akka.Smr.Protocol;
+using Akka.Smr.Serialization;
+using Xunit;
+
+namespace Akka.Smr.TestKit.Tests.Clusters;
+
+/// <summary>What the groups of one node say to those of another, over Akka.Remote itself.</summary>
+public sealed class PostTests
+{
+    private const int FrameBytes = 32_000;
+    private const string Replica = "smr-replica-a";
+    private const string Proxy = "smr-proxy-a";
+
+    private static readonly TimeSpan While = TimeSpan.FromSeconds(3);
+
+    private readonly List<(string By, object Message, IActorRef Sender)> _heard = [];
+    private SimulatedWorld _world = null!;
+    private IActorRef _proxy = ActorRefs.Nobody;
+
+    private IEnumerable<Packet> Packets => _heard.Select(heard => heard.Message).OfType<Packet>();
+
+    [Fact]
+    public void What_waits_together_travels_together_in_packets_that_fit_a_frame() => Run(() =>
+    {
+        Listen(Start("n2"), GroupPaths.Post);
+        Meet();
+
+        Send(100, bytes: 1000);
+
+        var serializer = new SmrSerializer(SystemOf("n1"));
+        Assert.Equal(4, Packets.Count());
+        Assert.Equal(100, Packets.Sum(packet => packet.Letters.Count));
+        Assert.All(Packets, packet => Assert.InRange(serializer.ToBinary(packet).Length, 1, FrameBytes - Settings.FrameBudget.EnvelopeBytes));
+    });
+
+    [Fact]
+    public void It_arrives_in_order_and_from_its_sender_while_the_nodes_get_to_know_each_other() => Run(() =>
+    {
+        Listen(StartWithGroups("n2"), Replica);
+
+        for (var id = 0; id < 300; id++)
+        {
+            Tell(id, bytes: id % 50 == 0 ? FrameBytes - Settings.FrameBudget.EnvelopeBytes : 10);
+            _world.RunFor(TimeSpan.FromMilliseconds(id % 3));
+        }
+
+        _world.RunFor(While);
+        Assert.Equal(Enumerable.Range(0, 300), IdsAt(Replica));
+        Assert.All(_heard, heard => Assert.Equal($"{SimulatedGroup.AddressOf("n1")}/system/{Proxy}#{_proxy.Path.Uid}", heard.Sender.Path.ToSerializationFormat()));
+    });
+
+    [Fact]
+    public void A_node_gets_packets_only_while_its_version_reads_them() => Run(() =>
+    {
+        foreach (var reads in new[] { false, true, false })
+        {
+            Listen(Start("n2"), Replica);
+            if (reads)
+                Listen(SystemOf("n2"), GroupPaths.Post);
+            Meet();
+
+            Send(5);
+
+            Assert.Equal(reads ? (1, 0) : (0, 5), (Packets.Count(), IdsAt(Replica).Count()));
+        }
+    });
+
+    [Fact]
+    public void An_answer_to_a_proxy_does_not_reach_that_of_its_nodes_next_start() => Run(() =>
+    {
+        var former = Listen(StartWithGroups("n2"), Proxy).Path.Uid;
+        var present = Listen(StartWithGroups("n2"), Proxy).Path.Uid;
+        Meet();
+
+        Tell(1, to: $"{Proxy}#{former}");
+        Tell(2, to: $"{Proxy}#{present}");
+
+        _world.RunFor(While);
+        Assert.Equal([2], IdsAt(Proxy));
+    });
+
+    [Fact]
+    public void A_group_that_starts_late_gets_what_is_sent_from_then_on() => Run(() =>
+    {
+        StartWithGroups("n2");
+        Meet();
+        Send(1);
+
+        Listen(SystemOf("n2"), Replica);
+        Send(2);
+
+        Assert.Equal([0, 1], IdsAt(Replica));
+    });
+
+    [Fact]
+    public void A_letter_that_is_unreadable_or_for_a_stranger_is_dropped_alone() => Run(() =>
+    {
+        Listen(StartWithGroups("n2"), Replica);
+        Listen(SystemOf("n2"), "stranger");
+        var sound = new Letter(new Correspondent(Replica, 0), new Correspondent(Proxy, 0), Manifests.DescribeGroup, DirectoryCodec.Write(Numbered(7, 1)));
+        Letter[] letters = [sound with { Manifest = "X9" }, sound with { Message = [0xFF] }, sound with { To = new("stranger", 0) }, sound with { To = new("..", 0) }, sound];
+
+        OnOtherNode(GroupPaths.Post).Tell(new Packet(letters), _proxy);
+
+        _world.RunFor(While);
+        Assert.Equal(Replica, Assert.Single(_heard).By);
+    });
+
+    private static DescribeGroup Numbered(int id, int bytes) => new($"{id}".PadLeft(bytes));
+
+    private void Run(Action script) => SimulatedWorld.Run(1, world =>
+    {
+        _world = world;
+        var config = ConfigurationFactory.ParseString($$"""
+            akka.remote.dot-netty.tcp.maximum-frame-size = {{FrameBytes}}b
+            akka.smr.group {
+              members = ["n1={{SimulatedGroup.AddressOf("n1")}}"]
+              max-batch-bytes = 1 KiB
+              snapshot-chunk-bytes = 1 KiB
+              raft.max-append-bytes = 1 KiB
+            }
+            """).WithFallback(SimulatedGroup.NodeSettings).WithFallback(SmrSettings.Reference);
+        world.AddNode("n1", config);
+        world.AddNode("n2", config);
+        _proxy = Listen(StartWithGroups("n1"), Proxy);
+        script();
+    });
+
+    private ExtendedActorSystem SystemOf(string node) => (ExtendedActorSystem)_world[node].System;
+
+    /// <summary>Without a post, as earlier versions are.</summary>
+    private ExtendedActorSystem Start(string node)
+    {
+        if (_world[node].State != NodeState.Down)
+            _world[node].Kill();
+        _world.RunFor(While);
+        return (ExtendedActorSystem)_world[node].Start();
+    }
+
+    private ExtendedActorSystem StartWithGroups(string node)
+    {
+        var smr = Smr.Get(Start(node));
+        smr.StartProxy("one");
+        smr.StartProxy("two");
+        return SystemOf(node);
+    }
+
+    private IActorRef Listen(ExtendedActorSystem system, string name) => system.SystemActorOf(Props.Create(() => new Listener(_heard)), name);
+
+    private void Meet()
+    {
+        Send(1);
+        _heard.Clear();
+    }
+
+    private void Send(int count, int bytes = 10)
+    {
+        for (var id = 0; id < count; id++)
+            Tell(id, bytes);
+        _world.RunFor(While);
+    }
+
+    private void Tell(int id, int bytes = 10, string to = Replica) => Post.Of(SystemOf("n1")).Tell(OnOtherNode(to), Numbered(id, bytes), _proxy);
+
+    private IActorRef OnOtherNode(string name) => SystemOf("n1").Provider.ResolveActorRef($"{SimulatedGroup.AddressOf("n2")}/system/{name}");
+
+    private IEnumerable<int> IdsAt(string name) =>
+        _heard.Where(heard => heard.By == name).Select(heard => int.Parse(((DescribeGroup)heard.Message).Group, CultureInfo.InvariantCulture));
+
+    private sealed class Listener(List<(string By, object Message, IActorRef Sender)> heard) : UntypedActor
+    {
+        protected override void OnReceive(object message) => heard.Add((Self.Path.Name, message, Sender));
+    }
+}
