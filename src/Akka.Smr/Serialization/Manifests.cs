@@ -59,6 +59,7 @@ internal static class Manifests
     public const string JournalRecord = "J1";
     public const string StorageIdentity = "JI1";
     public const string HighWaterMark = "JM1";
+    public const string MarkList = "JL1";
 
     public const string SnapshotPiece = "SP1";
     public const string SnapshotManifest = "SM1";

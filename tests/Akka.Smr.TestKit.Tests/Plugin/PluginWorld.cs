@@ -105,6 +105,7 @@ internal sealed class PluginWorld
               past-entries = {{(World.Seed % 2 == 0 ? 0 : 100)}}
               snapshot-chunk-bytes = 1 KiB
               snapshot-window-chunks = 2
+              storage-name = "{{(World.Seed % 5 < 2 ? Group : "")}}"
             }
           }
         }

@@ -172,6 +172,7 @@ internal static class Samples
         JournalRecord.Of(new StoredRecord(Group, Ann, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, Snapshot, LogIndex.Zero, Entries))),
         StorageIdentity.Of("bank", Ann),
         HighWaterMark.Of(Ann.Storage, 12),
+        new MarkList([new ListedMark("smr:bank:ann:1:mark", 12)]),
         new SnapshotPiece(new byte[100]),
         new SnapshotManifest(Snapshot, [new PieceSummary(64 << 10, ulong.MaxValue), new PieceSummary(1, 0)]),
         new SnapshotList([new KnownSnapshot(new SnapshotName(Ann.Storage, At.Index), 5)]),

@@ -19,24 +19,46 @@ namespace Akka.Smr.Replicas.Journal;
 /// the leader before it has spoken to this one again, for it remembers what it was told. A disk that breaks its promise, a crash of
 /// this process and the loss of a leader must fall into one second.
 /// </para>
+/// <para>Groups that share a storage keep to that time by its <see cref="MarkBoard"/>, and save their own marks more seldom.</para>
 /// </summary>
-internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal, SteadyTimers timers, IActorRef store, TimeSpan patience)
+internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal, SteadyTimers timers, IActorRef store, IActorRef? board, TimeSpan patience)
 {
     /// <summary>The shortest time between two marks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // The lag of who does not find the board after a crash: an older version, or this one with another storage-name.
+    private static readonly TimeSpan IntervalWithBoard = TimeSpan.FromSeconds(20);
 
     // What identifies a mark is its number alone.
     private static readonly DateTime NoTime = DateTime.UnixEpoch;
 
     private long _reached;
     private long _saving = -1;
+    private long _onBoard = -1;
 
     /// <summary>What the mark in the store says; -1 for none.</summary>
     public long Saved { get; private set; } = -1;
 
-    /// <summary>Asks the store, which answers the actor.</summary>
+    /// <summary>The last record that is known to have been acknowledged, once all is loaded.</summary>
+    public long Acknowledged => Math.Max(Saved, _onBoard);
+
+    public static string NotWritten(Exception cause) => $"The high-water mark could not be written: {cause.Message}";
+
+    public static string NotAnswered(TimeSpan patience) => $"The snapshot store has not answered for {patience}, and it keeps the high-water mark.";
+
+    /// <summary>Asks the board, if there is one, and then the store. Both answer the actor.</summary>
     public void Load()
     {
+        if (board is null)
+            LoadOwn(onBoard: -1);
+        else
+            board.Tell(new ReadBoard(id), journal);
+    }
+
+    /// <summary>The board has answered.</summary>
+    public void LoadOwn(long onBoard)
+    {
+        _onBoard = onBoard;
         store.Tell(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue), journal);
         Await();
     }
@@ -53,6 +75,7 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
         if (of != storage)
             throw new JournalDamageException($"Its high-water mark is of disk {of}.");
         Saved = number;
+        board?.Tell(new MarkStands(id, Saved), journal);
     }
 
     /// <summary>Everything up to this record is durable.</summary>
@@ -61,6 +84,8 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
         _reached = number;
         if (_saving < 0 && !timers.IsTimerActive(Rested.Instance) && _reached > Saved)
             Save();
+        else if (_reached > Saved)
+            board?.Tell(new NoteMark(id, number), journal);
     }
 
     /// <summary>Takes the store's answer, or a timer's message; returns false for what is none of these. What is wrong with the store, if anything, comes out.</summary>
@@ -73,10 +98,10 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
                 TakeSaved();
                 return true;
             case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id:
-                failure = $"The high-water mark could not be written: {failed.Cause.Message}";
+                failure = NotWritten(failed.Cause);
                 return true;
             case Overdue:
-                failure = $"The snapshot store has not answered for {patience}, and it keeps the high-water mark.";
+                failure = NotAnswered(patience);
                 return true;
             case Rested:
                 Reach(_reached);
@@ -89,11 +114,11 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
         }
     }
 
-    /// <summary>The actor stops: a last mark, whose outcome nobody awaits.</summary>
+    /// <summary>The actor stops: a last mark, of whose outcome only the board hears.</summary>
     public void Leave()
     {
         if (_reached > Saved && Saved >= 0)
-            store.Tell(Marking(_reached), ActorRefs.NoSender);
+            store.Tell(Marking(_reached), board ?? ActorRefs.NoSender);
     }
 
     private void Save()
@@ -115,7 +140,8 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
         // there is none, and "up to zero" means all of them to Akka's store in memory.
         if (Saved > 0)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
-        timers.StartSingleTimer(Rested.Instance, Rested.Instance, Interval);
+        board?.Tell(new MarkStands(id, Saved), journal);
+        timers.StartSingleTimer(Rested.Instance, Rested.Instance, board is null ? Interval : IntervalWithBoard);
     }
 
     private SaveSnapshot Marking(long number) => new(new SnapshotMetadata(id, number + 1, NoTime), StoredForm.Write(HighWaterMark.Of(storage, number)));

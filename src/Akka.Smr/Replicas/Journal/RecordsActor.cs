@@ -51,7 +51,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _grownStep = Math.Max(1, settings.SnapshotAfterRecords / 10);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        _mark = new MarkKeeper(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, settings.JournalWriteTimeout);
+        var board = MarkBoards.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
+        _mark = new MarkKeeper(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, board, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, Take, Taken);
     }
 
@@ -101,6 +102,12 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 // What is left over goes when there is more to delete.
                 Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", PersistenceId, failure.Cause.Message);
                 GoOn(mayTrim: false);
+                break;
+            case BoardRead read:
+                _mark.LoadOwn(read.Number);
+                break;
+            case BoardFailed failed:
+                End(failed.Verdict);
                 break;
             case LoadSnapshotResult result:
                 Compare(result.Snapshot);
@@ -186,8 +193,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
         try
         {
             _mark.Loaded(found);
-            if (_mark.Saved > _last)
-                throw new JournalDamageException($"It ends with record {_last}, and record {_mark.Saved} had been acknowledged: the last {_mark.Saved - _last} or more are missing.");
+            if (_mark.Acknowledged > _last)
+                throw new JournalDamageException($"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last {_mark.Acknowledged - _last} or more are missing.");
         }
         catch (Exception failure) when (failure is JournalDamageException or SerializationException)
         {

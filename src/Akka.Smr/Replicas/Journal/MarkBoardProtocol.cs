@@ -1,0 +1,25 @@
+using Akka.Smr.Protocol;
+
+namespace Akka.Smr.Replicas.Journal;
+
+/// <summary>To the <see cref="MarkBoard"/>: what does it have under a mark's id? Answered by <see cref="BoardRead"/> or <see cref="BoardFailed"/>.</summary>
+internal sealed record ReadBoard(string Id) : ILocalMessage;
+
+/// <summary>The number of the last record that is known to have been acknowledged; -1 for none.</summary>
+internal sealed record BoardRead(long Number) : ILocalMessage;
+
+/// <summary>The board can't be read, or what was noted can't be saved.</summary>
+/// <param name="Verdict">With which the journal ends.</param>
+internal sealed record BoardFailed(ILocalMessage Verdict) : ILocalMessage;
+
+/// <summary>To the board, by somebody who has read it: everything up to this record is durable.</summary>
+internal sealed record NoteMark(string Id, long Number) : ILocalMessage;
+
+/// <summary>To the board: the group's own mark says so much.</summary>
+internal sealed record MarkStands(string Id, long Number) : ILocalMessage;
+
+/// <summary>What the board stores.</summary>
+internal sealed record MarkList(IReadOnlyList<ListedMark> Marks) : ISmrMessage;
+
+/// <summary>The id of a group's own mark, and a higher number than that has.</summary>
+internal readonly record struct ListedMark(string Id, long Number);
