@@ -17,7 +17,7 @@ internal sealed class EventLog
     public EventLog(Func<JournalFile> open)
     {
         _open = open;
-        _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, Close);
+        _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, Leave);
     }
 
     /// <summary>
@@ -120,6 +120,20 @@ internal sealed class EventLog
         }
 
         return true;
+    }
+
+    private void Leave()
+    {
+        try
+        {
+            _file?.Tidy();
+        }
+        catch (Exception failure) when (failure is IOException or InvalidDataException)
+        {
+            // Nothing is lost: the next opening does the same, and has somebody to tell.
+        }
+
+        Close();
     }
 
     private void Close()

@@ -6,7 +6,7 @@ namespace Akka.Persistence.Log.Events;
 /// <summary>
 /// The journal's file: a SQLite database in the hands of one thread, flushed at each commit. An event's key is the number of its
 /// persistence id and its sequence number in one integer: so a new event is put behind the last one of its id, and costs little more than
-/// its own bytes. This is the stored format 1.
+/// its own bytes. This is the stored format 1; see <see cref="RecentEvents"/> for the other.
 /// </summary>
 internal sealed class JournalFile : IDisposable
 {
@@ -16,8 +16,19 @@ internal sealed class JournalFile : IDisposable
     /// <summary>How many persistence ids a key has room for: eight millions.</summary>
     public const long MaxSeries = (1L << (63 - SequenceBits)) - 1;
 
+    /// <summary>That of a file in which all events are in their places.</summary>
+    public const int Format = 1;
+
+    /// <summary>Of an event.</summary>
+    public const string Columns = "key, time, writer, adapter, serializer, manifest, checksum, payload";
+
+    /// <summary>How they are declared.</summary>
+    public const string ColumnsBesideKey =
+        "time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL, serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum INTEGER NOT NULL, payload BLOB NOT NULL";
+
+    // So many writes in one flush are many.
+    private const int Crowd = 4;
     private const int SequenceBits = 40;
-    private const int Format = 1;
     private const int RowsAtOnce = 1000;
     private const int BytesAtOnce = 1 << 20;
 
@@ -32,6 +43,8 @@ internal sealed class JournalFile : IDisposable
     private readonly Statement _highest;
     private readonly Statement _read;
     private readonly Statement _remove;
+    private RecentEvents? _recent;
+    private int _writesInTransaction;
 
     private JournalFile(string path, Database database)
     {
@@ -40,9 +53,9 @@ internal sealed class JournalFile : IDisposable
         _commit = database.Prepare("COMMIT");
         _addSeries = database.Prepare("INSERT INTO series (number, id, deleted, highest, checksum) VALUES (?, ?, 0, 0, ?)");
         _markDeleted = database.Prepare("UPDATE series SET deleted = ?, highest = ?, checksum = ? WHERE number = ?");
-        _add = database.Prepare("INSERT INTO events (key, time, writer, adapter, serializer, manifest, checksum, payload) VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
+        _add = database.Prepare($"INSERT INTO events ({Columns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
         _highest = database.Prepare("SELECT max(key) FROM events WHERE key BETWEEN ? AND ?");
-        _read = database.Prepare("SELECT key, time, writer, adapter, serializer, manifest, checksum, payload FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?");
+        _read = database.Prepare($"SELECT {Columns} FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?");
         _remove = database.Prepare("DELETE FROM events WHERE key IN (SELECT key FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?)");
         LoadSeries();
     }
@@ -74,7 +87,20 @@ internal sealed class JournalFile : IDisposable
     public void Begin() => _begin.Run();
 
     /// <summary>Flushes it.</summary>
-    public void Commit() => _commit.Run();
+    public void Commit()
+    {
+        if (_recent is { IsFull: true })
+            _recent.Settle();
+        _writesInTransaction = 0;
+        _commit.Run();
+    }
+
+    /// <summary>The last thing before a sound file is closed: leaves it in the format that all versions read.</summary>
+    public void Tidy()
+    {
+        if (_recent is not null)
+            RecentEvents.Dissolve(_database);
+    }
 
     /// <summary>Adds events. Throws <see cref="RefusedException"/>, and has done nothing, if one of them can't follow what is there.</summary>
     public void Append(IReadOnlyList<(string Id, StoredEvent Event)> events)
@@ -92,6 +118,7 @@ internal sealed class JournalFile : IDisposable
             last = (id, added.SequenceNr);
         }
 
+        _writesInTransaction++;
         foreach (var (id, added) in events)
             Append(_series.GetValueOrDefault(id) ?? AddSeries(id), added);
     }
@@ -124,17 +151,18 @@ internal sealed class JournalFile : IDisposable
         if (!_series.TryGetValue(id, out var series))
             return events;
 
-        _read.Bind(1, KeyOf(series, Math.Clamp(from, series.Deleted + 1, MaxSequenceNr)));
-        _read.Bind(2, KeyOf(series, Math.Clamp(to, 0, MaxSequenceNr)));
-        _read.Bind(3, Math.Min(most, RowsAtOnce));
+        var rows = _recent?.Has(series) == true ? _recent.ReadBoth : _read;
+        rows.Bind(1, KeyOf(series, Math.Clamp(from, series.Deleted + 1, MaxSequenceNr)));
+        rows.Bind(2, KeyOf(series, Math.Clamp(to, 0, MaxSequenceNr)));
+        rows.Bind(3, Math.Min(most, RowsAtOnce));
         try
         {
-            for (var bytes = 0; bytes < BytesAtOnce && _read.Step(); bytes += events[^1].Payload.Bytes.Length)
-                events.Add(ReadRow(id));
+            for (var bytes = 0; bytes < BytesAtOnce && rows.Step(); bytes += events[^1].Payload.Bytes.Length)
+                events.Add(ReadRow(rows, id));
         }
         finally
         {
-            _read.Reset();
+            rows.Reset();
         }
 
         return events;
@@ -160,6 +188,8 @@ internal sealed class JournalFile : IDisposable
     {
         if (!_series.TryGetValue(id, out var series))
             return false;
+        if (_recent?.Has(series) == true)
+            _recent.Settle();
         _remove.Bind(1, KeyOf(series, 0));
         _remove.Bind(2, KeyOf(series, series.Deleted));
         _remove.Bind(3, RowsAtOnce);
@@ -199,25 +229,27 @@ internal sealed class JournalFile : IDisposable
         database.Run("PRAGMA synchronous = FULL");
         database.Run("PRAGMA fullfsync = ON");
 
+        // What a statement over many rows keeps in order to undo itself would go to a file outside the folder.
+        database.Run("PRAGMA temp_store = MEMORY");
+
         var format = database.Run("PRAGMA user_version");
         if (format == "0" && database.Run("SELECT count(*) FROM sqlite_schema") is not "0")
             throw new IOException($"{path} belongs to another program. Give this node a folder of its own: akka.persistence.log.folder.");
         if (format == "0")
             Create(database);
-        else if (format != $"{Format}")
-            throw new IOException($"{path} has the format {format}, which a newer version has written; this one reads format {Format}. Install that version again.");
+        else if (format != $"{Format}" && format != $"{RecentEvents.Format}")
+            throw new IOException($"{path} has the format {format}, which a newer version has written; this one reads formats up to {RecentEvents.Format}. Install that version again.");
         else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var trouble)
             throw Database.Damage(path, trouble ?? "it can't be read");
+        if (format == $"{RecentEvents.Format}")
+            RecentEvents.Dissolve(database);
     }
 
     private static void Create(Database database)
     {
         database.Run("BEGIN IMMEDIATE");
         database.Run("CREATE TABLE series (number INTEGER PRIMARY KEY, id TEXT NOT NULL, deleted INTEGER NOT NULL, highest INTEGER NOT NULL, checksum INTEGER NOT NULL) STRICT");
-        database.Run("""
-            CREATE TABLE events (key INTEGER PRIMARY KEY, time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL,
-              serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum INTEGER NOT NULL, payload BLOB NOT NULL) STRICT
-            """);
+        database.Run($"CREATE TABLE events (key INTEGER PRIMARY KEY, {ColumnsBesideKey}) STRICT");
         database.Run($"PRAGMA user_version = {Format}");
         database.Run("COMMIT");
     }
@@ -253,23 +285,26 @@ internal sealed class JournalFile : IDisposable
     private void Append(Series series, StoredEvent added)
     {
         var key = KeyOf(series, added.SequenceNr);
-        _add.Bind(1, key);
-        _add.Bind(2, added.Time);
-        _add.Bind(3, added.Writer);
-        _add.Bind(4, added.Adapter);
-        _add.Bind(5, added.Payload.Serializer);
-        _add.Bind(6, added.Payload.Manifest);
-        _add.Bind(7, added.ChecksumAt(key));
-        _add.Bind(8, added.Payload.Bytes);
-        _add.Run();
+        var bytes = added.Payload.Bytes.Length;
+        var isCrowded = _writesInTransaction >= Crowd || _recent is { IsEmpty: false };
+        var add = isCrowded && bytes <= RecentEvents.MaxEventBytes ? (_recent ??= new RecentEvents(_database)).Admit(series, bytes) : _add;
+        add.Bind(1, key);
+        add.Bind(2, added.Time);
+        add.Bind(3, added.Writer);
+        add.Bind(4, added.Adapter);
+        add.Bind(5, added.Payload.Serializer);
+        add.Bind(6, added.Payload.Manifest);
+        add.Bind(7, added.ChecksumAt(key));
+        add.Bind(8, added.Payload.Bytes);
+        add.Run();
         series.Highest = added.SequenceNr;
     }
 
-    private StoredEvent ReadRow(string id)
+    private StoredEvent ReadRow(Statement rows, string id)
     {
-        var key = _read.Integer(0);
-        var payload = new StoredPayload((int)_read.Integer(4), _read.Text(5), _read.Bytes(7).ToArray());
-        var read = new StoredEvent(key & MaxSequenceNr, _read.Integer(1), _read.Text(2), _read.Text(3), payload);
-        return read.ChecksumAt(key) == _read.Integer(6) ? read : throw new RefusedException(Database.Damage(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
+        var key = rows.Integer(0);
+        var payload = new StoredPayload((int)rows.Integer(4), rows.Text(5), rows.Bytes(7).ToArray());
+        var read = new StoredEvent(key & MaxSequenceNr, rows.Integer(1), rows.Text(2), rows.Text(3), payload);
+        return read.ChecksumAt(key) == rows.Integer(6) ? read : throw new RefusedException(Database.Damage(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
     }
 }

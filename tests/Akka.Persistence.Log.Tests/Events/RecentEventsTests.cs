@@ -1,0 +1,163 @@
+using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Storage;
+using Akka.Persistence.Log.Tests.Disks;
+using Xunit;
+
+namespace Akka.Persistence.Log.Tests.Events;
+
+/// <summary>Many persistence ids in one flush: their events stand apart for a while, and nobody can tell.</summary>
+public sealed class RecentEventsTests
+{
+    private static readonly string[] Ids = [.. Enumerable.Range(0, 6).Select(static number => $"actor {number}")];
+
+    [Fact]
+    public void Events_are_read_in_order_wherever_they_stand()
+    {
+        using var file = Open(new SimulatedDisk());
+        for (var number = 1; number <= 9; number++)
+            Write(file, Ids, number, bytes: number % 3 == 0 ? RecentEvents.MaxEventBytes + 1 : 10);
+
+        Assert.All(Ids, id => Assert.Equal([2, 3, 4, 5, 6], NumbersOf(file.Read(id, 2, 8, most: 5))));
+        Assert.All(Ids, id => Assert.Equal([7, 8], NumbersOf(file.Read(id, 7, 8, most: 5))));
+        Assert.Throws<RefusedException>(() => Write(file, Ids, 8));
+    }
+
+    [Fact]
+    public void What_is_deleted_leaves_the_file()
+    {
+        var disk = new SimulatedDisk();
+        using (var file = Open(disk))
+        {
+            Write(file, Ids, 1);
+            foreach (var id in Ids)
+                Delete(file, id, 1);
+        }
+
+        Assert.Equal("0", Ask(disk, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM recent)"));
+    }
+
+    [Theory]
+    [InlineData(300, 1)]
+    [InlineData(200, 3)]
+    public void They_go_to_their_places_when_there_are_many_ids_or_bytes(int ids, int flushes)
+    {
+        var disk = new SimulatedDisk();
+        using (var file = Open(disk))
+        {
+            for (var number = 1; number <= flushes; number++)
+                Write(file, Enumerable.Range(0, ids).Select(static id => $"{id}"), number, bytes: 2000);
+        }
+
+        Assert.Equal(("0", $"{ids * flushes}"), (Ask(disk, "SELECT count(*) FROM recent"), Ask(disk, "SELECT count(*) FROM events")));
+    }
+
+    [Theory]
+    [InlineData(3, "1")]
+    [InlineData(6, "2")]
+    public void A_crash_leaves_the_newer_format_only_after_many_wrote_at_once_and_until_it_is_opened(int ids, string format)
+    {
+        var disk = new SimulatedDisk();
+        using (var file = Open(disk))
+        {
+            Write(file, Ids[..ids], 1);
+            Write(file, Ids[..ids], 2);
+        }
+
+        Assert.Equal(format, Ask(disk, "PRAGMA user_version"));
+        Open(disk).Dispose();
+        Assert.Equal("1", Ask(disk, "PRAGMA user_version"));
+    }
+
+    [Fact]
+    public async Task A_journal_that_ends_in_good_order_leaves_the_first_format()
+    {
+        var disk = new SimulatedDisk();
+        var file = Open(disk);
+        Write(file, Ids, 1);
+        var log = new EventLog(() => file);
+        Assert.Single(await log.Read(Ids[^1], 1, 1, 1));
+
+        Assert.True(log.End(TimeSpan.FromSeconds(30)));
+
+        Assert.Equal(("1", "6"), (Ask(disk, "PRAGMA user_version"), Ask(disk, "SELECT count(*) FROM events")));
+    }
+
+    [Theory]
+    [InlineData(Fault.PowerCut)]
+    [InlineData(Fault.Error)]
+    [InlineData(Fault.Full)]
+    public void What_was_flushed_is_there_whatever_fails_at_whichever_step(Fault fault)
+    {
+        for (var step = 1; ; step++)
+        {
+            var disk = new SimulatedDisk { FaultAt = step, Fault = fault };
+            var flushed = WriteUntilItFails(disk);
+            if (disk.Steps < step)
+                break;
+
+            using var file = Open(disk.AfterPowerCut(step % 2 == 0 ? null : new Random(step)));
+            var highest = (int)file.HighestOf(Ids[^1]);
+            Assert.InRange(highest, flushed, flushed + 1);
+            Assert.All(Ids[..^1], id => Assert.Equal(Enumerable.Range(1, highest), NumbersOf(file.Read(id, 1, 9, 9))));
+        }
+    }
+
+    /// <summary>Events go to their places in all three ways: by a deletion, by opening, and by ending.</summary>
+    private static int WriteUntilItFails(SimulatedDisk disk)
+    {
+        var flushed = 0;
+        try
+        {
+            using (var crashing = Open(disk))
+            {
+                Write(crashing, Ids, 1);
+                flushed++;
+                Delete(crashing, Ids[^1], 1);
+                Write(crashing, Ids, 2);
+                flushed++;
+            }
+
+            using var ending = Open(disk);
+            Write(ending, Ids, 3);
+            flushed++;
+            ending.Tidy();
+        }
+        catch (Exception failure) when (failure is IOException || disk.IsDead)
+        {
+            // The write under way is in doubt.
+        }
+
+        return flushed;
+    }
+
+    private static JournalFile Open(SimulatedDisk disk)
+    {
+        SqliteFiles.Mount(disk);
+        return JournalFile.Open($"{disk.Folder}/events.db", isChecked: true, disk, SqliteFiles.Name);
+    }
+
+    private static string? Ask(SimulatedDisk disk, string question)
+    {
+        using var database = Database.Open($"{disk.Folder}/events.db", SqliteFiles.Name);
+        database.Run("PRAGMA locking_mode = EXCLUSIVE");
+        return database.Run(question);
+    }
+
+    private static void Write(JournalFile file, IEnumerable<string> ids, long number, int bytes = 500)
+    {
+        file.Begin();
+        foreach (var id in ids)
+            file.Append([(id, new StoredEvent(number, 1, "writer", "", new StoredPayload(4, "", new byte[bytes])))]);
+        file.Commit();
+    }
+
+    private static void Delete(JournalFile file, string id, long to)
+    {
+        file.Begin();
+        file.Delete(id, to);
+        file.Sweep(id);
+        file.Commit();
+    }
+
+    private static IEnumerable<int> NumbersOf(List<StoredEvent> events) => events.Select(static read => (int)read.SequenceNr);
+}
