@@ -7,8 +7,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Ten thousand aggregates on three nodes, in turns with Akka.NET's own sharding of persistent actors that share a database: writes a second, and how long
-/// it takes until each of some aggregates has answered after a node was killed.
+/// Ten thousand aggregates on three nodes, in turns with Kommander's partitions and with Akka.NET's own sharding of persistent actors that share a database:
+/// writes a second, and how long it takes until each of some aggregates has answered after a node was killed.
 /// </summary>
 internal static class AggregatesBenchmark
 {
@@ -16,71 +16,75 @@ internal static class AggregatesBenchmark
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "ids", "clients", "seconds", "runs", "kills", "folder", "postgres");
-        var (ids, clients, time) = (options.Number("ids", 10_000), options.Number("clients", 64), options.Seconds("seconds", 5));
+        var options = new Options(words, "ids", "shards", "clients", "compile", "seconds", "runs", "kills", "rows", "folder", "postgres");
+        var loads = options.Numbers("clients", 64, 1024).Select(clients => new Workload(Target.Group, clients, Slots: Math.Max(1, options.Number("ids", 10_000) / clients))).ToList();
         using var shared = new Processes(options.Folder);
-        var fields = new List<Field>
-        {
-            new("Akka.Smr.Aggregates", await Deployment.Start(NodeKind.Region, options.Folder, 3, NodeConfiguration.Journal("log"))),
-            new("Cluster.Sharding on SQLite", await Deployment.Start(NodeKind.ClusterSharding, options.Folder, 3, NodeConfiguration.SharedSqlite(shared.Folder))),
-        };
-        if (options.Text("postgres") is { } connection)
-            fields.Add(new Field("Cluster.Sharding on PostgreSQL", await Deployment.Start(NodeKind.ClusterSharding, options.Folder, 3, NodeConfiguration.SharedPostgres(connection))));
+        var fields = new List<Field>();
         try
         {
-            var all = new Workload(Target.Group, clients, Slots: ids / clients);
+            await Start("Akka.Smr.Aggregates", NodeKind.Region, NodeConfiguration.Journal("log"));
+            if (options.IsWanted("kommander"))
+                await Start("Kommander", NodeKind.Kommander, []);
+            if (options.IsWanted("sqlite"))
+                await Start("Cluster.Sharding on SQLite", NodeKind.ClusterSharding, NodeConfiguration.SharedSqlite(shared.Folder));
+            if (options.Text("postgres") is { } connection)
+                await Start("Cluster.Sharding on PostgreSQL", NodeKind.ClusterSharding, NodeConfiguration.SharedPostgres(connection));
+
+            Console.WriteLine(Report.Head);
+            foreach (var load in loads)
+                await Write(fields, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
             foreach (var field in fields)
-                await Task.WhenAll(field.Nodes.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Reach, all with { Clients = 1, Slots = Probed }))));
-            await Write(fields, all, time, options.Number("runs", 3));
-            foreach (var field in fields)
-                await Kill(field, all, options.Number("kills", 3));
+                await Kill(field, options.Number("kills", 3));
         }
         finally
         {
             foreach (var field in fields)
                 field.Nodes.Dispose();
         }
+
+        // It wakes every aggregate, and has the compiler settle.
+        async Task Start(string name, NodeKind kind, string[] settings)
+        {
+            var nodes = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
+            fields.Add(new Field(name, nodes));
+            await nodes.Reach(Probed);
+            await new Measurement(TimeSpan.Zero, options.Seconds("compile", 45)).Of(name, nodes.Nodes, [], loads[0]);
+        }
     }
 
-    private static async Task Write(List<Field> fields, Workload all, TimeSpan time, int runs)
+    private static async Task Write(List<Field> fields, Workload load, Measurement measurement, int runs)
     {
-        // The first round wakes every aggregate, and has the compiler settle.
-        for (var run = 0; run <= runs; run++)
+        var rows = new List<Row>();
+        for (var run = 0; run < runs; run++)
         {
             foreach (var field in fields)
-            {
-                var row = await new Measurement(TimeSpan.FromSeconds(run == 0 ? 10 : 1), time).Of(field.Name, field.Nodes.Nodes, [], all);
-                if (run > 0)
-                    field.Writes.Add(row.PerSecond);
-            }
+                rows.Add(await measurement.Of(field.Name, field.Nodes.Nodes, [], load));
         }
 
-        foreach (var field in fields)
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{field.Name}: {Median(field.Writes):N0} writes a second by {all.Clients} clients"));
-        Findings.AtLeast("writes to aggregates, to those of the best of Akka.NET's own sharding", Median(fields[0].Writes) / fields.Skip(1).Max(field => Median(field.Writes)), 1);
+        var medians = rows.GroupBy(row => row.What).Select(same => Row.Median([.. same])).ToList();
+        foreach (var row in medians)
+            Console.WriteLine(Report.LineOf(row));
+        foreach (var rival in medians.Skip(1))
+            Findings.AtLeast(string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"), medians[0].PerSecond / rival.PerSecond, 1);
     }
 
-    private static async Task Kill(Field field, Workload all, int times)
+    /// <summary>Each time another node, from the youngest on: one that has just come back may lead nothing.</summary>
+    private static async Task Kill(Field field, int times)
     {
-        var silences = new List<double>();
         for (var time = 0; time < times; time++)
         {
-            var (asked, killed) = (field.Nodes.Nodes[0], field.Nodes.Nodes[^1]);
-            await killed.Kill();
+            await field.Nodes.Reach(Probed);
+            var killed = field.Nodes.Nodes[^(1 + (time % field.Nodes.Nodes.Count))];
             var at = Stopwatch.GetTimestamp();
-            await asked.Ask<bool>(new NodeRequest(Verb.Reach, all with { Clients = 1, Slots = Probed }));
-            silences.Add(Stopwatch.GetElapsedTime(at).TotalSeconds);
-            var back = field.Nodes.Restart(killed);
-            await back.Ask<bool>(new NodeRequest(Verb.Reach, all with { Clients = 1, Slots = Probed }));
+            await killed.Kill();
+            await field.Nodes.Reach(Probed, killed);
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{field.Name}: {Probed} aggregates have all answered {Stopwatch.GetElapsedTime(at).TotalSeconds:0.00} s after {killed.Options.Name} was killed"));
+            field.Nodes.Restart(killed);
         }
 
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{field.Name}: {Probed} aggregates have all answered {silences.Max():0.00} s after a node was killed, the longest of {times}"));
+        field.Nodes.Dispose();
     }
 
-    private static double Median(List<double> figures) => figures.Order().ElementAt(figures.Count / 2);
-
-    private sealed record Field(string Name, Deployment Nodes)
-    {
-        public List<double> Writes { get; } = [];
-    }
+    private sealed record Field(string Name, Deployment Nodes);
 }

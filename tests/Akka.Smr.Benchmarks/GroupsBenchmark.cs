@@ -1,44 +1,66 @@
+using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>What three nodes cost at rest with a thousand groups on each, beyond what they cost with one.</summary>
+/// <summary>
+/// What three nodes cost at rest with a thousand groups on each, beyond what they cost with one; then the same of Kommander's partitions, and of the shards of
+/// Akka.NET's own sharding, each of which is on one node only. Each has done a command.
+/// </summary>
 internal static class GroupsBenchmark
 {
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "groups", "seconds", "settle", "folder", "sleep-ms", "journal", "storage");
-        var (groups, time, settle) = (options.Number("groups", 1000), options.Seconds("seconds", 30), options.Seconds("settle", 60));
+        var options = new Options(words, "groups", "seconds", "settle", "rows", "folder", "sleep-ms", "journal", "storage");
+        var journal = NodeConfiguration.Journal(options.Text("journal") ?? "log");
         string[] settings =
         [
             string.Create(CultureInfo.InvariantCulture, $"raft.sleep-after = {options.Number("sleep-ms", 3000)} ms"),
             $"storage-name = \"{options.Text("storage") ?? "shared"}\"",
-            .. NodeConfiguration.Journal(options.Text("journal") ?? "log"),
+            .. journal,
         ];
-        using var one = await Deployment.Start(options.Folder, 3, settings);
-        using var many = await Deployment.Start(options.Folder, 3, settings);
-        var started = TimeProvider.System.GetTimestamp();
-        await Task.WhenAll(many.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups))));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{groups} groups have started and done a command after {TimeProvider.System.GetElapsedTime(started).TotalSeconds:0.0} s"));
+        if (options.IsWanted("groups"))
+        {
+            var (cpu, memory) = await Compare("Akka.Smr", NodeKind.Group, settings, options);
+            Findings.Add([Goal.CpuOfGroups.Measured(cpu), Goal.MemoryOfGroups.Measured(memory)]);
+        }
 
-        await Task.Delay(settle);
-        var before = (CpuOf(one), CpuOf(many));
+        if (options.IsWanted("sharding"))
+            await Compare("Cluster.Sharding", NodeKind.ClusterSharding, journal, options);
+        if (options.IsWanted("kommander"))
+            await Compare("Kommander", NodeKind.Kommander, [], options);
+    }
+
+    /// <summary>Returns what many cost a node more than one does.</summary>
+    private static async Task<(double Percent, double Megabytes)> Compare(string name, NodeKind kind, string[] settings, Options options)
+    {
+        var (groups, time) = (options.Number("groups", 1000), options.Seconds("seconds", 30));
+        using var one = await Deployment.Start(kind, options.Folder, 3, settings);
+        await one.Reach(slots: 1);
+        var started = Stopwatch.GetTimestamp();
+        using var many = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(groups), .. settings]);
+        await (kind == NodeKind.Group ? Task.WhenAll(many.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups)))) : many.Reach(groups));
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name}: {groups} have started and done a command after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
+
+        await Task.Delay(options.Seconds("settle", 60));
+        var before = (One: CpuOf(one), Many: CpuOf(many));
         await Task.Delay(time);
-        var (cpu, ofOne) = ((CpuOf(many) - before.Item2) / time * 100, (CpuOf(one) - before.Item1) / time * 100);
+        var (cpu, ofOne) = ((CpuOf(many) - before.Many) / time * 100, (CpuOf(one) - before.One) / time * 100);
         var (memory, withOne) = (await MegabytesOf(many), await MegabytesOf(one));
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"at rest, a node with {groups} groups: {cpu:0.00} % of a core, {memory:0} MB; with one: {ofOne:0.00} %, {withOne:0} MB"));
-        Findings.Add([Goal.CpuOfGroups.Measured(cpu - ofOne), Goal.MemoryOfGroups.Measured(memory - withOne)]);
+            CultureInfo.InvariantCulture,
+            $"{name} at rest, a node with {groups}: {cpu:0.00} % of a core, {memory.All:0} MB, {memory.Live:0} of them live objects; with one: {ofOne:0.00} %, {withOne.All:0} MB, {withOne.Live:0}"));
+        return (cpu - ofOne, memory.All - withOne.All);
     }
 
     private static TimeSpan CpuOf(Deployment nodes) => nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;
 
-    private static async Task<double> MegabytesOf(Deployment nodes)
+    private static async Task<(double All, double Live)> MegabytesOf(Deployment nodes)
     {
         // A full collection first: what a start has left behind is no cost of being there.
-        await Task.WhenAll(nodes.Nodes.Select(node => node.Ask<MemorySample>(new NodeRequest(Verb.Memory))));
-        return nodes.Nodes.Average(node => node.WorkingSet) / 1e6;
+        var samples = await Task.WhenAll(nodes.Nodes.Select(node => node.Ask<MemorySample>(new NodeRequest(Verb.Memory))));
+        return (nodes.Nodes.Average(node => node.WorkingSet) / 1e6, samples.Average(sample => sample.Live) / 1e6);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Benchmarks.Nodes;
@@ -7,12 +8,22 @@ namespace Akka.Smr.Benchmarks.Aggregates;
 /// <summary>A node of Akka.NET's own sharding, with what it comes with: the split brain resolver, and shards known by distributed data.</summary>
 internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(options, system => Start(system, options))
 {
-    private const int Shards = 32;
-
     private static IActorRef Start(ActorSystem system, NodeOptions options)
     {
         Akka.Cluster.Cluster.Get(system).JoinSeedNodes(options.PortsByName().Values.Select(port => Address.Parse(NodeOptions.AddressAt(port))));
         return ClusterSharding.Get(system).Start(
-            "slot", static id => Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), HashCodeMessageExtractor.Create(Shards, static _ => null, static message => message));
+            "slot", static id => Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), new SlotExtractor(options.Shards));
+    }
+
+    /// <summary>By the remainder, so that a thousand slots start a thousand shards.</summary>
+    private sealed class SlotExtractor(int shards) : IMessageExtractor
+    {
+        public string? EntityId(object message) => null;
+
+        public object EntityMessage(object message) => message;
+
+        public string? ShardId(object message) => null;
+
+        public string ShardId(string entityId, object? messageHint = null) => (int.Parse(entityId, CultureInfo.InvariantCulture) % shards).ToString(CultureInfo.InvariantCulture);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Akka.Smr.Benchmarks.Load;
 using Akka.Smr.Benchmarks.Nodes;
 using Kommander;
 using Kommander.Communication.Grpc;
@@ -16,8 +17,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// A node of Kommander with one partition, its log on RocksDB, and gRPC between the nodes, as open as Akka.Remote is by default. It answers when
-/// a majority has flushed.
+/// A node of Kommander with one partition or many, its log on RocksDB, and gRPC between the nodes, as open as Akka.Remote is by default. It answers when
+/// a majority has flushed. It forwards nothing from a member to the leader, so clients write to the partitions that their own node leads, and it
+/// keeps no state: both spare it work that a region does.
 /// </summary>
 internal sealed class KommanderNode : RivalNode
 {
@@ -25,6 +27,8 @@ internal sealed class KommanderNode : RivalNode
 
     // With the default of 10 entries, followers are sent again what is on its way already as soon as many clients write.
     private const int EntriesOnTheirWay = 100_000;
+
+    private static readonly TimeSpan LookingInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly WebApplication _host;
     private readonly IRaft _raft;
@@ -51,6 +55,11 @@ internal sealed class KommanderNode : RivalNode
                 HttpScheme = "http://",
                 TransportSecurity = new RaftTransportSecurityOptions { RequireTls = false },
                 BackfillThreshold = EntriesOnTheirWay,
+
+                // What its guides advise for many partitions. Quiescence and shared threads are on by default.
+                InitialPartitions = options.Shards,
+                GrpcEnableAppendLogsCoalescing = options.Shards > 1,
+                WalGroupCommitLingerMs = options.Shards > 1 ? 2 : 0,
             },
             new StaticDiscovery([.. others]),
             new RocksDbWAL(options.Folder, "log", NullLogger<IRaft>.Instance),
@@ -65,6 +74,27 @@ internal sealed class KommanderNode : RivalNode
         await host.StartAsync();
         _ = raft.JoinCluster();
         return new KommanderNode(options, host, raft);
+    }
+
+    public override async Task<object> Answer(NodeRequest request)
+    {
+        if (request.Verb != Verb.Reach)
+            return await base.Answer(request);
+        var dead = Ports.TryGetValue(request.Member, out var port) ? EndpointAt(port) : null;
+        var command = Workload.BytesOf(0, request.Workload!.Bytes);
+        await Task.WhenAll(Enumerable.Range(Partition, Options.Shards).Select(partition => Reach(partition, command, dead)));
+        return true;
+    }
+
+    protected override Func<Task<bool>> RequestsOf(Workload workload, int client)
+    {
+        if (Options.Shards == 1)
+            return base.RequestsOf(workload, client);
+        var (command, chance) = (Workload.BytesOf(workload.FirstSlot + client, workload.Bytes), new Random(workload.FirstSlot + client));
+        var led = Enumerable.Range(Partition, Options.Shards).Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port)).ToArray();
+        return led.Length > 0
+            ? () => Write(led[chance.Next(led.Length)], command)
+            : throw new InvalidOperationException($"{Options.Name} leads no partition, so its clients have nothing to write to.");
     }
 
     protected override async Task<int?> LeaderPort()
@@ -83,12 +113,26 @@ internal sealed class KommanderNode : RivalNode
         }
     }
 
-    protected override async Task<bool> Write(byte[] command) => (await _raft.ReplicateLogs(Partition, "command", command)).Success;
+    protected override Task<bool> Write(byte[] command) => Write(Partition, command);
 
     protected override async Task Leave()
     {
         await _raft.LeaveCluster(dispose: true);
         await _host.DisposeAsync();
+    }
+
+    private async Task<bool> Write(int partition, byte[] command) => (await _raft.ReplicateLogs(partition, "command", command)).Success;
+
+    /// <summary>Ends when the partition was written here, or is led by another node that lives: that one is asked the same.</summary>
+    private async Task Reach(int partition, byte[] command, string? dead)
+    {
+        while (true)
+        {
+            var leader = _raft.IsInitialized ? _raft.GetPartitionLeaderHint(partition) : null;
+            if (leader == EndpointAt(Options.Port) ? await Write(partition, command) : !string.IsNullOrEmpty(leader) && leader != dead)
+                return;
+            await Task.Delay(LookingInterval);
+        }
     }
 
     private static string EndpointAt(int port) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}");

@@ -14,7 +14,7 @@ internal abstract class RivalNode(NodeOptions options) : INode
     /// <summary>The ports of all nodes by their names, this one's included.</summary>
     protected IReadOnlyDictionary<string, int> Ports { get; } = options.PortsByName();
 
-    public async Task<object> Answer(NodeRequest request)
+    public virtual async Task<object> Answer(NodeRequest request)
     {
         switch (request.Verb)
         {
@@ -24,13 +24,15 @@ internal abstract class RivalNode(NodeOptions options) : INode
             case Verb.Start:
                 await Stop();
                 var workload = request.Workload!;
-                _clients = new TaskClients(workload.Clients, client => RequestsOf(Workload.BytesOf(workload.FirstSlot + client, workload.Bytes)), _meter.Renew());
+                _clients = new TaskClients(workload.Clients, client => RequestsOf(workload, client), _meter.Renew());
                 return true;
             case Verb.Stop:
                 await Stop();
                 return true;
             case Verb.Sample:
                 return _meter.Take(records: 0);
+            case Verb.Memory:
+                return MemorySample.Take(state: 0, status: null);
             default:
                 throw new InvalidDataException($"{request.Verb} is unknown to {GetType().Name}.");
         }
@@ -51,7 +53,12 @@ internal abstract class RivalNode(NodeOptions options) : INode
 
     protected abstract Task Leave();
 
-    private Func<Task<bool>> RequestsOf(byte[] command) => () => Write(command);
+    /// <summary>What sends the next request of a client of this node.</summary>
+    protected virtual Func<Task<bool>> RequestsOf(Workload workload, int client)
+    {
+        var command = Workload.BytesOf(workload.FirstSlot + client, workload.Bytes);
+        return () => Write(command);
+    }
 
     private async Task Stop()
     {

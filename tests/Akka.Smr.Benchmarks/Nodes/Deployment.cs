@@ -66,7 +66,7 @@ internal sealed class Deployment : IDisposable
     /// <summary>Waits until all nodes are healthy, have applied all, and agree on a leader; returns it.</summary>
     public async Task<NodeProcess> WaitForLeader()
     {
-        using var patience = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain ? Patience : PatienceWithRivals);
+        using var patience = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? Patience : PatienceWithRivals);
         using var timer = new PeriodicTimer(Interval);
         do
         {
@@ -106,6 +106,10 @@ internal sealed class Deployment : IDisposable
             first += clients;
         }
     }
+
+    /// <summary>Has all nodes but one that was killed write to the first slots, until each has answered.</summary>
+    public Task Reach(int slots, NodeProcess? killed = null) => Task.WhenAll(_nodes.Where(node => node != killed).Select(
+        node => node.Ask<bool>(new NodeRequest(Verb.Reach, new Workload(Target.Group, 1, Slots: slots), killed?.Options.Name ?? ""))));
 
     public static Task StopLoad(IEnumerable<NodeProcess> nodes) => Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Stop))));
 

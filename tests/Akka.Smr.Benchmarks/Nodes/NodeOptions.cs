@@ -14,8 +14,18 @@ internal sealed record NodeOptions(NodeKind Kind, string Name, int Port, string 
 {
     public const string SystemName = "bench";
 
+    private const string ShardsAre = $"akka.smr.regions.{NodeConfiguration.Region}.shards = ";
+
+    /// <summary>How many shards or partitions there are, by <see cref="WithShards"/>.</summary>
+    public int Shards => Settings.FirstOrDefault(setting => setting.StartsWith(ShardsAre, StringComparison.Ordinal)) is { } line
+        ? int.Parse(line.AsSpan(ShardsAre.Length), CultureInfo.InvariantCulture)
+        : 1;
+
     /// <summary>The actor system's address.</summary>
     public string Address => AddressAt(Port);
+
+    /// <summary>The region's own setting, which its rivals follow.</summary>
+    public static string WithShards(int shards) => string.Create(CultureInfo.InvariantCulture, $"{ShardsAre}{shards}");
 
     public static string AddressAt(int port) => string.Create(CultureInfo.InvariantCulture, $"akka.tcp://{SystemName}@127.0.0.1:{port}");
 

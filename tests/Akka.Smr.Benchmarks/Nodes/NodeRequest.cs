@@ -20,7 +20,10 @@ internal enum Verb
     /// <summary>Write one command to the target of <see cref="NodeRequest.Workload"/>, again until it succeeds. Answered by true, then.</summary>
     Write,
 
-    /// <summary>Write to each slot of <see cref="NodeRequest.Workload"/>, all at once and again until each has answered. Answered by true, then.</summary>
+    /// <summary>
+    /// Write to each slot of <see cref="NodeRequest.Workload"/>, all at once and again until each has answered. Answered by true, then.
+    /// <see cref="NodeRequest.Member"/> is a node that was killed, if there is one.
+    /// </summary>
     Reach,
 
     /// <summary>Answered by a <see cref="MemorySample"/>, after a full collection.</summary>

@@ -50,6 +50,8 @@ internal class PlainNode : INode
             case Verb.Reach:
                 await _load.ReachAll(request.Workload!);
                 return true;
+            case Verb.Memory:
+                return MemorySample.Take(state: 0, status: null);
             default:
                 throw new InvalidDataException($"{request.Verb} is unknown to {GetType().Name}.");
         }
