@@ -25,8 +25,8 @@ internal sealed class DigestChain
     private const ReplyKind AgendaChanged = (ReplyKind)255;
     private const int RecordBytes = (3 * sizeof(long)) + 1 + sizeof(int);
 
-    // The digest of all blocks before, and behind it the entries of the block that is not full yet.
-    private readonly byte[] _buffer = new byte[DigestBytes + BlockBytes + RecordBytes + MostInline];
+    // The digest of all blocks before, and behind it the entries of the block that is not full yet. It grows as it is needed: most of a thousand groups may apply little.
+    private byte[] _buffer = new byte[DigestBytes];
     private int _length = DigestBytes;
 
     /// <summary>What a snapshot must keep to go on from here.</summary>
@@ -38,6 +38,7 @@ internal sealed class DigestChain
     /// <summary>Takes an entry, and what became of it.</summary>
     public void Append(Entry entry, ReplyKind kind, ReadOnlySpan<byte> payload)
     {
+        Reserve(_length + RecordBytes + Math.Min(payload.Length, MostInline));
         var record = _buffer.AsSpan(_length);
         BinaryPrimitives.WriteInt64LittleEndian(record, entry.Index.Value);
         BinaryPrimitives.WriteInt64LittleEndian(record[8..], entry.Term.Value);
@@ -69,6 +70,7 @@ internal sealed class DigestChain
     {
         if (saved.Length is < DigestBytes or >= DigestBytes + BlockBytes)
             throw new InvalidDataException("The digest has an unknown form.");
+        Reserve(saved.Length);
         saved.CopyTo(_buffer);
         _length = saved.Length;
     }
@@ -78,5 +80,11 @@ internal sealed class DigestChain
     {
         _buffer.AsSpan(0, DigestBytes).Clear();
         _length = DigestBytes;
+    }
+
+    private void Reserve(int bytes)
+    {
+        if (bytes > _buffer.Length)
+            Array.Resize(ref _buffer, Math.Min(2 * bytes, DigestBytes + BlockBytes + RecordBytes + MostInline));
     }
 }
