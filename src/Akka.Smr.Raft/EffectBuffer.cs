@@ -3,7 +3,7 @@ namespace Akka.Smr.Raft;
 /// <summary>The effects of one step, in order, in an array that is used again for the next.</summary>
 internal sealed class EffectBuffer
 {
-    private Effect[] _effects = new Effect[16];
+    private Effect[] _effects = new Effect[4];
     private int _count;
 
     public ReadOnlySpan<Effect> All => _effects.AsSpan(0, _count);

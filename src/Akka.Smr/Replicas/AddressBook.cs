@@ -39,7 +39,7 @@ internal sealed class AddressBook
         {
             var id = MemberNames.IdOf(member.Name);
             _names[id] = member.Name;
-            if (Address.TryParse(member.Address, out var address))
+            if (KnownNodes.TryParse(member.Address, out var address))
                 _listed[id] = PlaceAt(address);
         }
     }
@@ -165,8 +165,7 @@ internal sealed class AddressBook
     }
 
     /// <summary>The replica on the node at an address.</summary>
-    public IActorRef RefAt(Address address) =>
-        _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group).ToSerializationFormat());
+    public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
 
     private void Tell(Place place, object message, IActorRef sender)
     {
@@ -177,12 +176,14 @@ internal sealed class AddressBook
             _post.Tell(place.Replica, message, sender);
     }
 
-    private Place PlaceAt(Address address) => new(address, RefAt(address));
+    // As a rule all three sources say the same. A ref on this node is resolved anew: its actor may not have been there before.
+    private Place PlaceAt(Address address) =>
+        _listed.Values.FirstOrDefault(place => place.Address.Equals(address) && place.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
 
     /// <summary>An address that was heard from is better than the one that was written down, until another one is written.</summary>
     private void Learn(Identity member, string written)
     {
-        if (!Address.TryParse(written, out var address))
+        if (!KnownNodes.TryParse(written, out var address))
             return;
         if (!_lines.TryGetValue(member, out var line))
             _lines[member] = line = new Line();

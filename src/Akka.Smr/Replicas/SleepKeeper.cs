@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Groups;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
@@ -38,7 +39,7 @@ internal sealed class SleepKeeper(ReplicaLife life)
             HeartbeatResponse { MayWait: true } => true,
             _ => false,
         };
-        if (!mayWait || !Address.TryParse(_host.Book.AddressOf(envelope.To), out var address))
+        if (!mayWait || !KnownNodes.TryParse(_host.Book.AddressOf(envelope.To), out var address))
             return false;
         _vigil.Tell(new SendBeat(address, new Beat(_host.Settings.Name, envelope)), _host.Me);
         return true;
@@ -72,11 +73,10 @@ internal sealed class SleepKeeper(ReplicaLife life)
 
     private void TellSleeping(bool sleeps)
     {
-        if (sleeps == _isWatched || (sleeps && !Address.TryParse(_host.Book.AddressOf(life.Core.Leader), out _)))
+        Address? leader = null;
+        if (sleeps == _isWatched || (sleeps && !KnownNodes.TryParse(_host.Book.AddressOf(life.Core.Leader), out leader)))
             return;
         _isWatched = sleeps;
-        _vigil.Tell(
-            sleeps ? new KeepVigil(_host.Settings.Name, life.Core.Term.Value, Address.Parse(_host.Book.AddressOf(life.Core.Leader))) : new EndVigil(_host.Settings.Name),
-            _host.Me);
+        _vigil.Tell(leader is null ? new EndVigil(_host.Settings.Name) : new KeepVigil(_host.Settings.Name, life.Core.Term.Value, leader), _host.Me);
     }
 }

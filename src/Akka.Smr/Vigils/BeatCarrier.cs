@@ -55,7 +55,7 @@ internal sealed class BeatCarrier(ActorSystem system, IActorRef self)
     private IActorRef SenderOf(Address node, string group)
     {
         if (!_senders.TryGetValue((node, group), out var sender))
-            _senders[(node, group)] = sender = ((ExtendedActorSystem)system).Provider.ResolveActorRef(GroupPaths.ReplicaAt(node, group).ToSerializationFormat());
+            _senders[(node, group)] = sender = ((ExtendedActorSystem)system).Provider.ResolveActorRef(GroupPaths.ReplicaAt(node, group));
         return sender;
     }
 }

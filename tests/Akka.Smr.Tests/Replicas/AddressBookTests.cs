@@ -31,6 +31,19 @@ public sealed class AddressBookTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public void A_place_is_kept_once_however_many_sources_and_groups_name_it()
+    {
+        var listed = _book.ReplicaOf(Ann)!;
+        var other = new AddressBook((ExtendedActorSystem)Sys, new GroupSettings { Name = "shop", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
+
+        Learn((Ann, "ann", Here));
+        Hear(Ann, Here);
+
+        Assert.Same(listed, _book.ReplicaOf(Ann));
+        Assert.Same(listed.Path.Parent, other.ReplicaOf(Ann)!.Path.Parent);
+    }
+
+    [Fact]
     public void Whoever_is_only_on_the_list_is_there_and_has_its_name()
     {
         Assert.Equal((Here, "ann"), (_book.AddressOf(Ann), _book.NameOf(Ann.Member)));

@@ -96,6 +96,17 @@ public sealed class ResidentsTests : PeeredTest
     }
 
     [Fact]
+    public void The_register_ends_when_it_has_written_its_entry()
+    {
+        var register = Watch(Register("n2"));
+
+        register.Tell(MoveIn.Instance, TestActor);
+
+        ExpectTerminated(register, Patience);
+        Assert.Equal(["n2"], Find("n1"));
+    }
+
+    [Fact]
     [Hazard(64)]
     public void A_storage_that_does_not_answer_is_not_taken_for_a_free_one()
     {

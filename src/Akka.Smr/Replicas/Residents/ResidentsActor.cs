@@ -67,8 +67,11 @@ internal sealed class ResidentsActor : UntypedActor
                 _log.Warning(
                     "Group {0}: the snapshot store has not taken the name of member {1}, which is tried again at the next start: {2}",
                     _settings.Name, _settings.NodeName, failed.Cause.Message);
+                Context.Stop(Self);
                 break;
             case SaveSnapshotSuccess:
+                // A life that has records asks nothing more.
+                Context.Stop(Self);
                 break;
             default:
                 Unhandled(message);
