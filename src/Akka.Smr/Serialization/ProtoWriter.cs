@@ -21,9 +21,15 @@ internal ref struct ProtoWriter(int expectedBytes)
     public byte[] ToArray()
     {
         var written = Written.ToArray();
+        GiveBack();
+        return written;
+    }
+
+    /// <summary>Ends it, for whoever has taken what was <see cref="Written"/>.</summary>
+    public void GiveBack()
+    {
         ArrayPool<byte>.Shared.Return(_bytes);
         _bytes = [];
-        return written;
     }
 
     /// <summary>What was written so far, without a copy; good until something is written.</summary>

@@ -39,14 +39,19 @@ internal static class StoredForm
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
             _ => throw new ArgumentException($"A {message.GetType().Name} is not stored.", nameof(message)),
         };
-        var (name, body) = form;
+        return Write(form.Name, form.Body.Span);
+    }
+
+    /// <summary>The same of a form's name and its body.</summary>
+    public static byte[] Write(string name, ReadOnlySpan<byte> body)
+    {
         var bytes = new byte[HeaderBytes(name.Length) + body.Length];
         Mark.CopyTo(bytes);
         bytes[Mark.Length] = Format;
         bytes[Mark.Length + 1] = (byte)name.Length;
         Encoding.ASCII.GetBytes(name, bytes.AsSpan(Mark.Length + 2));
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HeaderBytes(name.Length) - sizeof(ulong)), SnapshotDigest.Of(body.Span));
-        body.Span.CopyTo(bytes.AsSpan(HeaderBytes(name.Length)));
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HeaderBytes(name.Length) - sizeof(ulong)), SnapshotDigest.Of(body));
+        body.CopyTo(bytes.AsSpan(HeaderBytes(name.Length)));
         return bytes;
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Serialization;
 using Xunit;
 
@@ -39,6 +40,15 @@ public sealed class FormsTests : Akka.TestKit.Xunit2.TestKit
             var message = _serializer.FromBinary(Convert.FromHexString(line[(manifest.Length + 1)..]), manifest);
             Assert.Equal(line, Line(manifest, message));
         }
+    }
+
+    [Fact]
+    public void A_record_goes_to_its_journal_in_that_form()
+    {
+        var records = Samples.All.OfType<JournalRecord>().ToList();
+
+        Assert.NotEmpty(records);
+        Assert.All(records, record => Assert.Equal(StoredForm.Write(record), JournalRecord.ToStore(record.Read())));
     }
 
     private string Line(string manifest, object message) => $"{manifest} {Convert.ToHexString(_serializer.ToBinary(message))}";

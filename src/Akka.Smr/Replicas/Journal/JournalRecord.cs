@@ -11,7 +11,18 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : SealedMessage(
 {
     private const int OverheadBytes = 192;
 
-    public static JournalRecord Of(StoredRecord stored)
+    public static JournalRecord Of(StoredRecord stored) => new(Write(stored).ToArray());
+
+    /// <summary>Its <see cref="StoredForm"/>, without a copy on the way: under load a record is a large object to .NET.</summary>
+    public static byte[] ToStore(StoredRecord stored)
+    {
+        var writer = Write(stored);
+        var bytes = StoredForm.Write(Manifests.JournalRecord, writer.Written);
+        writer.GiveBack();
+        return bytes;
+    }
+
+    private static ProtoWriter Write(StoredRecord stored)
     {
         var record = stored.Record;
         var expected = OverheadBytes + CoreFields.SizeOf(record.Entries.Span);
@@ -29,7 +40,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : SealedMessage(
             writer.Present(8, (ulong)from.Value);
         writer.Entries(9, record.Entries.Span);
         writer.Int64(10, stored.NeededFrom);
-        return new JournalRecord(Seal(ref writer, start));
+        EndBody(ref writer, start);
+        return writer;
     }
 
     /// <summary>

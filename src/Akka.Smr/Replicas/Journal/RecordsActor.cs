@@ -231,7 +231,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
         _hardState = write.Record.HardState ?? _hardState;
         _writing = new StoredRecord(write.Group, _self, _life, _retained.NeededFrom, _hardState, write.Record);
-        PersistAsync(StoredForm.Write(JournalRecord.Of(_writing)), Written);
+        PersistAsync(JournalRecord.ToStore(_writing), Written);
     }
 
     private void Written(byte[] bytes)

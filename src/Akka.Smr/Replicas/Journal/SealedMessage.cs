@@ -20,10 +20,16 @@ internal abstract class SealedMessage(ReadOnlyMemory<byte> bytes) : ISmrMessage
     /// <summary>Ends the body and puts its checksum behind it.</summary>
     protected static byte[] Seal(ref ProtoWriter writer, int start)
     {
+        EndBody(ref writer, start);
+        return writer.ToArray();
+    }
+
+    /// <summary>The same, and leaves the bytes in the writer.</summary>
+    protected static void EndBody(ref ProtoWriter writer, int start)
+    {
         var length = writer.Written.Length - start;
         writer.End(start);
         writer.Fixed64(2, SnapshotDigest.Of(writer.Written[^length..]));
-        return writer.ToArray();
     }
 
     /// <summary>A reader of the body. Throws <see cref="DamagedBytesException"/> if it is not what was sealed.</summary>
