@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Groups;
+using Akka.Smr.Packets;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Replicas;
@@ -18,6 +19,7 @@ internal sealed class AddressBook
     private const int MaxLines = 256;
 
     private readonly ExtendedActorSystem _system;
+    private readonly Post _post;
     private readonly string _group;
     private readonly Address _own;
     private readonly TimeSpan _silence;
@@ -29,6 +31,7 @@ internal sealed class AddressBook
     public AddressBook(ExtendedActorSystem system, GroupSettings settings)
     {
         _system = system;
+        _post = Post.Of(system);
         _group = settings.Name;
         _own = system.Provider.DefaultAddress;
         _silence = settings.Raft.ElectionTimeoutMax;
@@ -36,7 +39,7 @@ internal sealed class AddressBook
         {
             var id = MemberNames.IdOf(member.Name);
             _names[id] = member.Name;
-            if (Address.TryParse(member.Address, out var address))
+            if (KnownNodes.TryParse(member.Address, out var address))
                 _listed[id] = PlaceAt(address);
         }
     }
@@ -97,11 +100,12 @@ internal sealed class AddressBook
     {
         var line = _lines.GetValueOrDefault(member);
         var present = line?.Present ?? _listed.GetValueOrDefault(member.Member);
-        present?.Replica.Tell(message, sender);
+        if (present is not null)
+            Tell(present, message, sender);
         if (line is not { Elsewhere.Length: > 0 } || _system.Scheduler.MonotonicClock - line.HeardAt < _silence)
             return;
         foreach (var place in line.Elsewhere)
-            place.Replica.Tell(message, sender);
+            Tell(place, message, sender);
     }
 
     /// <summary>The replica of a member, or null if nobody knows where it is.</summary>
@@ -161,15 +165,25 @@ internal sealed class AddressBook
     }
 
     /// <summary>The replica on the node at an address.</summary>
-    public IActorRef RefAt(Address address) =>
-        _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group).ToSerializationFormat());
+    public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
 
-    private Place PlaceAt(Address address) => new(address, RefAt(address));
+    private void Tell(Place place, object message, IActorRef sender)
+    {
+        // The pieces of a snapshot go straight, and are of no use before its offer.
+        if (message is Raft.Messages.Envelope { Body: Raft.Messages.InstallSnapshot })
+            place.Replica.Tell(message, sender);
+        else
+            _post.Tell(place.Replica, message, sender);
+    }
+
+    // As a rule all three sources say the same. A ref on this node is resolved anew: its actor may not have been there before.
+    private Place PlaceAt(Address address) =>
+        _listed.Values.FirstOrDefault(place => place.Address.Equals(address) && place.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
 
     /// <summary>An address that was heard from is better than the one that was written down, until another one is written.</summary>
     private void Learn(Identity member, string written)
     {
-        if (!Address.TryParse(written, out var address))
+        if (!KnownNodes.TryParse(written, out var address))
             return;
         if (!_lines.TryGetValue(member, out var line))
             _lines[member] = line = new Line();

@@ -15,6 +15,7 @@ internal static class Manifests
     public const string WhichVersion = "VQ1";
     public const string VersionKnown = "VK1";
 
+    public const string Packet = "P1";
     public const string Beats = "VB1";
     public const string Pulse = "VP1";
     public const string PulseAnswer = "VO1";
@@ -58,6 +59,7 @@ internal static class Manifests
     public const string JournalRecord = "J1";
     public const string StorageIdentity = "JI1";
     public const string HighWaterMark = "JM1";
+    public const string MarkList = "JL1";
 
     public const string SnapshotPiece = "SP1";
     public const string SnapshotManifest = "SM1";

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Snapshots;
@@ -24,6 +25,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     public override string Manifest(object o) => o switch
     {
         Envelope => Manifests.Envelope,
+        Packet => Manifests.Packet,
         CommandBatch => Manifests.CommandBatch,
         ReplyBatch => Manifests.ReplyBatch,
         QueryBatch => Manifests.QueryBatch,
@@ -69,6 +71,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         IndexKnown => Manifests.IndexKnown,
         StorageIdentity => Manifests.StorageIdentity,
         HighWaterMark => Manifests.HighWaterMark,
+        MarkList => Manifests.MarkList,
         SnapshotPiece => Manifests.SnapshotPiece,
         SnapshotManifest => Manifests.SnapshotManifest,
         SnapshotList => Manifests.SnapshotList,
@@ -104,6 +107,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static byte[] Write(object message) => message switch
     {
         Envelope m => EnvelopeCodec.Write(m),
+        Packet m => PacketCodec.Write(m),
         CommandBatch m => RequestCodec.Write(m),
         ReplyBatch m => RequestCodec.Write(m),
         QueryBatch m => RequestCodec.Write(m),
@@ -146,6 +150,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         IndexKnown m => FeedCodec.Write(m),
         StorageIdentity m => m.Bytes.ToArray(),
         HighWaterMark m => m.Bytes.ToArray(),
+        MarkList m => MarkCodec.Write(m),
         SnapshotPiece m => StoredSnapshotCodec.Write(m),
         SnapshotManifest m => StoredSnapshotCodec.Write(m),
         SnapshotList m => StoredSnapshotCodec.Write(m),
@@ -155,6 +160,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     private static object Read(byte[] bytes, string manifest) => manifest switch
     {
         Manifests.Envelope => EnvelopeCodec.Read(bytes),
+        Manifests.Packet => PacketCodec.Read(bytes),
         Manifests.CommandBatch => RequestCodec.ReadCommands(bytes),
         Manifests.ReplyBatch => RequestCodec.ReadReplies(bytes),
         Manifests.QueryBatch => RequestCodec.ReadQueries(bytes),
@@ -200,6 +206,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Manifests.IndexKnown => FeedCodec.ReadIndexKnown(bytes),
         Manifests.StorageIdentity => new StorageIdentity(bytes),
         Manifests.HighWaterMark => new HighWaterMark(bytes),
+        Manifests.MarkList => MarkCodec.Read(bytes),
         Manifests.SnapshotPiece => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadPiece),
         Manifests.SnapshotManifest => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadManifest),
         Manifests.SnapshotList => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadList),

@@ -33,19 +33,25 @@ internal static class StoredForm
             JournalRecord m => (Manifests.JournalRecord, m.Bytes),
             StorageIdentity m => (Manifests.StorageIdentity, m.Bytes),
             HighWaterMark m => (Manifests.HighWaterMark, m.Bytes),
+            MarkList m => (Manifests.MarkList, MarkCodec.Write(m)),
             SnapshotPiece m => (Manifests.SnapshotPiece, StoredSnapshotCodec.Write(m)),
             SnapshotManifest m => (Manifests.SnapshotManifest, StoredSnapshotCodec.Write(m)),
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
             _ => throw new ArgumentException($"A {message.GetType().Name} is not stored.", nameof(message)),
         };
-        var (name, body) = form;
+        return Write(form.Name, form.Body.Span);
+    }
+
+    /// <summary>The same of a form's name and its body.</summary>
+    public static byte[] Write(string name, ReadOnlySpan<byte> body)
+    {
         var bytes = new byte[HeaderBytes(name.Length) + body.Length];
         Mark.CopyTo(bytes);
         bytes[Mark.Length] = Format;
         bytes[Mark.Length + 1] = (byte)name.Length;
         Encoding.ASCII.GetBytes(name, bytes.AsSpan(Mark.Length + 2));
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HeaderBytes(name.Length) - sizeof(ulong)), SnapshotDigest.Of(body.Span));
-        body.Span.CopyTo(bytes.AsSpan(HeaderBytes(name.Length)));
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HeaderBytes(name.Length) - sizeof(ulong)), SnapshotDigest.Of(body));
+        body.CopyTo(bytes.AsSpan(HeaderBytes(name.Length)));
         return bytes;
     }
 
@@ -86,6 +92,7 @@ internal static class StoredForm
             Manifests.JournalRecord => new JournalRecord(body),
             Manifests.StorageIdentity => new StorageIdentity(body),
             Manifests.HighWaterMark => new HighWaterMark(body),
+            Manifests.MarkList => MarkCodec.Read(body),
             Manifests.SnapshotPiece => StoredSnapshotCodec.ReadPiece(body),
             Manifests.SnapshotManifest => StoredSnapshotCodec.ReadManifest(body),
             Manifests.SnapshotList => StoredSnapshotCodec.ReadList(body),

@@ -1,3 +1,4 @@
+using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -110,6 +111,7 @@ internal static class Samples
         new CommandTried(Group, Ann, 12, "not handled"),
         new WhichVersion(Group),
         new VersionKnown(Group, Ann, 3),
+        new Packet([new Letter(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]), new Letter(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
         new Beats([new Beat("bank", SmallEnvelope)]),
         new Pulse(12, [new Led("bank", 7), new Led("", 0)]),
         new PulseAnswer(12, ["bank", ""]),
@@ -170,6 +172,7 @@ internal static class Samples
         JournalRecord.Of(new StoredRecord(Group, Ann, 4, 2, new HardState(new Term(5), Bob), new StorageRecord(12, null, Snapshot, LogIndex.Zero, Entries))),
         StorageIdentity.Of("bank", Ann),
         HighWaterMark.Of(Ann.Storage, 12),
+        new MarkList([new ListedMark("smr:bank:ann:1:mark", 12)]),
         new SnapshotPiece(new byte[100]),
         new SnapshotManifest(Snapshot, [new PieceSummary(64 << 10, ulong.MaxValue), new PieceSummary(1, 0)]),
         new SnapshotList([new KnownSnapshot(new SnapshotName(Ann.Storage, At.Index), 5)]),
