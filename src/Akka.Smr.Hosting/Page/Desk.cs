@@ -5,8 +5,6 @@ namespace Akka.Smr.Hosting.Page;
 /// <summary>Answers requests: in JSON, whatever happens.</summary>
 internal sealed class Desk(Door door, NodeWatch node)
 {
-    public Door Door => door;
-
     public NodeWatch Node => node;
 
     /// <summary>A route's work, for those who are let in.</summary>
@@ -29,6 +27,9 @@ internal sealed class Desk(Door door, NodeWatch node)
         http.Response.Headers.CacheControl = "no-store";
         await answer.ExecuteAsync(http).ConfigureAwait(false);
     };
+
+    /// <summary>What a change must bring.</summary>
+    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(door.Issue(http)));
 
     /// <summary>All groups of this node, each as this node knows it.</summary>
     public async Task<IResult> Groups(HttpContext http) =>

@@ -19,7 +19,7 @@ internal static class GroupRoutes
 
     public static void Map(IEndpointRouteBuilder routes, Desk desk, Func<HttpContext, string> groupOf)
     {
-        routes.MapGet("/token", desk.Answer(http => Task.FromResult(Json.Of(desk.Door.Issue(http)))));
+        routes.MapGet("/token", desk.Answer(desk.Token));
         routes.MapGet("/members", desk.Answer(async http => Json.Of(await desk.Node.Group(groupOf(http)).Look().ConfigureAwait(false))));
         routes.MapGet("/status", With(Status));
         routes.MapGet("/digest", With(Digest));

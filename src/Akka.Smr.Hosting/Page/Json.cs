@@ -14,9 +14,11 @@ internal static class Json
     public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, PageJson.Default, statusCode: status);
 
     /// <summary>The answer to an operator.</summary>
-    public static IResult Of(in SmrResult<bool> result) => result.Outcome switch
+    public static IResult Of(in SmrResult<bool> result) => result.IsDone ? Of(new OperatorDone()) : NotDone(result);
+
+    /// <summary>Why something was not done, or is not known to be.</summary>
+    public static IResult NotDone<T>(in SmrResult<T> result) => result.Outcome switch
     {
-        SmrOutcome.Done => Of(new OperatorDone()),
         SmrOutcome.Rejected => Failed(
             result.Rejection == SmrRejection.InvalidChange ? StatusCodes.Status409Conflict : StatusCodes.Status503ServiceUnavailable,
             JsonNamingPolicy.SnakeCaseLower.ConvertName(result.Rejection.ToString()),

@@ -50,7 +50,7 @@ public static class SmrEndpointRouteBuilderExtensions
         return routes;
     }
 
-    private static (RouteGroupBuilder Routes, Desk Desk) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
+    internal static (RouteGroupBuilder Routes, Desk Desk) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);

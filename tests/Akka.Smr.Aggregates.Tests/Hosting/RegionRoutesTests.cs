@@ -1,0 +1,105 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Hosting.Tests.Page;
+using Microsoft.AspNetCore.Builder;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Hosting;
+
+/// <summary>A region as an operator with curl has it.</summary>
+public sealed class RegionRoutesTests
+{
+    private const string Patient = "away-after = 10 m, replace-after = 20 m, growth.weigh-interval = 1 s";
+
+    [Fact]
+    public async Task An_operator_holds_the_plan_moves_splits_and_merges_by_hand_and_empties_a_node()
+    {
+        await using var nodes = new RegionNodes(founders: 2, more: $"{Patient}, replicas = 1").StartFounders();
+        await using var site = await Serve(nodes);
+        await nodes.Until("n1", plan => plan.IsFounded && !plan.IsMoving);
+
+        Assert.True((bool)(await Change("hold", ""))["held"]!);
+        var ofFirst = (await Settled())["groups"]!.AsArray().Last(group => (string?)group!["members"]![0] == "n1")!.GetElementIndex();
+        var moving = await Change("move", $$"""{"group":{{ofFirst}},"from":"n1","to":"n2"}""");
+        Assert.True((bool)moving["moving"]!);
+        Assert.Equal($$"""{"number":{{ofFirst}},"slices":256,"members":["n1"],"joining":"n2","leaving":"n1"}""", moving["groups"]![ofFirst]!.ToJsonString());
+        await Settled();
+
+        Assert.Equal("""[{"from":1,"to":2,"slices":256}]""", (await Change("merge", """{"shard":1,"into":2}"""))["handovers"]!.ToJsonString());
+        await Settled();
+        await Change("split", """{"shard":3}""");
+        Assert.Equal([0, 128, 512, 128, 256], (await Settled())["groups"]!.AsArray().Select(group => (int)group!["slices"]!));
+        Assert.Equal(["shard", "slices", "aggregates", "bytes", "commands"], (await site.Get("orders/load"))["shards"]![0]!.AsObject().Select(field => field.Key));
+
+        Assert.True((bool)Second(await Change("dismiss", """{"node":"n2"}"""))["dismissed"]!);
+        Assert.False((bool)Second(await Change("recall", """{"node":"n2"}"""))["dismissed"]!);
+        Assert.InRange((int)Second(await Change("dismiss", """{"node":"n2"}"""))["groups"]!, 2, 5);
+        await Change("release", "");
+
+        // The plan's own group has both nodes, and no third to take this one's place.
+        var emptied = await Settled();
+        Assert.Equal(1, (int)Second(emptied)["groups"]!);
+        Assert.Equal([2, 1, 1, 1, 1], emptied["groups"]!.AsArray().Select(group => group!["members"]!.AsArray().Count));
+
+        static JsonNode Second(JsonObject plan) => plan["nodes"]!.AsArray().Single(node => (string?)node!["name"] == "n2")!;
+
+        Task<JsonObject> Change(string path, string body) => Answer(site.Change("orders", path, body), HttpStatusCode.OK);
+
+        async Task<JsonObject> Settled()
+        {
+            await nodes.Until("n1", plan => plan is { IsFounded: true, IsMoving: false, Handovers: [] });
+            return await site.Get("orders/plan");
+        }
+    }
+
+    [Fact]
+    public async Task What_is_wrong_with_a_request_is_said_and_changes_nothing()
+    {
+        await using var nodes = new RegionNodes(founders: 1, more: Patient).StartFounders();
+        await using var site = await Serve(nodes);
+        var before = await nodes.Until("n1", plan => plan.IsFounded);
+
+        await Says(site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
+        await Says(site.Post("orders/admin/hold", ""), HttpStatusCode.BadRequest, "needs a token");
+        await Says(site.Change("seats", "hold", ""), HttpStatusCode.NotFound, "was not started on this node");
+        await Says(site.Change("orders", "split", "{"), HttpStatusCode.BadRequest, "is not JSON");
+        await Says(site.Change("orders", "split", """{"shard":"one"}"""), HttpStatusCode.BadRequest, "shard must be a whole number");
+        await Says(site.Change("orders", "split", """{"shard":4294967297}"""), HttpStatusCode.BadRequest, "shard must be the number of a group");
+        await Says(site.Change("orders", "merge", """{"shard":1}"""), HttpStatusCode.BadRequest, "into must be the number of a group");
+        await Says(site.Change("orders", "dismiss", "{}"), HttpStatusCode.BadRequest, "node must be the name of a node");
+        await Says(site.Change("orders", "dismiss", """{"node":"n9"}"""), HttpStatusCode.Conflict, "has no node n9; it has n1");
+
+        Assert.Equal(before.Version, (long)(await site.Get("orders/plan"))["version"]!);
+    }
+
+    private static async Task Says(Task<HttpResponseMessage> asked, HttpStatusCode status, string words)
+    {
+        var answer = await Answer(asked, status);
+        Assert.Contains(words, (string?)(answer["detail"] ?? answer["error"]), StringComparison.Ordinal);
+    }
+
+    private static async Task<JsonObject> Answer(Task<HttpResponseMessage> asked, HttpStatusCode status)
+    {
+        using var response = await asked;
+        var body = await response.Content.ReadFromJsonAsync<JsonObject>();
+        Assert.True(status == response.StatusCode, $"{response.StatusCode}: {body}");
+        return body!;
+    }
+
+    /// <summary>Waits for the first weighing, before which no shard splits.</summary>
+    private static async Task<Site> Serve(RegionNodes nodes)
+    {
+        using var patience = new CancellationTokenSource(RegionNodes.Patience);
+        while (await Smr.Get(nodes.System("n1")).Region(RegionNodes.Region).Load() is not { Value.Shards.Count: 4 })
+            await Task.Delay(100, patience.Token);
+        return await Site.Start(nodes.System("n1"), app =>
+        {
+            app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymous();
+            app.MapSmrRegion("/seats", "seats").AllowAnonymous();
+            app.MapSmrRegion("/closed", RegionNodes.Region);
+        });
+    }
+}
