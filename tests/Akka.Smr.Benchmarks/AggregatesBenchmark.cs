@@ -22,7 +22,7 @@ internal static class AggregatesBenchmark
         var fields = new List<Field>();
         try
         {
-            await Start("Akka.Smr.Aggregates", NodeKind.Region, NodeConfiguration.Journal("log"));
+            await Start("Akka.Smr.Aggregates", NodeKind.Region, [NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log")]);
             if (options.IsWanted("kommander"))
                 await Start("Kommander", NodeKind.Kommander, []);
             if (options.IsWanted("sqlite"))

@@ -15,6 +15,9 @@ internal static class NodeConfiguration
 
     public const string Region = "slots";
 
+    /// <summary>A setting by which no shard splits by itself.</summary>
+    public const string FixedShards = $$"""akka.smr.regions.{{Region}}.growth { split-above-bytes = 0, split-above-commands = 0 }""";
+
     private const string OfSystem = "akka.";
 
     /// <summary>What the messages of the machine need.</summary>
