@@ -20,9 +20,9 @@ internal sealed record PlanView(long Version, bool Held, bool Moving, PlannedNod
     public static PlanView Of(RegionPlan plan) => new(
         plan.Version,
         plan.IsHeld,
-        plan.Handovers.Count > 0 || plan.Groups.Any(static group => group.IsMoving),
+        plan.IsMoving,
         [.. plan.Nodes.Select(node => new PlannedNode(node.Name, node.Address, node.Zone, node.IsLeaving, plan.Groups.Count(group => group.Needs(node.Name))))],
-        [.. plan.Groups.Select(group => new PlannedGroup(group.Number, plan.Slices.Count(holder => holder == group.Number), group.Members, group.Joining, group.Leaving))],
+        [.. plan.Groups.Select(group => new PlannedGroup(group.Number, plan.SlicesOf(group.Number).Count, group.Members, group.Joining, group.Leaving))],
         [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))]);
 }
 
