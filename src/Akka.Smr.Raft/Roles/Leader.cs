@@ -267,7 +267,9 @@ internal sealed partial class Leader : Role
         _replication.PushAll();
         if (State.Options.CommitNewsDelay == TimeSpan.Zero)
             _rounds.TellCommit();
-        else if (_newsDue == TimeSpan.MaxValue && _rounds.OwesCommit())
+        else if (!_rounds.OwesCommit())
+            _newsDue = TimeSpan.MaxValue;
+        else if (_newsDue == TimeSpan.MaxValue)
             _newsDue = State.Now.Monotonic + State.Options.CommitNewsDelay;
         return this;
     }

@@ -43,6 +43,23 @@ public sealed class CommitRules
     }
 
     [Fact]
+    public void While_commands_keep_coming_no_news_travel_alone()
+    {
+        var group = TestGroup.Led(3, new RaftOptions { CommitNewsDelay = TimeSpan.FromMilliseconds(30) });
+        group.Run(TimeSpan.FromMilliseconds(50));
+        group.Forget();
+
+        for (var i = 0; i < 10; i++)
+        {
+            group.Propose(group[1], $"{i}");
+            group.Settle();
+            group.Run(TimeSpan.FromMilliseconds(10));
+        }
+
+        Assert.DoesNotContain(group[1].Said, envelope => envelope.Body is Heartbeat { Round: 0 });
+    }
+
+    [Fact]
     [Hazard(14)]
     public void The_leader_counts_itself_only_when_its_own_write_is_durable()
     {
