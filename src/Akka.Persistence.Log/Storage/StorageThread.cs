@@ -6,13 +6,16 @@ namespace Akka.Persistence.Log.Storage;
 /// </summary>
 internal sealed class StorageThread<TWork>
 {
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private readonly Action<List<TWork>> _do;
     private readonly Action _close;
     private readonly Thread _thread;
     private List<TWork> _waiting = [];
     private List<TWork> _taken = [];
     private bool _ends;
+
+    // What the thread sleeps on, while it does. It is set outside the lock: the woken thread often takes the processor from the one that woke it.
+    private AutoResetEvent? _sleeper;
 
     /// <summary>Starts the thread.</summary>
     /// <param name="name">What debuggers call it.</param>
@@ -28,14 +31,17 @@ internal sealed class StorageThread<TWork>
     /// <summary>Hands work over. Returns false if the thread takes none any more.</summary>
     public bool Post(TWork work)
     {
+        AutoResetEvent? sleeper;
         lock (_gate)
         {
             if (_ends)
                 return false;
             _waiting.Add(work);
-            Monitor.Pulse(_gate);
-            return true;
+            (sleeper, _sleeper) = (_sleeper, null);
         }
+
+        sleeper?.Set();
+        return true;
     }
 
     /// <summary>Lets it do what waits, and end. Returns false if it has not ended in that time.</summary>
@@ -44,7 +50,8 @@ internal sealed class StorageThread<TWork>
         lock (_gate)
         {
             _ends = true;
-            Monitor.Pulse(_gate);
+            _sleeper?.Set();
+            _sleeper = null;
         }
 
         return _thread.Join(patience);
@@ -52,7 +59,8 @@ internal sealed class StorageThread<TWork>
 
     private void Run()
     {
-        while (Take())
+        using var signal = new AutoResetEvent(false);
+        while (Take(signal))
         {
             _do(_taken);
             _taken.Clear();
@@ -61,14 +69,19 @@ internal sealed class StorageThread<TWork>
         _close();
     }
 
-    private bool Take()
+    private bool Take(AutoResetEvent signal)
     {
-        lock (_gate)
+        while (true)
         {
-            while (_waiting.Count == 0 && !_ends)
-                Monitor.Wait(_gate);
-            (_taken, _waiting) = (_waiting, _taken);
-            return _taken.Count > 0;
+            lock (_gate)
+            {
+                (_taken, _waiting) = (_waiting, _taken);
+                if (_taken.Count > 0 || _ends)
+                    return _taken.Count > 0;
+                _sleeper = signal;
+            }
+
+            signal.WaitOne();
         }
     }
 }
