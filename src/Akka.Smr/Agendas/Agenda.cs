@@ -17,6 +17,9 @@ namespace Akka.Smr.Agendas;
 /// </remarks>
 internal sealed partial class Agenda
 {
+    // Of the room for a command's changes, which the next one uses again.
+    private const int MostKeptBytes = 4096;
+
     private const int MostDue = 32;
 
     private readonly TimerBook _timers = new();
@@ -26,6 +29,7 @@ internal sealed partial class Agenda
     private readonly List<(PendingTimer? Before, PendingTimer? After)> _timerChanges = [];
     private readonly List<OpenCall> _callsAsked = [];
     private readonly List<ToldMessage> _toldNow = [];
+    private ArrayBufferWriter<byte>? _changeBytes;
 
     // Since the last news.
     private readonly List<OpenCall> _opened = [];
@@ -74,7 +78,7 @@ internal sealed partial class Agenda
     /// <summary>What the last command was told about its timers, to be said again when it is run again; null for most.</summary>
     public IReadOnlyList<bool>? Answers => _answers;
 
-    /// <summary>What the last command has changed, as bytes for the digest; empty for most.</summary>
+    /// <summary>What the last command has changed, as bytes for the digest; empty for most. The next command writes over them.</summary>
     public ReadOnlyMemory<byte> Changes { get; private set; }
 
     /// <summary>Has everything wait, or go on.</summary>
@@ -278,7 +282,8 @@ internal sealed partial class Agenda
 
     private ReadOnlyMemory<byte> Encode()
     {
-        var changes = new ArrayBufferWriter<byte>();
+        var changes = _changeBytes = _changeBytes is { Capacity: <= MostKeptBytes } ? _changeBytes : new ArrayBufferWriter<byte>();
+        changes.ResetWrittenCount();
         foreach (var (before, after) in _timerChanges)
         {
             if (after is not null)

@@ -30,7 +30,8 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
         var buffer = _buffer;
         if (buffer.Length < length)
         {
-            buffer = new byte[Math.Min(MostBytes, Math.Max(Math.Max(LeastBuffer, 2 * buffer.Length), length))];
+            // A feed that has filled one chunk will fill the next.
+            buffer = new byte[Number > 1 ? MostBytes : Math.Min(MostBytes, Math.Max(Math.Max(LeastBuffer, 2 * buffer.Length), length))];
             Events.Span.CopyTo(buffer);
         }
 

@@ -28,13 +28,14 @@ internal static class StoredForm
     /// <summary>Makes the bytes.</summary>
     public static byte[] Write(ISmrMessage message)
     {
+        if (message is SnapshotPiece piece)
+            return Write(Manifests.SnapshotPiece, StoredSnapshotCodec.WriterOf(piece));
         (string Name, ReadOnlyMemory<byte> Body) form = message switch
         {
             JournalRecord m => (Manifests.JournalRecord, m.Bytes),
             StorageIdentity m => (Manifests.StorageIdentity, m.Bytes),
             HighWaterMark m => (Manifests.HighWaterMark, m.Bytes),
             MarkList m => (Manifests.MarkList, MarkCodec.Write(m)),
-            SnapshotPiece m => (Manifests.SnapshotPiece, StoredSnapshotCodec.Write(m)),
             SnapshotManifest m => (Manifests.SnapshotManifest, StoredSnapshotCodec.Write(m)),
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
             _ => throw new ArgumentException($"A {message.GetType().Name} is not stored.", nameof(message)),
@@ -42,8 +43,15 @@ internal static class StoredForm
         return Write(form.Name, form.Body.Span);
     }
 
-    /// <summary>The same of a form's name and its body.</summary>
-    public static byte[] Write(string name, ReadOnlySpan<byte> body)
+    /// <summary>The same of a large body, without a copy on the way. It ends the writer.</summary>
+    public static byte[] Write(string name, ProtoWriter body)
+    {
+        var bytes = Write(name, body.Written);
+        body.GiveBack();
+        return bytes;
+    }
+
+    private static byte[] Write(string name, ReadOnlySpan<byte> body)
     {
         var bytes = new byte[HeaderBytes(name.Length) + body.Length];
         Mark.CopyTo(bytes);

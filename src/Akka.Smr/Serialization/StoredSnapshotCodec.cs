@@ -23,11 +23,13 @@ internal static class StoredSnapshotCodec
         }
     }
 
-    public static byte[] Write(SnapshotPiece piece)
+    public static byte[] Write(SnapshotPiece piece) => WriterOf(piece).ToArray();
+
+    public static ProtoWriter WriterOf(SnapshotPiece piece)
     {
         var writer = new ProtoWriter(piece.Bytes.Length + 16);
         writer.Bytes(1, piece.Bytes.Span);
-        return writer.ToArray();
+        return writer;
     }
 
     public static SnapshotPiece ReadPiece(ReadOnlyMemory<byte> bytes)

@@ -14,13 +14,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : SealedMessage(
     public static JournalRecord Of(StoredRecord stored) => new(Write(stored).ToArray());
 
     /// <summary>Its <see cref="StoredForm"/>, without a copy on the way: under load a record is a large object to .NET.</summary>
-    public static byte[] ToStore(StoredRecord stored)
-    {
-        var writer = Write(stored);
-        var bytes = StoredForm.Write(Manifests.JournalRecord, writer.Written);
-        writer.GiveBack();
-        return bytes;
-    }
+    public static byte[] ToStore(StoredRecord stored) => StoredForm.Write(Manifests.JournalRecord, Write(stored));
 
     private static ProtoWriter Write(StoredRecord stored)
     {

@@ -49,6 +49,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _replica = replica;
         _replay = new JournalReplay(self);
         _grownStep = Math.Max(1, settings.SnapshotAfterRecords / 10);
+        PersistenceId = JournalIds.Records(settings, self.Storage);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
         var board = MarkBoards.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
@@ -56,7 +57,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, Take, Taken);
     }
 
-    public override string PersistenceId => JournalIds.Records(_settings, _self.Storage);
+    public override string PersistenceId { get; }
 
     // Akka finds out where the journal ends, which is where the next record goes; the records themselves are asked for.
     public override Recovery Recovery => Recovery.None;
