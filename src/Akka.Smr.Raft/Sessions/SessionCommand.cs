@@ -16,19 +16,31 @@ public readonly record struct SessionCommand(long SessionId, ReadOnlyMemory<byte
     private const byte Version = 1;
     private const int HeaderBytes = 1 + (3 * sizeof(long)) + sizeof(ushort);
 
+    /// <summary>How many bytes stand before the body, with a name of so many bytes.</summary>
+    public static int BytesBeforeBody(int nameBytes) => HeaderBytes + nameBytes;
+
     /// <summary>Encodes the command.</summary>
     public byte[] Encode()
     {
-        var bytes = new byte[HeaderBytes + Name.Length + Body.Length];
-        var span = bytes.AsSpan();
+        var bytes = new byte[BytesBeforeBody(Name.Length) + Body.Length];
+        EncodeHead(bytes);
+        Body.Span.CopyTo(bytes.AsSpan(BytesBeforeBody(Name.Length)));
+        return bytes;
+    }
+
+    /// <summary>Encodes all but the body, for a caller whose body is in its place already.</summary>
+    /// <param name="destination">Its first <see cref="BytesBeforeBody"/> bytes are written.</param>
+    /// <exception cref="ArgumentOutOfRangeException">It has fewer.</exception>
+    /// <exception cref="OverflowException">The name has more than 65,535 bytes.</exception>
+    public void EncodeHead(Span<byte> destination)
+    {
+        var span = destination[..BytesBeforeBody(Name.Length)];
         span[0] = Version;
         BinaryPrimitives.WriteInt64LittleEndian(span[1..], SessionId);
         BinaryPrimitives.WriteInt64LittleEndian(span[9..], Sequence);
         BinaryPrimitives.WriteInt64LittleEndian(span[17..], LowWater);
         BinaryPrimitives.WriteUInt16LittleEndian(span[25..], checked((ushort)Name.Length));
         Name.Span.CopyTo(span[HeaderBytes..]);
-        Body.Span.CopyTo(span[(HeaderBytes + Name.Length)..]);
-        return bytes;
     }
 
     /// <summary>Decodes a command; name and body refer to <paramref name="bytes"/>. Returns false for anything else.</summary>

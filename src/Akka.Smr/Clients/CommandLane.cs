@@ -1,5 +1,3 @@
-using Akka.Smr.Raft.Sessions;
-
 namespace Akka.Smr.Clients;
 
 /// <summary>
@@ -48,8 +46,7 @@ internal sealed class CommandLane(Backoff backoff, ProxySession session) : Lane(
             return base.Take();
         var request = Dequeue(_unnumbered);
         var sequence = session.Next();
-        var command = new SessionCommand(session.Id, ReadOnlyMemory<byte>.Empty, sequence, session.LowWater, request.Body);
-        request.Wrapped(session.Id, sequence, command.Encode());
+        request.Wrap(session.Id, sequence, session.LowWater);
         return request;
     }
 

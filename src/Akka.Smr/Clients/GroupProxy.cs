@@ -5,7 +5,6 @@ using Akka.Remote;
 using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
-using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Replicas;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
@@ -284,11 +283,11 @@ internal sealed partial class GroupProxy : UntypedActor
             return;
         }
 
-        if (!TryEncode(request, addressed?.For(handling) ?? message))
-            return;
         if (handling == Handling.Query)
             request.Kind = RequestKind.Query;
-        else if (request.Kind == RequestKind.CallersSession)
+        if (!TryEncode(request, addressed?.For(handling) ?? message))
+            return;
+        if (request.Kind == RequestKind.CallersSession)
             WrapInCallersSession(request);
         LaneOf(request).Enqueue(request);
     }
@@ -298,7 +297,7 @@ internal sealed partial class GroupProxy : UntypedActor
         byte[] bytes;
         try
         {
-            bytes = UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, _form);
+            bytes = UserPayload.EncodeBehind(request.RoomForSession, Context.System.Serialization, message, PayloadUse.Request, _form);
         }
         catch (Exception unfit)
         {
@@ -306,13 +305,14 @@ internal sealed partial class GroupProxy : UntypedActor
             return false;
         }
 
-        if (bytes.Length > _maxPayloadBytes)
+        var length = bytes.Length - request.RoomForSession;
+        if (length > _maxPayloadBytes)
         {
-            Reject(request, SmrRejection.TooLarge, $"{message.GetType()} has {bytes.Length} bytes; {_maxPayloadBytes} are the most, see max-command-bytes.");
+            Reject(request, SmrRejection.TooLarge, $"{message.GetType()} has {length} bytes; {_maxPayloadBytes} are the most, see max-command-bytes.");
             return false;
         }
 
-        if (!_pending.TryWeigh(request, bytes.Length))
+        if (!_pending.TryWeigh(request, length))
         {
             Finish(request, Results.Rejected(
                 SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.", _leaderName, _settings.RetryInterval));
@@ -330,8 +330,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private void WrapInCallersSession(PendingRequest request)
     {
         var lowWater = Math.Max(0, request.Sequence - Math.Max(1, _window / 2));
-        var command = new SessionCommand(0, request.SessionName, request.Sequence, lowWater, request.Body);
-        request.Wrapped(0, request.Sequence, command.Encode());
+        request.Wrap(0, request.Sequence, lowWater);
     }
 
     private void Reject(PendingRequest request, SmrRejection reason, string detail) => Finish(request, Results.Rejected(reason, detail, _leaderName));

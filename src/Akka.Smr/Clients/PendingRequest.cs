@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Clients;
 
@@ -23,6 +24,9 @@ internal enum RequestKind : byte
 internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? message, Handling intent, Caller? caller)
 {
     private bool _mayBeInALog;
+
+    // The body with room before it, until that is written to.
+    private byte[]? _unwrapped;
 
     /// <summary>Counts the proxy's requests; what came first is sent first, and sent again first.</summary>
     public long Arrival { get; } = arrival;
@@ -64,6 +68,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
 
     public long Sequence { get; set; }
 
+    /// <summary>How many bytes its session takes before the body.</summary>
+    public int RoomForSession => Kind == RequestKind.Query ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
+
     /// <summary>The user's object as bytes.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }
 
@@ -102,20 +109,26 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>A replica has had it in its log, and does not know what became of it there.</summary>
     public void Lost() => _mayBeInALog = true;
 
-    public void Encoded(ReadOnlyMemory<byte> body)
+    /// <summary>Takes its body, which stands behind <see cref="RoomForSession"/> free bytes.</summary>
+    public void Encoded(byte[] bytes)
     {
         Message = null;
-        Body = body;
-        Payload = body;
+        _unwrapped = bytes;
+        Payload = Body = bytes.AsMemory(RoomForSession);
     }
 
-    /// <summary>It has a place in a session now. The body is the end of the payload, and is kept only once.</summary>
-    public void Wrapped(long sessionId, long sequence, byte[] payload)
+    /// <summary>
+    /// Gives a command its place in a session. The first time that costs no copy. Another time it does, for this node's log may hold the very bytes that were sent.
+    /// </summary>
+    public void Wrap(long sessionId, long sequence, long lowWater)
     {
+        var payload = _unwrapped ?? [.. new byte[RoomForSession], .. Body.Span];
+        _unwrapped = null;
+        new SessionCommand(sessionId, SessionName, sequence, lowWater, Body).EncodeHead(payload);
         SessionId = sessionId;
         Sequence = sequence;
         Payload = payload;
-        Body = payload.AsMemory(payload.Length - Body.Length);
+        Body = payload.AsMemory(RoomForSession);
     }
 
     /// <summary>Its session is gone, and it was certainly not run there.</summary>
@@ -130,6 +143,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     {
         IsAnswered = true;
         Message = null;
+        _unwrapped = null;
         Body = default;
         Payload = default;
     }

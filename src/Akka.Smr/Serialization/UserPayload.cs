@@ -38,12 +38,15 @@ internal static class UserPayload
 
     /// <summary>Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.</summary>
     public static byte[] Encode(Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadForm form) =>
-        message is null ? NullPayload
-            : message is FeedOrder order ? [OfFeedOrder, .. FeedCodec.Write(order)]
+        message is null ? NullPayload : EncodeBehind(0, serialization, message, use, form);
+
+    /// <summary>The same behind so many free bytes, for whoever would copy it only to put a head before it.</summary>
+    public static byte[] EncodeBehind(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form) =>
+        message is FeedOrder order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
 
             // Refs are written with this node's address, whoever writes them, and whether their actors live or not.
             : Akka.Serialization.Serialization.WithTransport(
-                serialization.System, (serialization, message, use, form), static to => Write(to.serialization, to.message, to.use, to.form));
+                serialization.System, (room, serialization, message, use, form), static to => Write(to.room, to.serialization, to.message, to.use, to.form));
 
     /// <summary>The form in which a request came, and its reply is to go.</summary>
     public static PayloadForm FormOf(ReadOnlyMemory<byte> payload) =>
@@ -105,12 +108,12 @@ internal static class UserPayload
             : reply;
     }
 
-    private static byte[] Write(Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
+    private static byte[] Write(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
         if (isDefault && form == PayloadForm.Second)
-            return UserJson.Of(serialization).Write(message, use, OfJson);
+            return UserJson.Of(serialization).Write(message, use, OfJson, room);
 
         var body = isDefault && use == PayloadUse.Request ? UserJson.Of(serialization).WriteInFirstForm(message) : serializer.ToBinary(message);
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
@@ -118,12 +121,13 @@ internal static class UserPayload
         if (manifestBytes > ushort.MaxValue)
             throw new ArgumentException($"The manifest of {message.GetType()} has {manifestBytes} bytes; {ushort.MaxValue} is the most.", nameof(message));
 
-        var bytes = new byte[HeaderBytes + manifestBytes + body.Length];
+        var whole = new byte[room + HeaderBytes + manifestBytes + body.Length];
+        var bytes = whole.AsSpan(room);
         bytes[0] = form == PayloadForm.Second ? OfSerializerInSecondForm : OfSerializer;
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(1), serializer.Identifier);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(1 + sizeof(int)), (ushort)manifestBytes);
-        Encoding.UTF8.GetBytes(manifest, bytes.AsSpan(HeaderBytes));
-        body.CopyTo(bytes, HeaderBytes + manifestBytes);
-        return bytes;
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializer.Identifier);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
+        Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);
+        body.CopyTo(bytes[(HeaderBytes + manifestBytes)..]);
+        return whole;
     }
 }

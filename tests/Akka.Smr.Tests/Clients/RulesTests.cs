@@ -1,6 +1,7 @@
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 
@@ -9,6 +10,23 @@ namespace Akka.Smr.Tests.Clients;
 /// <summary>The proxy's parts by themselves.</summary>
 public sealed class RulesTests
 {
+    [Fact]
+    public void A_command_enters_its_first_session_without_a_copy_and_the_next_leaves_what_was_sent_as_it_is()
+    {
+        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), Handling.Command, caller: null);
+        byte[] body = [7, 8, 9];
+        byte[] bytes = [.. new byte[request.RoomForSession], .. body];
+        request.Encoded(bytes);
+
+        request.Wrap(sessionId: 4, sequence: 3, lowWater: 2);
+        Assert.True(request.Payload.Span == bytes);
+        request.Unwrapped();
+        request.Wrap(sessionId: 5, sequence: 1, lowWater: 0);
+
+        Assert.Equal(new SessionCommand(4, default, 3, 2, body).Encode(), bytes);
+        Assert.Equal(new SessionCommand(5, default, 1, 0, body).Encode(), request.Payload.ToArray());
+    }
+
     [Fact]
     public void The_first_declared_type_that_fits_decides()
     {

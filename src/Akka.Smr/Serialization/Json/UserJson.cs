@@ -65,19 +65,19 @@ internal sealed class UserJson
     public static UserJson Of(Akka.Serialization.Serialization serialization) =>
         OfSystems.TryGetValue(serialization, out var known) ? known : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
 
-    /// <summary>Writes an object behind a first byte. Throws for what it can't carry, with the place in the object.</summary>
-    public byte[] Write(object value, PayloadUse use, byte first)
+    /// <summary>Writes an object behind so many free bytes and a first one. Throws for what it can't carry, with the place in the object.</summary>
+    public byte[] Write(object value, PayloadUse use, byte first, int room = 0)
     {
         if (use == PayloadUse.State)
-            return WriteGraph(value, use, first);
+            return WriteGraph(value, use, first, room);
         try
         {
-            return Write(_trees, value, use, first);
+            return Write(_trees, value, use, first, room);
         }
         catch (JsonSerializationException)
         {
             // Perhaps it leads back to itself, and is no tree. Whether it does is the same on every replica.
-            return WriteGraph(value, use, first);
+            return WriteGraph(value, use, first, room);
         }
     }
 
@@ -119,9 +119,9 @@ internal sealed class UserJson
     }
 
     // A serializer goes on counting the objects that it has met: each graph begins with a new one.
-    private byte[] WriteGraph(object value, PayloadUse use, byte first) => Write(JsonSerializer.Create(_graphs), value, use, first);
+    private byte[] WriteGraph(object value, PayloadUse use, byte first, int room) => Write(JsonSerializer.Create(_graphs), value, use, first, room);
 
-    private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte first)
+    private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte first, int room)
     {
         var text = _spare ?? new StringBuilder(1024);
         _spare = null;
@@ -129,7 +129,7 @@ internal sealed class UserJson
         {
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
                 OpenValue.Write(writer, value, serializer);
-            return Bytes(text, first);
+            return Bytes(text, first, room);
         }
         finally
         {
@@ -138,12 +138,12 @@ internal sealed class UserJson
         }
     }
 
-    private static byte[] Bytes(StringBuilder text, byte first)
+    private static byte[] Bytes(StringBuilder text, byte first, int room)
     {
         var json = text.ToString();
-        var bytes = new byte[1 + Encoding.UTF8.GetByteCount(json)];
-        bytes[0] = first;
-        Encoding.UTF8.GetBytes(json, bytes.AsSpan(1));
+        var bytes = new byte[room + 1 + Encoding.UTF8.GetByteCount(json)];
+        bytes[room] = first;
+        Encoding.UTF8.GetBytes(json, bytes.AsSpan(room + 1));
         return bytes;
     }
 
