@@ -98,6 +98,7 @@ internal sealed class RunningGroup
 
     private static IActorRef MakeReplica(ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? calls)
     {
+        Rehearsal.Begin(system);
         settings = PluginInstances.Give(system, settings);
         calls = (effects ?? DeclaredActors.Effects(settings)) is { } worker
             ? system.SystemActorOf(CallsActor.Props(settings, worker).OnThreadsOf(settings), GroupPaths.Calls(settings.Name))

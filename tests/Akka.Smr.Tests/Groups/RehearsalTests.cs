@@ -1,0 +1,11 @@
+using Akka.Smr.Groups;
+using Xunit;
+
+namespace Akka.Smr.Tests.Groups;
+
+/// <summary>Nothing depends on a rehearsal, so nothing else would show that it ends half-way.</summary>
+public sealed class RehearsalTests
+{
+    [Fact]
+    public void A_rehearsal_takes_a_command_all_the_way_on_all_members() => Assert.Equal(3, new Rehearsal().Run());
+}
