@@ -48,7 +48,7 @@ internal static class AggregatesBenchmark
             var nodes = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
             fields.Add(new Field(name, nodes));
             await nodes.Reach(Probed);
-            await new Measurement(TimeSpan.Zero, options.Seconds("compile", 45)).Of(name, nodes.Nodes, [], loads[0]);
+            await WarmUp.Of(nodes.Nodes, loads[0], options.Seconds("compile", 90));
         }
     }
 

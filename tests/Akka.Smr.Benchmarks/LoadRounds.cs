@@ -43,7 +43,7 @@ internal sealed class LoadRounds
         _nodes = options.Numbers("nodes", 3, 5);
         _journal = journal;
         _measurement = new Measurement(options.Seconds("warm-up", 1), options.Seconds("seconds", 2));
-        _compile = options.Seconds("compile", 30);
+        _compile = options.Seconds("compile", 90);
     }
 
     /// <summary>The lines of each round.</summary>

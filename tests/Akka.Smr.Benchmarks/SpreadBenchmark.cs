@@ -15,7 +15,7 @@ internal static class SpreadBenchmark
         using var deployment = await Deployment.Start(options.Folder, 3, ["raft.sleep-after = 1 s", "storage-name = shared", .. NodeConfiguration.Journal("log")]);
         var nodes = deployment.Nodes;
         await Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups))));
-        await WarmUp.Of(nodes, new Workload(Target.Group, 256, Groups: groups), options.Seconds("compile", 60));
+        await WarmUp.Of(nodes, new Workload(Target.Group, 256, Groups: groups), options.Seconds("compile", 90));
 
         // Long enough for the groups of the turn before to fall asleep.
         var measurement = new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 3));
