@@ -85,6 +85,12 @@ public sealed record GroupStatus
     /// others lose their disks.
     /// </summary>
     public long MissingEvents { get; init; }
+
+    /// <summary>
+    /// Whether <see cref="MissingEvents"/> may be too low for now: the replica is reading a snapshot, or is looking which of its events it has. False from a
+    /// member of a version that does not say.
+    /// </summary>
+    public bool IsCountingEvents { get; init; }
 }
 
 /// <summary>One member of a group, as the configuration in force has it.</summary>

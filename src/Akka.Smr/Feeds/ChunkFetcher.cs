@@ -107,9 +107,11 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
             return;
         }
 
-        if (++_rounds == RoundsBeforeComplaint)
-            nobodyHas(_wanted.Value);
         WakeAfter(4 * settings.RetryInterval);
+
+        // Last, for another chunk may be wanted then.
+        if (++_rounds % RoundsBeforeComplaint == 0)
+            nobodyHas(_wanted.Value);
     }
 
     private void Ask()

@@ -61,17 +61,14 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     /// <summary>The feed names these chunks, and their events did not come with it: those that are not here are missing.</summary>
     public void Expect(IReadOnlyList<FeedChunk> chunks, Action done) => Do(end =>
     {
-        var known = _missing.Count;
-        foreach (var chunk in chunks)
-        {
-            if (chunk.Number > _highest)
-                _missing.Add(chunk.Number);
-        }
+        var absent = chunks.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
+        _missing.UnionWith(absent);
 
-        if (_missing.Count == known)
-            End(null);
-        else
+        // Even if none of them is new: an attempt before this one may have failed to write the list.
+        if (absent.Count > 0)
             WriteList(End);
+        else
+            End(null);
 
         void End(string? failure)
         {

@@ -38,6 +38,10 @@ internal sealed class FeedActor : UntypedActor
     // A chunk that was fetched, and is on its way to the disk.
     private long _fetched;
     private long _missing;
+
+    // Chunks that nobody had: the last one, behind which fetching goes on, and the highest, of which was warned.
+    private long _passedOver;
+    private long _warnedOf;
     private string? _lastFailure;
 
     public FeedActor(GroupSettings settings, Identity self)
@@ -103,7 +107,7 @@ internal sealed class FeedActor : UntypedActor
         _state = news.State;
         _chunks.DeleteBelow(_state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number);
         if (news.IsRestored)
-            _chunks.Expect(_state.Closed, FetchMissing);
+            _chunks.Expect(_state.Closed, Counted);
         foreach (var filled in news.Closed)
         {
             _unsaved[filled.Chunk.Number] = filled.Events;
@@ -208,6 +212,12 @@ internal sealed class FeedActor : UntypedActor
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
         reader.Asker.Tell(new EventsPage(reader.Question.Id, answer, first, default), _replica);
 
+    private void Counted()
+    {
+        FetchMissing();
+        _replica.Tell(EventsCounted.Instance);
+    }
+
     private void FetchMissing()
     {
         var missing = 0L;
@@ -215,7 +225,7 @@ internal sealed class FeedActor : UntypedActor
             missing += _state.ChunkAt(number)?.Count ?? 0;
         if (missing != _missing)
             _replica.Tell(new EventsMissing(_missing = missing));
-        foreach (var number in _chunks.Missing)
+        foreach (var number in _chunks.Missing.SkipWhile(number => number <= _passedOver).Concat(_chunks.Missing))
         {
             if (number == _fetched || _state.ChunkAt(number) is not { } chunk)
                 continue;
@@ -236,9 +246,19 @@ internal sealed class FeedActor : UntypedActor
         });
     }
 
-    private void NobodyHas(FeedChunk chunk) => _log.Warning(
-        "Group {0}: the events from {1} to {2} are missing on this node, and no other member that can be reached has them so far. Who reads them waits.",
-        _settings.Name, chunk.First, chunk.Last);
+    private void NobodyHas(FeedChunk chunk)
+    {
+        if (chunk.Number > _warnedOf)
+        {
+            _warnedOf = chunk.Number;
+            _log.Warning(
+                "Group {0}: the events from {1} to {2} are missing on this node, and no other member that can be reached has them so far. Who reads them waits.",
+                _settings.Name, chunk.First, chunk.Last);
+        }
+
+        _passedOver = chunk.Number;
+        FetchMissing();
+    }
 
     private void Confirm(SnapshotMeta snapshot, string? failure)
     {

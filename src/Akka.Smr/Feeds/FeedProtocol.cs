@@ -27,5 +27,11 @@ internal sealed record WhoElse : ILocalMessage
 /// <summary>From <see cref="FeedActor"/>: so many events are to be fetched from others.</summary>
 internal sealed record EventsMissing(long Count) : ILocalMessage;
 
+/// <summary>From <see cref="FeedActor"/>, once for each feed that came from a snapshot: it has said what is missing of it, if anything is.</summary>
+internal sealed record EventsCounted : ILocalMessage
+{
+    public static EventsCounted Instance { get; } = new();
+}
+
 /// <summary>To <see cref="FeedActor"/>: the group's other replicas.</summary>
 internal sealed record OtherReplicas(IReadOnlyList<IActorRef> Replicas) : ILocalMessage;

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas;
 
@@ -25,21 +26,34 @@ internal sealed class ReplicaFeed(ReplicaLife life, string name)
     private FeedState _state = FeedState.Empty;
     private long _trimmedTo;
     private TimeSpan _trimmedAt;
+    private LogIndex _heardUpTo;
+    private int _uncounted;
+
+    /// <summary>Whether it is not known yet which events of the last snapshot are missing here.</summary>
+    public bool IsCounting => _uncounted > 0 || (!life.IsWitness && _heardUpTo < life.Core.SnapshotId.Index);
 
     private IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorBeside(FeedActor.Props(_host.Settings, life.Self), name));
 
     /// <summary>Whether a message comes from it.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 
-    /// <summary>The machine says what has changed.</summary>
-    public void Hear(FeedNews news)
+    /// <summary>The machine says how far it has come, and what has changed.</summary>
+    public void Hear(EntriesApplied applied)
     {
+        _heardUpTo = applied.UpTo;
+        if (applied.Feed is not { } news)
+            return;
+        if (news.IsRestored)
+            _uncounted++;
         var mayBeDue = news.Closed.Count > 0 || news.IsRestored || news.State.Subscriptions != _state.Subscriptions;
         _state = news.State;
         Actor.Tell(news, _host.Me);
         if (mayBeDue)
             Trim();
     }
+
+    /// <summary>See <see cref="EventsCounted"/>.</summary>
+    public void Counted() => _uncounted--;
 
     /// <summary>Somebody asks for events.</summary>
     public void Read(ReadEvents question)

@@ -157,6 +157,9 @@ internal sealed partial class ReplicaLife
             case EventsMissing missing when Feed.IsFrom(Host.Sender):
                 Host.Health.MissingEvents = missing.Count;
                 break;
+            case EventsCounted when Feed.IsFrom(Host.Sender):
+                Feed.Counted();
+                break;
             case WhoElse when Feed.IsFrom(Host.Sender):
                 Feed.SayWhoElse();
                 break;
@@ -227,7 +230,8 @@ internal sealed partial class ReplicaLife
                 Feed.Trim();
                 break;
             case GetStatus:
-                Host.Sender.Tell(StatusReports.Report(StatusReports.Of(Core, Host.Settings) with { StateMachineVersion = Versions.InForce }, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
+                var status = StatusReports.Of(Core, Host.Settings) with { StateMachineVersion = Versions.InForce, IsCountingEvents = Feed.IsCounting };
+                Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
             case DescribeGroup question when IsOurs(question.Group):
                 Host.Sender.Tell(Describe(), Host.Me);
@@ -350,8 +354,8 @@ internal sealed partial class ReplicaLife
         Step(Input.Applied(applied.UpTo));
         if (applied.Agenda is { } news && !HasEnded)
             Agenda.Hear(news);
-        if (applied.Feed is { } published && !HasEnded)
-            Feed.Hear(published);
+        if (!HasEnded)
+            Feed.Hear(applied);
     }
 
     private void MachineEnded(MachineFailed failed)

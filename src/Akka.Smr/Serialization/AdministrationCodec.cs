@@ -32,6 +32,7 @@ internal static class AdministrationCodec
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
             MissingEvents = status.MissingEvents,
+            IsCountingEvents = status.IsCountingEvents,
             IsAsleep = status.IsAsleep,
         };
         if (status.Leader is { } leader)
@@ -70,6 +71,7 @@ internal static class AdministrationCodec
             Sessions = message.Sessions.ToCore(),
             StateMachineVersion = message.StateMachineVersion,
             MissingEvents = message.MissingEvents,
+            IsCountingEvents = message.IsCountingEvents,
             IsAsleep = message.IsAsleep,
         });
     }

@@ -82,6 +82,7 @@ public sealed class FeedActorTests : SnapshotTest
         feed.Tell(news with { Closed = [], IsRestored = true });
         Replica.ExpectMsg(new EventsMissing(news.State.Open.First - 1));
         Replica.ExpectMsg<WhoElse>();
+        Replica.ExpectMsg<EventsCounted>();
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3).Kind);
 
         // One has nothing, one has other bytes, and one has them.
@@ -100,6 +101,44 @@ public sealed class FeedActorTests : SnapshotTest
         feed = Open();
         feed.Tell(Publish(news.State, 50) with { Closed = [], IsRestored = true });
         Assert.Equal(Enumerable.Range(1, 150), ReadAll(feed, 0));
+    }
+
+    [Fact]
+    public void What_is_missing_is_known_after_a_restart_though_its_list_was_not_written_at_first()
+    {
+        var installed = Publish(FeedState.Empty, 100) with { Closed = [], IsRestored = true };
+        var (feed, saves) = (Open(), 0);
+        Script.Rule = call => call.Act == StoreAct.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
+        feed.Tell(installed);
+        Replica.FishForMessage(message => message is WhoElse);
+        var later = Publish(installed.State, 50);
+        Store(feed, later);
+        StopAndWait(feed);
+
+        Open().Tell(later with { Closed = [], IsRestored = true });
+
+        Assert.Equal(installed.State.Open.First - 1, Replica.ExpectMsg<EventsMissing>().Count);
+    }
+
+    [Fact]
+    public void A_chunk_that_nobody_has_does_not_hold_up_those_behind_it()
+    {
+        var news = Publish(FeedState.Empty, 200);
+        var other = Open(member: 2);
+        Store(other, news);
+        Script.Replace(Script.RowsOf(Chunks)[1], new SnapshotPiece(new byte[9]));
+        var (replica, others) = (CreateTestProbe(), new OtherReplicas([Peer(other).Ref]));
+        var feed = Sys.ActorOf(Foster.Props(FeedActor.Props(Settings with { NodeName = "n1", RetryInterval = TimeSpan.FromMilliseconds(50) }, Member(1)), replica.Ref));
+
+        feed.Tell(news with { Closed = [], IsRestored = true });
+        replica.FishForMessage(message =>
+        {
+            if (message is WhoElse)
+                feed.Tell(others);
+            return message is EventsMissing { Count: EventsInChunk };
+        });
+
+        Assert.Equal(Enumerable.Range((2 * EventsInChunk) + 1, 200 - (2 * EventsInChunk)), ReadAll(feed, 2 * EventsInChunk));
     }
 
     [Fact]

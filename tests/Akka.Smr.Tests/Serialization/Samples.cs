@@ -152,6 +152,7 @@ internal static class Samples
             FaultKind = ReplicaFault.Diverged,
             SnapshotFault = "unreadable",
             MissingEvents = 12,
+            IsCountingEvents = true,
             IsAsleep = true,
             Lease = new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.FromTicks(1)),
             Sessions = new SessionOptions { MaxSessions = 1, WindowCommands = 2, MaxReplyBytes = 3, ExpireAfter = TimeSpan.FromTicks(4), MaxNameBytes = 5, MaxExpiredNames = 6 },
