@@ -33,7 +33,8 @@ internal sealed record StatusView(
     long LogBytes,
     long SnapshotBytes,
     string? SnapshotFault,
-    IReadOnlyList<MemberView> IntendedMembers)
+    IReadOnlyList<MemberView> IntendedMembers,
+    long? MissingEvents)
 {
     private static readonly string OwnVersion =
         typeof(SmrClient).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
@@ -57,7 +58,8 @@ internal sealed record StatusView(
         status.LogBytes,
         status.SnapshotBytes,
         status.SnapshotFault,
-        MemberView.Of(status.IntendedMembers));
+        MemberView.Of(status.IntendedMembers),
+        ReplicaView.MissingOf(status));
 }
 
 /// <summary>A member of the group.</summary>
@@ -140,7 +142,8 @@ internal sealed record MemberReport(
 
 /// <summary>What a member says of its replica.</summary>
 internal sealed record ReplicaView(
-    string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes, bool Healthy, string? Fault, string? SnapshotFault)
+    string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes, bool Healthy, string? Fault, string? SnapshotFault,
+    long? MissingEvents)
 {
     public static ReplicaView Of(GroupStatus status) => new(
         status.Role,
@@ -154,7 +157,11 @@ internal sealed record ReplicaView(
         status.SnapshotBytes,
         status.IsHealthy,
         status.Fault,
-        status.SnapshotFault);
+        status.SnapshotFault,
+        MissingOf(status));
+
+    /// <summary>Null while it is not known.</summary>
+    public static long? MissingOf(GroupStatus status) => status.IsCountingEvents ? null : status.MissingEvents;
 }
 
 /// <summary>How much a group does.</summary>

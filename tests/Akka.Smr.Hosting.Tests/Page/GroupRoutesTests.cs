@@ -32,6 +32,7 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     {
         await Done("snapshot?on=n1", "");
         await Patience.Until("its size is told", () => _site.Get("smr/store/status"), status => (long)status["snapshot_bytes"]! > 0);
+        Assert.Equal(0, (long?)(await _site.Get("smr/store/status"))["missing_events"]);
         var events = (await _site.Get("smr/store/members"))["events"]!.AsArray();
         Assert.Contains(events, happened => ((string)happened!["text"]!).StartsWith("A snapshot covers the log up to", StringComparison.Ordinal));
         Assert.Contains("choose one of n1", await Refused("snapshot?on=n9", "", HttpStatusCode.BadRequest), StringComparison.Ordinal);

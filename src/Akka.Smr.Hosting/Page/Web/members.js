@@ -57,7 +57,8 @@ function memberRow(first) {
       say(applied, said ? `at ${whole.format(said.applied)}` : "");
       say(entries, said ? count(said.log_entries, "entry", "entries") : "");
       say(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
-      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `No snapshot: ${said.snapshot_fault}`].filter(Boolean).join(" ");
+      const fetching = said?.missing_events && `Still fetches ${said.missing_events} events from the other members.`;
+      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `No snapshot: ${said.snapshot_fault}`, fetching].filter(Boolean).join(" ");
       notes.hidden = !wrong;
       say(note, wrong);
     },
