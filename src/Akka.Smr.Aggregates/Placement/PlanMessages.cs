@@ -20,6 +20,9 @@ internal sealed record Enlist(string Name, string Address, string Zone, RegionTe
 /// <param name="Replicas">How many members each group is to have.</param>
 internal sealed record RegionTerms(int Nodes, int Shards, int Replicas)
 {
+    /// <summary>For <see cref="Nodes"/>: it is not to be founded yet, however many there are.</summary>
+    public const int NotYet = int.MaxValue;
+
     /// <summary>How many groups may be on the move at once.</summary>
     public int Moves { get; init; } = 1;
 

@@ -79,7 +79,10 @@ internal sealed class PlanWatch
 
     private void Enlist(RegionPlan plan, bool isKeeper)
     {
-        var terms = new RegionTerms(_settings.FoundingNodes, _settings.Shards, _settings.Replicas)
+        // Other nodes must not make up the number while one is missing that keeps the plan: it would be a voter of which the plan does not know.
+        var keepers = (plan.Find(0)?.Members ?? []).Union(isKeeper ? [_settings.NodeName] : []).Count();
+        var nodes = plan.IsFounded || keepers >= _settings.KeeperCount ? _settings.FoundingNodes : RegionTerms.NotYet;
+        var terms = new RegionTerms(nodes, _settings.Shards, _settings.Replicas)
         {
             Moves = _settings.MovesAtOnce,
             AwayAfter = _settings.AwayAfter,
