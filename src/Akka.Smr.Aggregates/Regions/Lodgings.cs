@@ -6,8 +6,14 @@ using Akka.Smr.Aggregates.Placement;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>The replicas of a region on this node: they come and go as the plan says.</summary>
+/// <remarks>
+/// Group 0 can't rely on that. After a restart a node has no plan, or an old one, and there may be no newer one until this very node has voted. So until the
+/// group has answered a command from here, its replica is not ended; and if it does not answer, one is begun on whatever this disk has.
+/// </remarks>
 internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
+    private bool _isEnlisted;
+
     /// <summary>Begins the replicas that are missing, and ends those of groups that count this node no more.</summary>
     public void Follow(RegionPlan before, RegionPlan plan)
     {
@@ -17,32 +23,43 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
         {
             var isHere = smr.HasReplica(groups.NameOf(group.Number));
             if (group.Needs(settings.NodeName) && !isHere)
-                TryBegin(group, plan);
-            else if (isHere && !group.Needs(settings.NodeName) && plan.IsFounded)
+                TryBegin(group.Number, groups.ForReplica(group, plan), plan);
+            else if (isHere && !group.Needs(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isEnlisted))
                 smr.EndReplica(groups.NameOf(group.Number), plan.AddressesOf(group));
         }
     }
 
-    private void TryBegin(RegionGroup group, RegionPlan plan)
+    /// <summary>This node has tried to say that it is there, and has followed the answer if there was one.</summary>
+    public void AfterEnlisting(bool isDone, RegionPlan plan)
+    {
+        if (_isEnlisted)
+            return;
+        _isEnlisted = isDone;
+        if (isDone)
+            Follow(plan, plan);
+        else if (!smr.HasReplica(groups.NameOf(0)))
+            TryBegin(0, groups.ForKeepers() with { Bootstrap = BootstrapMode.Join }, plan);
+    }
+
+    private void TryBegin(int number, GroupSettings replica, RegionPlan plan)
     {
         try
         {
-            Begin(group, plan);
+            Begin(number, replica, plan);
         }
         catch (ConfigurationException refused)
         {
             // The other shards go on. It is tried again when the plan changes.
-            smr.System.Log.Error(refused, "Region {0}: group {1} can't run on this node: {2}", settings.Name, group.Number, refused.Message);
+            smr.System.Log.Error(refused, "Region {0}: group {1} can't run on this node: {2}", settings.Name, number, refused.Message);
         }
     }
 
-    private void Begin(RegionGroup group, RegionPlan plan)
+    private void Begin(int number, GroupSettings replica, RegionPlan plan)
     {
-        var replica = groups.ForReplica(group, plan);
-        groups.Proxy(group.Number, [.. replica.Members.Select(static member => member.Address)]);
-        if (group.Number == 0)
+        groups.Proxy(number, [.. replica.Members.Select(static member => member.Address)]);
+        if (number == 0)
             smr.BeginReplica(replica, Props.Create(static () => new PlanKeeper()), Mover.Props(groups));
         else
-            smr.BeginReplica(replica, actors.Machine(group.Number, plan), actors.Effects);
+            smr.BeginReplica(replica, actors.Machine(number, plan), actors.Effects);
     }
 }

@@ -94,6 +94,8 @@ internal sealed class RegionActor : UntypedActor
             case Told told:
                 if (_watch.Hear(told, Plan) is { } plan)
                     Follow(plan);
+                if (told.About is Enlist)
+                    _lodgings?.AfterEnlisting(told.Result.IsDone, Plan);
                 break;
             case Overdue:
                 GiveBackOverdue();
@@ -168,7 +170,7 @@ internal sealed class RegionActor : UntypedActor
         if (_waiting.NextDue is not { } due || _armedFor <= due)
             return;
         _armedFor = due;
-        _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, TimeSpan.FromTicks(Math.Max(0, (due - Now).Ticks)));
+        _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, due - Now);
     }
 
     private void Refuse(Caller? asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)

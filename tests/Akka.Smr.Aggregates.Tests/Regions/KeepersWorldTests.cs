@@ -1,0 +1,101 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>The group that keeps the plan, whose own members stand in that plan. Whole nodes in virtual time.</summary>
+public sealed class KeepersWorldTests
+{
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
+
+    [Theory]
+    [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    public void The_plan_names_all_who_keep_it_though_other_nodes_come_first(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var region = new SimulatedRegion(world, nodes: 6);
+        foreach (var node in region.Nodes)
+            region.Start(node);
+
+        var keepers = region.Until(plan => plan.IsFounded && !plan.IsMoving, Long).Groups[0];
+
+        Assert.Equal(["n1", "n2", "n3"], keepers.Members.Order());
+        Assert.False(keepers.HasMoved);
+    });
+
+    [Theory]
+    [InlineData(2, 100_000)]
+    [InlineData(2, 10)]
+    [InlineData(3, 100_000)]
+    public void A_region_comes_back_from_a_full_stop_after_founders_were_replaced(int replaced, int entriesOfSnapshot) => SimulatedWorld.Run(1, world =>
+    {
+        var region = Begin(world, nodes: 3 + replaced, $"group.raft.snapshot-after-entries = {entriesOfSnapshot}");
+        foreach (var node in region.Nodes.Take(replaced))
+        {
+            Dismiss(region, node);
+            region.Kill(node);
+        }
+
+        RestartAll(region);
+
+        Assert.Equal(2, region.Ask<int>("order", new Add(2)));
+    });
+
+    [Fact]
+    public void An_old_plan_in_a_snapshot_does_not_end_the_replica_of_a_founder_that_keeps_the_plan_again() => SimulatedWorld.Run(2, world =>
+    {
+        var region = Begin(world, nodes: 4, "group.raft.trailing-entries = 0");
+        Dismiss(region, "n1");
+        foreach (var node in region.Nodes.Skip(1))
+            Assert.True(world.RunUntil(Smr.Get(world[node].System).Client("orders.0").TakeSnapshot(), Long).IsDone);
+        region.Order(region => region.Recall("n1"));
+        Dismiss(region, "n4");
+        region.Kill("n4");
+        region.Kill("n3");
+
+        RestartAll(region);
+
+        Assert.Equal(2, region.Ask<int>("order", new Add(2)));
+    });
+
+    [Fact]
+    public void A_node_that_has_stood_by_while_nobody_kept_the_plan_lets_go_when_it_is_not_needed() => SimulatedWorld.Run(3, world =>
+    {
+        var region = new SimulatedRegion(world, nodes: 4);
+        region.Start("n4");
+        var smr = Smr.Get(world["n4"].System);
+        world.RunUntil(() => smr.HasReplica("orders.0"), Long);
+
+        foreach (var node in region.Nodes.Take(3))
+            region.Start(node);
+        world.RunUntil(() => !smr.HasReplica("orders.0"), Long);
+
+        Assert.Contains("n4", Dismiss(region, "n1").Groups[0].Members);
+    });
+
+    private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more)
+    {
+        var region = new SimulatedRegion(world, nodes, $"replace-after = 1 h, {more}");
+        foreach (var node in region.Nodes.Take(3))
+            region.Start(node);
+        region.Until(plan => plan.IsFounded, Long);
+        region.Ask<int>("order", new Add(1));
+        foreach (var node in region.Nodes.Skip(3))
+            region.Start(node);
+        return region;
+    }
+
+    private static RegionPlan Dismiss(SimulatedRegion region, string node)
+    {
+        region.Order(region => region.Dismiss(node));
+        return region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Contains(node)), Long);
+    }
+
+    private static void RestartAll(SimulatedRegion region)
+    {
+        var running = region.Refs.Select(at => at.Node).ToList();
+        running.ForEach(region.Kill);
+        running.ForEach(node => region.Start(node));
+        region.Order(region => region.Plan());
+    }
+}
