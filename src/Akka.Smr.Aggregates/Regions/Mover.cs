@@ -9,19 +9,20 @@ namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
 /// Makes one change of a group's members, for the region's <see cref="PlanKeeper"/>. It first asks the group's leader whether it is done already, for an
-/// attempt before this one may have done it. A member that leads hands over before it goes. Slices it leaves to a <see cref="Courier"/>.
+/// attempt before this one may have done it. A member goes only when others have the events, and hands over first if it leads.
+/// Slices it leaves to a <see cref="Courier"/>.
 /// </summary>
 internal sealed class Mover(RegionGroups groups) : UntypedActor
 {
-    private const string Leading = "Leader";
-
     private IActorRef _asker = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private IReadOnlyList<string> _members = [];
     private object _answer = "";
     private BringIn? _bringIn;
     private string _node = "";
-    private int _unheard;
+
+    // Null once it was acted on.
+    private RollCall? _roll;
 
     public static Props Props(RegionGroups groups) => Actor.Props.Create(() => new Mover(groups));
 
@@ -39,12 +40,9 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
             case EffectCall { Message: CarrySlices order }:
                 Context.ActorOf(Courier.Props(groups, order, Sender));
                 break;
-            case Told { About: GetStatus } told:
-                _unheard--;
-                if (told.Result.Value is StatusReport { Status: { Role: Leading } status })
-                    Change(status);
-                else if (_unheard == 0)
-                    Fail("Nobody leads the group yet.");
+            case Told { About: RollCall roll } told:
+                if (roll == _roll)
+                    Hear(roll, (told.Result.Value as StatusReport)?.Status);
                 break;
             case Told { About: ChangeMembership, Result.IsDone: true }:
                 _asker.Tell(_answer);
@@ -71,16 +69,32 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
     /// <summary>Asks all members, for some may be down; and not this node's replica alone, which may be the one that waits to be added.</summary>
     private void FindLeader()
     {
-        _unheard = _members.Count;
+        _roll = new RollCall(_members.Count);
         foreach (var address in _members)
-            Ask(GetStatus.Instance, address);
+            Ask(GetStatus.Instance, address, about: _roll);
     }
 
-    private void Change(GroupStatus status)
+    private void Hear(RollCall roll, GroupStatus? status)
+    {
+        roll.Hear(status);
+        if (roll.Leader is { } leader && (_bringIn is not null || roll.CanSpare(_node)))
+        {
+            _roll = null;
+            Change(leader, roll.Votes(_node));
+        }
+        else if (roll.IsOver)
+        {
+            Fail(roll.Leader is null
+                ? "Nobody leads the group yet."
+                : $"{_node} stays in {roll.Leader.Group} until a majority of the other members answers and has all events; see their GroupStatus.MissingEvents. "
+                    + "If events are lost for good, remove it by SmrClient.RemoveMember.");
+        }
+    }
+
+    private void Change(GroupStatus status, bool votes)
     {
         var leader = status.Members.FirstOrDefault(member => member.Name == status.Node)?.Address;
-        var member = status.Members.FirstOrDefault(member => member.Name == _node);
-        var isDone = _bringIn is null ? member is null : member is { Kind: "voter" };
+        var isDone = _bringIn is null ? status.Members.All(member => member.Name != _node) : votes;
         if (isDone && status.IntendedMembers.Count == 0)
             _asker.Tell(_answer);
         else if (_bringIn is { } bring)
@@ -91,8 +105,8 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
             Ask(new ChangeMembership(MembershipStep.Remove, _node, ""), leader);
     }
 
-    private void Ask(ISmrMessage message, string? at) =>
-        _group.Tell(new AdministrationRequest(message, new Listener(Self, message)) { At = at }, ActorRefs.NoSender);
+    private void Ask(ISmrMessage message, string? at, object? about = null) =>
+        _group.Tell(new AdministrationRequest(message, new Listener(Self, about ?? message)) { At = at }, ActorRefs.NoSender);
 
     private void Fail(string why) => _asker.Tell(new Status.Failure(new InvalidOperationException(why)));
 }

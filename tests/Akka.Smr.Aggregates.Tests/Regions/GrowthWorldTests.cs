@@ -24,7 +24,11 @@ public sealed class GrowthWorldTests
         region.Start("n4");
         string[] waiting = [.. Enumerable.Range(1, 40).Select(number => $"waits-{number}")];
         foreach (var (place, id) in waiting.Index())
+        {
+            region.Ask<int>(id, new Remark(new string('x', 7000)));
             region.Ask<int>(id, new FetchLater(place));
+        }
+
         var writers = Enumerable.Range(1, 4).Select(number => new Writer(world, region, $"order-{number}")).ToList();
         var tellers = region.Nodes.Select(node => new Teller(world, region, node, $"told-{node}", TimeSpan.FromMilliseconds(400))).ToList();
         writers.ForEach(writer => writer.Send());
@@ -41,7 +45,10 @@ public sealed class GrowthWorldTests
         Assert.All(waiting, id => Assert.Equal([7], region.Ask<History>(id, new GetHistory()).Numbers));
         Assert.All(region.Calls.GroupBy(call => call.Message, call => call.Key), keys => Assert.Single(keys.Distinct()));
         foreach (var group in region.Order(region => region.Plan()).Groups)
-            Assert.All(group.Members, node => Assert.Null(world.RunUntil(Smr.Get(world[node].System).Status($"orders.{group.Number}"), Long).Fault));
+            Assert.All(group.Members, node => Assert.Null(region.StatusOf(group.Number, node).Fault));
+        var events = region.Events().ToLookup(happened => happened.AggregateId, happened => happened.Event);
+        Assert.Equal(waiting.Length + writers.Count + tellers.Count, events.Count);
+        Assert.All(events, own => Assert.Equal(region.Ask<History>(own.Key, new GetHistory()).Numbers, own.OfType<Added>().Select(added => added.Number)));
     });
 
     [Fact]
@@ -98,7 +105,7 @@ public sealed class GrowthWorldTests
         var plan = region.Until(plan => plan.Slices.Distinct().Count() == 2, Long);
         Assert.All(tellers, teller => Assert.Equal(Enumerable.Range(1, teller.Told), teller.Judge()));
         world.RunFor(TimeSpan.FromSeconds(10));
-        Assert.All(plan.Groups.Skip(1), group => Assert.True(world.RunUntil(Smr.Get(world["n1"].System).Status($"orders.{group.Number}"), Long).IsAsleep));
+        Assert.All(plan.Groups.Skip(1), group => Assert.True(region.StatusOf(group.Number, "n1").IsAsleep));
     });
 
     [Fact]

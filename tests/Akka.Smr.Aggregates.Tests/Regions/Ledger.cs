@@ -6,6 +6,9 @@ internal sealed record Add(int Number);
 
 internal sealed record Added(int Number);
 
+/// <summary>A command and its event, which leaves nothing in the state.</summary>
+internal sealed record Remark(string Text);
+
 internal sealed record GetHistory;
 
 internal sealed record Deny(string Why);
@@ -25,6 +28,7 @@ internal sealed class Ledger : Aggregate<History>
         : base(new History([]))
     {
         Command<Add>((_, add) => Persist(new Added(add.Number)).Reply(state => state.Numbers.Count));
+        Command<Remark>((_, remark) => Persist(remark).Reply(_ => 0));
         Command<Deny>((_, deny) => Refuse(deny.Why));
         Command<FetchLater>((_, later) =>
         {
@@ -39,6 +43,7 @@ internal sealed class Ledger : Aggregate<History>
         Command<EffectGivenUp>((_, _) => Reply(null));
         Tag<Added>(added => added.Number % 2 == 0 ? ["even"] : []);
         Event<Added>((state, added) => new History([.. state.Numbers, added.Number]));
+        Event<Remark>((state, _) => state);
         Query<GetHistory>(state => state);
     }
 }

@@ -6,6 +6,9 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// <summary>Whole nodes in virtual time: one joins, one dies, one leaves for good, while clients write. Each aggregate has one history.</summary>
 public sealed class RegionWorldTests
 {
+    private const int ManyEvents = 120;
+
+    private static readonly string[] Founders = ["n1", "n2", "n3"];
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     /// <summary>More seeds by the environment: as many as it says, from the first one that it says.</summary>
@@ -27,7 +30,7 @@ public sealed class RegionWorldTests
     public void Each_aggregate_has_one_history_whatever_nodes_do(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var region = new SimulatedRegion(world, nodes: 5);
-        foreach (var node in new[] { "n1", "n2", "n3" })
+        foreach (var node in Founders)
             region.Start(node);
         Writer[] writers = [.. Enumerable.Range(1, 4).Select(number => new Writer(world, region, $"order-{number}"))];
         foreach (var writer in writers)
@@ -82,4 +85,103 @@ public sealed class RegionWorldTests
         world.RunUntil(() => writers[0].Written > before + 5, Long);
         Assert.All(writers, writer => writer.Judge());
     });
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Events_are_kept_when_all_members_of_their_shard_are_replaced(int replicas) => SimulatedWorld.Run(9, world =>
+    {
+        var region = WithManyEvents(world, replicas);
+        Array.ForEach(Founders, node => region.Order(region => region.Dismiss(node)));
+        foreach (var node in region.Nodes.Except(Founders))
+            region.Start(node);
+        region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Intersect(Founders).Any()), Long);
+        Array.ForEach(Founders, region.Kill);
+
+        Assert.Equal(Enumerable.Range(1, ManyEvents), region.Events().Select(happened => (int)happened.Sequence));
+    });
+
+    [Fact]
+    public void A_new_member_never_says_that_it_has_all_events_before_it_has() => SimulatedWorld.Run(10, world =>
+    {
+        var region = WithManyEvents(world, replicas: 3);
+        region.Order(region => region.Dismiss("n1"));
+        region.Start("n4");
+        Assert.NotEqual(0, FirstCount());
+
+        region.Kill("n4");
+        region.Start("n4");
+        Assert.NotEqual(0, FirstCount());
+
+        long FirstCount()
+        {
+            var smr = Smr.Get(world["n4"].System);
+            world.RunUntil(() => smr.HasReplica("orders.1"), Long);
+            for (var end = world.Now + Long; world.Now < end; world.RunFor(TimeSpan.FromMicroseconds(200)))
+            {
+                if (region.StatusOf(1, "n4") is { Node: "n4", SnapshotIndex: > 20, IsCountingEvents: false } status)
+                    return status.MissingEvents;
+            }
+
+            throw new TimeoutException("It has not counted.");
+        }
+    });
+
+    [Fact]
+    public void A_member_that_is_kept_for_its_events_can_be_removed_by_hand() => SimulatedWorld.Run(11, world =>
+    {
+        var region = WithManyEvents(world, replicas: 1);
+        var giver = region.Order(region => region.Plan()).Groups[1].Members[0];
+        region.Order(region => region.Dismiss(giver));
+        var taker = region.Until(plan => plan.Groups[1].Members.Count == 2, Long).Groups[1].Members.Single(member => member != giver);
+
+        Assert.Null(world.RunUntil(Smr.Get(world[taker].System).Client("orders.1").RemoveMember(giver), Long).Detail);
+
+        region.Until(plan => plan.Groups[1] is { IsMoving: false, Members.Count: 1 }, Long);
+        Assert.NotEqual(0, region.StatusOf(1, taker).MissingEvents);
+    });
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Each_node_in_turn_is_dismissed_emptied_and_recalled_while_shards_sleep_and_wake(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var region = new SimulatedRegion(world, nodes: 4, "replace-after = 1 h, group.raft { sleep-after = 1 s, snapshot-after-entries = 20, trailing-entries = 5 }");
+        foreach (var node in region.Nodes)
+            region.Start(node);
+        region.Until(plan => plan.IsFounded, Long);
+        for (var i = 0; i < 60; i++)
+            region.Ask<int>($"order-{i}", new Remark(new string('x', 33_000)));
+        var writer = new Writer(world, region, "busy");
+        writer.Send();
+
+        foreach (var node in region.Nodes)
+        {
+            region.HasTroubles = true;
+            region.Order(region => region.Dismiss(node));
+            region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Contains(node)), Long);
+            region.HasTroubles = false;
+            region.EndTrouble();
+            region.Kill(node);
+            region.Start(node, wiped: true);
+            region.Until(plan => plan.Find(node) is not null, Long);
+            region.Order(region => region.Recall(node));
+            region.Until(plan => !plan.IsMoving && plan.Groups.Any(group => group.Members.Contains(node)), Long);
+        }
+
+        world.RunUntil(() => writer.Written >= 20, Long);
+        writer.Judge();
+        Assert.Equal(60 + writer.Written, region.Events().Count);
+    });
+
+    /// <summary>One shard. Each event takes a chunk, and a round trip to fetch: together far longer than any move.</summary>
+    private static SimulatedRegion WithManyEvents(SimulatedWorld world, int replicas)
+    {
+        var region = new SimulatedRegion(world, nodes: 6, $"shards = 1, replicas = {replicas}, group.raft {{ snapshot-after-entries = 20, trailing-entries = 5 }}");
+        Array.ForEach(Founders, node => region.Start(node));
+        region.Until(plan => plan.IsFounded, Long);
+        for (var i = 0; i < ManyEvents; i++)
+            region.Ask<int>("order", new Remark(new string('x', 33_000)));
+        world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(50)));
+        return region;
+    }
 }

@@ -1,7 +1,12 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Clients;
+using Akka.Smr.Feeds;
+using Akka.Smr.Protocol;
+using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 
@@ -53,13 +58,15 @@ internal sealed class SimulatedRegion
     /// <summary>Lets an operator do something on any node that runs, until it is done.</summary>
     public T Order<T>(Func<RegionClient, Task<SmrResult<T>>> order)
     {
+        var end = _world.Now + TimeSpan.FromMinutes(5);
         while (true)
         {
             var answer = _world.RunUntil(order(Operator(Refs[0].Node)), TimeSpan.FromMinutes(1));
             if (answer.IsDone)
                 return answer.Value!;
-            if (answer.Outcome == SmrOutcome.Failed)
-                throw new InvalidOperationException(answer.Detail);
+            if (answer.Outcome == SmrOutcome.Failed || _world.Now > end)
+                throw new InvalidOperationException($"{answer.Detail} {string.Join(" ", Refs.Where(at => Smr.Get(_world[at.Node].System).HasReplica($"{Name}.0")).Select(at => Describe(StatusOf(0, at.Node))))}");
+            _world.RunFor(answer.RetryAfter);
         }
     }
 
@@ -118,6 +125,40 @@ internal sealed class SimulatedRegion
         _world.RunUntil(() => answer is not null, TimeSpan.FromMinutes(1));
         return answer is Status.Failure failure ? throw failure.Cause : (T)answer!;
     }
+
+    /// <summary>What a node says of a group.</summary>
+    public GroupStatus StatusOf(int group, string node) => Call<StatusReport>(group, node, static caller => new AdministrationRequest(GetStatus.Instance, caller)).Status;
+
+    /// <summary>All events so far, in the order that a projection gets. Nobody may be writing.</summary>
+    public List<AggregateEvent> Events()
+    {
+        var weaver = new FeedWeaver(new Dictionary<int, long>());
+        var shards = Order(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
+        return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, shard.Members[0]))).Select(static read => read.Happened)];
+    }
+
+    private FeedPage FeedOf(int shard, string node)
+    {
+        var feed = new FeedPage();
+        while (Call<EventsPage>(shard, node, caller => new EventsRequest(feed.Events.Count, caller)).Events is { IsEmpty: false } events)
+        {
+            while (EventBytes.TryRead(ref events, out _, out var payload))
+                feed.With(new RegionEvent(shard, feed.Events.Count + 1, (AggregateEvent)UserPayload.Decode(_world[node].System.Serialization, payload)!));
+        }
+
+        return feed;
+    }
+
+    // Not by SmrClient: what that awaits goes on in the pool, while virtual time runs away.
+    private T Call<T>(int group, string node, Func<TaskCaller<T>, object> request)
+    {
+        var caller = new TaskCaller<T>();
+        Smr.Get(_world[node].System).Client($"{Name}.{group}").Proxy.Tell(request(caller), ActorRefs.NoSender);
+        var answer = _world.RunUntil(caller.Result, TimeSpan.FromMinutes(1));
+        return answer.IsDone ? answer.Value! : throw new InvalidOperationException(answer.Detail);
+    }
+
+    private static string Describe(GroupStatus status) => $"{status.Node} is {status.Role} among {string.Join(",", status.Members.Select(member => member.Name))}.";
 
     private static string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}";
 

@@ -1,0 +1,44 @@
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <summary>What the members of a group have said of themselves, when all were asked at once.</summary>
+internal sealed class RollCall(int asked)
+{
+    private const string Leading = "Leader";
+    private const string Voter = "voter";
+
+    private readonly List<GroupStatus> _said = [];
+    private int _unheard = asked;
+
+    /// <summary>Whether each has answered, or was waited for long enough.</summary>
+    public bool IsOver => _unheard == 0;
+
+    /// <summary>What the leader has said; null while none has.</summary>
+    public GroupStatus? Leader => _said.Where(static status => status.Role == Leading).MaxBy(static status => status.Term);
+
+    /// <summary>Takes an answer; null for a member that gives none.</summary>
+    public void Hear(GroupStatus? status)
+    {
+        _unheard--;
+        if (status is not null)
+            _said.Add(status);
+    }
+
+    /// <summary>Whether the leader counts a node among its voters.</summary>
+    public bool Votes(string node) => Voters.Contains(node);
+
+    /// <summary>
+    /// Whether the group's events are safe without a member: a majority of the other voters has them all. A new member votes as soon as it has state and log,
+    /// and may fetch older events for long after that.
+    /// </summary>
+    public bool CanSpare(string node)
+    {
+        var staying = Voters.Where(voter => voter != node).ToList();
+        return Leader is { } leader && (!Votes(node) || staying.Count(voter => _said.Exists(status => status.Node == voter && HasAll(status, leader))) > staying.Count / 2);
+    }
+
+    private IEnumerable<string> Voters => (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
+
+    // Who lags behind the leader's log will be sent a snapshot, and does not know yet what it lacks.
+    private static bool HasAll(GroupStatus status, GroupStatus leader) =>
+        status is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 } && status.AppliedIndex >= leader.FirstLogIndex - 1;
+}

@@ -1,0 +1,44 @@
+using Akka.Smr.Aggregates.Regions;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>When a member may leave its shard. Four vote, n1 leads, and n5 is a learner.</summary>
+public sealed class RollCallRules
+{
+    [Fact]
+    public void A_majority_of_those_who_stay_is_enough_whoever_else_is_silent()
+    {
+        Assert.True(With(Whole("n2"), Whole("n3")).CanSpare("n1"));
+        Assert.True(With(Whole("n2")).CanSpare("n4"));
+    }
+
+    [Fact]
+    public void Neither_who_goes_nor_a_learner_is_part_of_that_majority() => Assert.False(With(Whole("n2"), Whole("n5")).CanSpare("n1"));
+
+    [Fact]
+    public void Who_may_lack_events_is_no_part_of_it()
+    {
+        var whole = Whole("n3");
+        GroupStatus?[] doubtful = [null, whole with { MissingEvents = 1 }, whole with { IsCountingEvents = true }, whole with { IsHealthy = false }, whole with { AppliedIndex = 49 }];
+
+        Assert.All(doubtful, status => Assert.False(With(Whole("n2"), status).CanSpare("n1")));
+    }
+
+    [Fact]
+    public void Who_does_not_vote_goes_on_the_leaders_word()
+    {
+        Assert.True(With().CanSpare("n5"));
+        Assert.False(new RollCall(5).CanSpare("n5"));
+    }
+
+    private static RollCall With(params GroupStatus?[] others)
+    {
+        var roll = new RollCall(5);
+        roll.Hear(Whole("n1") with { Role = "Leader", FirstLogIndex = 51, Members = [.. Enumerable.Range(1, 5).Select(n => new GroupMember($"n{n}", "", n < 5 ? "voter" : "learner"))] });
+        Array.ForEach(others, roll.Hear);
+        return roll;
+    }
+
+    private static GroupStatus Whole(string node) => new() { Group = "orders.1", Node = node, Role = "Follower", Members = [], IsHealthy = true, AppliedIndex = 50 };
+}
