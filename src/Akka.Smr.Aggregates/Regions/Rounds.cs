@@ -26,6 +26,8 @@ internal sealed class Rounds(IActorRef region, string address, RegionSettings se
         _next = now + settings.AwayAfter;
         foreach (var group in plan.Groups.Where(group => !group.IsMoving && group.Members.Contains(settings.NodeName)))
             Ask(new Visit(group.Number, group.Members[0]), GetStatus.Instance);
+        if (Homecoming.Of(plan, [.. settings.Keepers.Select(static keeper => keeper.Name)], settings.NodeName) is { } move)
+            Tell(move, new Visit(0, settings.NodeName));
     }
 
     /// <summary>Takes an answer in. Returns whether it was to a question from here.</summary>
@@ -38,7 +40,7 @@ internal sealed class Rounds(IActorRef region, string address, RegionSettings se
         if (status.FaultKind == ReplicaFault.NotAMember)
         {
             if (!_disowned.Add(visit.Group))
-                keepers.Tell(new ClientRequest(new Disowned(visit.Group, settings.NodeName), Handling.Command, new Listener(region, visit)), ActorRefs.NoSender);
+                Tell(new Disowned(visit.Group, settings.NodeName), visit);
             return true;
         }
 
@@ -48,6 +50,8 @@ internal sealed class Rounds(IActorRef region, string address, RegionSettings se
             Ask(visit, new TransferLeadership(visit.Heir));
         return true;
     }
+
+    private void Tell(object command, Visit visit) => keepers.Tell(new ClientRequest(command, Handling.Command, new Listener(region, visit)), ActorRefs.NoSender);
 
     private void Ask(Visit visit, ISmrMessage message) =>
         groups.Proxy(visit.Group, [address]).Tell(new AdministrationRequest(message, new Listener(region, visit)) { At = address }, ActorRefs.NoSender);

@@ -73,6 +73,27 @@ public sealed class KeepersWorldTests
         Assert.Contains("n4", Dismiss(region, "n1").Groups[0].Members);
     });
 
+    [Fact]
+    public void The_list_still_leads_to_the_plan_when_each_of_its_nodes_has_been_away_and_come_back_empty() => SimulatedWorld.Run(4, world =>
+    {
+        var region = Begin(world, nodes: 6, "");
+        foreach (var (founder, other) in region.Nodes.Zip(region.Nodes.Skip(3)))
+        {
+            region.Until(plan => plan is { IsMoving: false, Nodes.Count: 6 }, Long);
+            region.Order(region => region.Move(0, founder, other));
+            region.Until(plan => !plan.Groups[0].Members.Contains(founder), Long);
+            region.Kill(founder);
+            region.Start(founder, wiped: true);
+            world.RunFor(TimeSpan.FromSeconds(30));
+        }
+
+        RestartAll(region);
+
+        Assert.All(region.Nodes, node => region.Order(_ => region.Operator(node).Plan()));
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.All(region.Nodes, node => Assert.Equal([1], region.Ask<History>("order", new GetHistory(), node).Numbers));
+    });
+
     private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more)
     {
         var region = new SimulatedRegion(world, nodes, $"replace-after = 1 h, {more}");
@@ -93,9 +114,7 @@ public sealed class KeepersWorldTests
 
     private static void RestartAll(SimulatedRegion region)
     {
-        var running = region.Refs.Select(at => at.Node).ToList();
-        running.ForEach(region.Kill);
-        running.ForEach(node => region.Start(node));
+        region.RestartAll();
         region.Order(region => region.Plan());
     }
 }

@@ -50,6 +50,16 @@ internal sealed class SimulatedRegion
         _world[node].Kill();
     }
 
+    /// <summary>All that run are killed at once, and start again.</summary>
+    public void RestartAll()
+    {
+        var running = Refs.Select(static at => at.Node).ToList();
+        running.ForEach(Kill);
+        running.ForEach(node => Start(node));
+    }
+
+    public bool HasReplica(int group, string node) => Smr.Get(_world[node].System).HasReplica($"{Name}.{group}");
+
     /// <summary>Whether nodes are killed by chance, one at a time, and come back with what they have stored.</summary>
     public bool HasTroubles { get; set; }
 
@@ -65,7 +75,7 @@ internal sealed class SimulatedRegion
             if (answer.IsDone)
                 return answer.Value!;
             if (answer.Outcome == SmrOutcome.Failed || _world.Now > end)
-                throw new InvalidOperationException($"{answer.Detail} {string.Join(" ", Refs.Where(at => Smr.Get(_world[at.Node].System).HasReplica($"{Name}.0")).Select(at => Describe(StatusOf(0, at.Node))))}");
+                throw new InvalidOperationException($"{answer.Detail} {ReplicasOf(0)}");
             _world.RunFor(answer.RetryAfter);
         }
     }
@@ -158,9 +168,14 @@ internal sealed class SimulatedRegion
         return answer.IsDone ? answer.Value! : throw new InvalidOperationException(answer.Detail);
     }
 
-    private static string Describe(GroupStatus status) => $"{status.Node} is {status.Role} among {string.Join(",", status.Members.Select(member => member.Name))}.";
+    private string ReplicasOf(int number) => string.Join(
+        ", ",
+        from at in Refs
+        where HasReplica(number, at.Node)
+        let status = StatusOf(number, at.Node)
+        select $"{at.Node} is {status.Role} among {string.Join(",", status.Members.Select(static member => member.Name))} ({status.FaultKind})");
 
-    private static string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}";
+    private string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}: {ReplicasOf(group.Number)}";
 
     private Config ConfigurationOf(string node, string more) => ConfigurationFactory.ParseString($$"""
         akka {

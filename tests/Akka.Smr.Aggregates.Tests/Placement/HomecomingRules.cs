@@ -1,0 +1,27 @@
+using Akka.Smr.Aggregates.Placement;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Placement;
+
+/// <summary>When the group that keeps the plan moves back to the list. That has n1 to n3; n4 is in the zone of n1, n5 in that of n2, and n6 in that of n3.</summary>
+public sealed class HomecomingRules
+{
+    [Theory]
+    [InlineData("n4 n5 n6", "n1", "n4")]
+    [InlineData("n1 n5 n6", "n3", "n6")]
+    [InlineData("n1 n2 n6", "n3", null)]
+    [InlineData("n1 n5 n6", "n1", null)]
+    [InlineData("n1 n5 n6", "n4", null)]
+    [InlineData("n1", "n2", null)]
+    public void A_node_of_the_list_takes_the_place_of_another_in_its_zone_until_two_are_there(string keepers, string asker, string? goes) =>
+        Assert.Equal(goes, MoveOf(keepers, asker)?.From);
+
+    [Fact]
+    public void Who_was_dismissed_stays_out() => Assert.Null(MoveOf("n4 n5 n6", "n1", isDismissed: true));
+
+    private static MoveMember? MoveOf(string keepers, string asker, bool isDismissed = false)
+    {
+        var nodes = Enumerable.Range(1, 6).Select(n => new RegionNode($"n{n}", "", $"{n % 3}") { IsLeaving = isDismissed && asker == $"n{n}" });
+        return Homecoming.Of(new RegionPlan { Nodes = [.. nodes], Groups = [new RegionGroup(0, keepers.Split(' '))] }, ["n1", "n2", "n3"], asker);
+    }
+}
