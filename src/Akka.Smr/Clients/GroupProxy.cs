@@ -294,10 +294,12 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private bool TryEncode(PendingRequest request, object message)
     {
+        // Every version that has parts of state machines reads the second form, whether the log shows it or not.
+        var form = request.Message is IAddressed ? PayloadForm.Second : _form;
         byte[] bytes;
         try
         {
-            bytes = UserPayload.EncodeBehind(request.RoomForSession, Context.System.Serialization, message, PayloadUse.Request, _form);
+            bytes = UserPayload.EncodeBehind(request.RoomForSession, Context.System.Serialization, message, PayloadUse.Request, form);
         }
         catch (Exception unfit)
         {

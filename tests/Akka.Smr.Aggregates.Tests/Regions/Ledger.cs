@@ -11,6 +11,8 @@ internal sealed record Remark(string Text);
 
 internal sealed record GetHistory;
 
+internal sealed record GetToken;
+
 internal sealed record Deny(string Why);
 
 /// <summary>After so many seconds the outside is asked for a number.</summary>
@@ -45,5 +47,6 @@ internal sealed class Ledger : Aggregate<History>
         Event<Added>((state, added) => new History([.. state.Numbers, added.Number]));
         Event<Remark>((state, _) => state);
         Query<GetHistory>(state => state);
+        Query<GetToken>(_ => Guid.AllBitsSet);
     }
 }

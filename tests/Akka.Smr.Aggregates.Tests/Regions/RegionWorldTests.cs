@@ -141,36 +141,15 @@ public sealed class RegionWorldTests
         Assert.NotEqual(0, region.StatusOf(1, taker).MissingEvents);
     });
 
-    [Theory]
-    [MemberData(nameof(Seeds))]
-    public void Each_node_in_turn_is_dismissed_emptied_and_recalled_while_shards_sleep_and_wake(ulong seed) => SimulatedWorld.Run(seed, world =>
+    /// <summary>Other groups use Akka's own JSON then, which makes a text of this reply, and can't read some at all.</summary>
+    [Fact]
+    public void A_reply_keeps_its_type_while_the_log_has_no_command() => SimulatedWorld.Run(12, world =>
     {
-        var region = new SimulatedRegion(world, nodes: 4, "replace-after = 1 h, group.raft { sleep-after = 1 s, snapshot-after-entries = 20, trailing-entries = 5 }");
-        foreach (var node in region.Nodes)
-            region.Start(node);
+        var region = new SimulatedRegion(world, nodes: 3);
+        Array.ForEach(Founders, node => region.Start(node));
         region.Until(plan => plan.IsFounded, Long);
-        for (var i = 0; i < 60; i++)
-            region.Ask<int>($"order-{i}", new Remark(new string('x', 33_000)));
-        var writer = new Writer(world, region, "busy");
-        writer.Send();
 
-        foreach (var node in region.Nodes)
-        {
-            region.HasTroubles = true;
-            region.Order(region => region.Dismiss(node));
-            region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Contains(node)), Long);
-            region.HasTroubles = false;
-            region.EndTrouble();
-            region.Kill(node);
-            region.Start(node, wiped: true);
-            region.Until(plan => plan.Find(node) is not null, Long);
-            region.Order(region => region.Recall(node));
-            region.Until(plan => !plan.IsMoving && plan.Groups.Any(group => group.Members.Contains(node)), Long);
-        }
-
-        world.RunUntil(() => writer.Written >= 20, Long);
-        writer.Judge();
-        Assert.Equal(60 + writer.Written, region.Events().Count);
+        Assert.Equal(Guid.AllBitsSet, region.Ask<object>("order", new GetToken()));
     });
 
     /// <summary>One shard. Each event takes a chunk, and a round trip to fetch: together far longer than any move.</summary>

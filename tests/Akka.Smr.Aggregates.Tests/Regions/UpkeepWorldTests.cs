@@ -1,0 +1,97 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.TestKit;
+using Akka.Smr.Coordination.Tests.Nemesis;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>Years of a region in minutes of virtual time: what operators do and what befalls them, in any order, while shards sleep and wake.</summary>
+public sealed class UpkeepWorldTests
+{
+    private const int Remarks = 20;
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+
+    [Theory]
+    [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    public void The_groups_come_to_be_as_the_plan_says_and_nothing_is_lost(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var chance = world.RandomOf("upkeep");
+        var region = new SimulatedRegion(world, nodes: 4 + chance.Next(3), $"group.raft {{ sleep-after = 1 s, snapshot-after-entries = {chance.Pick([10, 300])}, trailing-entries = 5 }}");
+        var turmoil = new Turmoil(world, node => region.Start(node.Name), () => chance.Pick(region.Nodes));
+        foreach (var node in region.Nodes)
+            region.Start(node);
+        Settle(region);
+        for (var i = 0; i < Remarks; i++)
+            region.Ask<int>($"order-{i}", new Remark(new string('x', 33_000)));
+        var writer = new Writer(world, region, "busy");
+        writer.Send();
+
+        Action<string>[] chores = [Renew, Renew, LoseDisk, StayAway, Reshape];
+        for (var round = 0; round < 8; round++)
+        {
+            chance.Pick(chores)(chance.Pick(chance.Next(2) == 0 ? region.Nodes : [.. region.Nodes.Take(3)]));
+            Trouble();
+            Settle(region);
+        }
+
+        world.RunUntil(() => writer.Written >= 20, Long);
+        writer.Judge();
+        Assert.Equal(Remarks + writer.Written, region.Events().Count);
+
+        void Renew(string node)
+        {
+            region.Order(region => region.Dismiss(node));
+            Trouble();
+            region.Until(plan => !plan.Groups.Any(group => group.Needs(node)), Long);
+            LoseDisk(node);
+            region.Until(plan => plan.Find(node) is not null, Long);
+            region.Order(region => region.Recall(node));
+        }
+
+        void LoseDisk(string node)
+        {
+            region.Kill(node);
+            region.Start(node, wiped: true);
+        }
+
+        void StayAway(string node)
+        {
+            region.Kill(node);
+            region.Until(plan => plan.Find(node) is null, Long);
+            region.Start(node);
+        }
+
+        void Reshape(string node)
+        {
+            var slices = region.Order(region => region.Plan()).Slices;
+            var (one, other) = (chance.Pick(slices), chance.Pick(slices));
+            world.RunUntil(one == other ? region.Operator(node).Split(one) : region.Operator(node).Merge(one, other), Long);
+        }
+
+        void Trouble()
+        {
+            world.RunFor(turmoil.Pause());
+            if (chance.Next(2) == 0)
+                region.RestartAll();
+            turmoil.Strike();
+            world.RunFor(turmoil.Pause());
+            turmoil.Heal();
+        }
+    });
+
+    /// <summary>Until every node knows the region, and each member of each group is well, has all events, and counts the members that the plan names.</summary>
+    private static void Settle(SimulatedRegion region)
+    {
+        foreach (var node in region.Nodes)
+            region.Order(_ => region.Operator(node).Plan());
+        region.Until(
+            plan => plan is { IsFounded: true, IsMoving: false } && plan.Nodes.Count == region.Nodes.Count
+                && plan.Groups.All(group => group.Members.Count == 3 && group.Members.All(node => IsWell(group, node))),
+            Long);
+
+        bool IsWell(RegionGroup group, string node) =>
+            region.HasReplica(group.Number, node)
+            && region.StatusOf(group.Number, node) is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0, Leader: not null } status
+            && status.Members.Select(member => member.Name).Order().SequenceEqual(group.Members.Order());
+    }
+}
