@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Remote;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
@@ -20,6 +21,7 @@ internal sealed class SimulatedRegion
     private readonly SimulatedWorld _world;
     private readonly SeededRandom _chance;
     private readonly SortedDictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
+    private readonly Queue<(string Node, ActorSystem System)> _shutOut = [];
     private (string Node, TimeSpan Until)? _restarting;
 
     public SimulatedRegion(SimulatedWorld world, int nodes, string more = "")
@@ -38,9 +40,14 @@ internal sealed class SimulatedRegion
     /// <summary>Every attempt at a call to the outside.</summary>
     public List<EffectCall> Calls { get; } = [];
 
-    /// <summary>Starts a node with what it has stored, or with an empty disk.</summary>
-    public void Start(string node, bool wiped = false) =>
-        _refs[node] = Smr.Get(_world[node].Restart(wiped)).StartAggregates(Name, Props.Create<Ledger>(), effects: Props.Create(() => new SlowOutside(Calls)));
+    /// <summary>Starts a node with what it has stored, or with an empty disk. As a host must, it starts it anew if Akka.Remote quarantines it.</summary>
+    public void Start(string node, bool wiped = false)
+    {
+        var system = _world[node].Restart(wiped);
+        _refs[node] = Smr.Get(system).StartAggregates(Name, Props.Create<Ledger>(), effects: Props.Create(() => new SlowOutside(Calls)));
+        Action<object> shutOut = _ => _shutOut.Enqueue((node, system));
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(shutOut))), typeof(ThisActorSystemQuarantinedEvent));
+    }
 
     public void StartProxy(string node) => _refs[node] = Smr.Get(_world[node].Restart()).StartAggregatesProxy(Name);
 
@@ -71,6 +78,7 @@ internal sealed class SimulatedRegion
         var end = _world.Now + TimeSpan.FromMinutes(5);
         while (true)
         {
+            RestartShutOut();
             var answer = _world.RunUntil(order(Operator(Refs[0].Node)), TimeSpan.FromMinutes(1));
             if (answer.IsDone)
                 return answer.Value!;
@@ -114,6 +122,16 @@ internal sealed class SimulatedRegion
         if (_restarting is { } restarting)
             Start(restarting.Node);
         _restarting = null;
+    }
+
+    // Between two orders, since one that is under way would never be answered.
+    private void RestartShutOut()
+    {
+        while (_shutOut.TryDequeue(out var next))
+        {
+            if (_world[next.Node].State == NodeState.Running && _world[next.Node].System == next.System)
+                Start(next.Node);
+        }
     }
 
     private void BeginTrouble()
