@@ -106,6 +106,7 @@ public sealed class RegionWorldTests
     {
         var region = WithManyEvents(world, replicas: 3);
         region.Order(region => region.Dismiss("n1"));
+        world["n4"].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(5));
         region.Start("n4");
         Assert.NotEqual(0, FirstCount());
 
@@ -117,7 +118,7 @@ public sealed class RegionWorldTests
         {
             var smr = Smr.Get(world["n4"].System);
             world.RunUntil(() => smr.HasReplica("orders.1"), Long);
-            for (var end = world.Now + Long; world.Now < end; world.RunFor(TimeSpan.FromMicroseconds(200)))
+            for (var end = world.Now + Long; world.Now < end; world.RunFor(TimeSpan.FromMilliseconds(1)))
             {
                 if (region.StatusOf(1, "n4") is { Node: "n4", SnapshotIndex: > 20, IsCountingEvents: false } status)
                     return status.MissingEvents;
