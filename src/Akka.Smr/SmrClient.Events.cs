@@ -54,8 +54,7 @@ public sealed partial class SmrClient
     private async Task<T> News<T>(Func<Caller, NewsRequest> ask, CancellationToken cancellationToken)
         where T : INewsAnswer
     {
-        var caller = new TaskCaller<T>();
-        caller.StopWaitingWith(cancellationToken, _termination);
+        var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(ask(caller), ActorRefs.NoSender);
         var result = await caller.Result.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

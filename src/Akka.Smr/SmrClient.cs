@@ -105,8 +105,7 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(at);
-        var caller = new TaskCaller<T>();
-        caller.StopWaitingWith(cancellationToken, _termination);
+        var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(new PastRequest(query, at, caller), ActorRefs.NoSender);
         return caller.Result;
     }
@@ -252,18 +251,23 @@ public sealed partial class SmrClient
         return Administer<bool>(new ChangeMembership(step, name, address), cancellationToken);
     }
 
+    private TaskCaller<T> NewCaller<T>(CancellationToken cancellationToken)
+    {
+        var caller = new TaskCaller<T>(Continuations.In(System));
+        caller.StopWaitingWith(cancellationToken, _termination);
+        return caller;
+    }
+
     private Task<SmrResult<T>> Ask<T>(object message, Handling intent, CancellationToken cancellationToken)
     {
-        var caller = new TaskCaller<T>();
-        caller.StopWaitingWith(cancellationToken, _termination);
+        var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(new ClientRequest(message, intent, caller), ActorRefs.NoSender);
         return caller.Result;
     }
 
     private Task<SmrResult<T>> Administer<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
     {
-        var caller = new TaskCaller<T>();
-        caller.StopWaitingWith(cancellationToken, _termination);
+        var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(new AdministrationRequest(message, caller) { At = at }, ActorRefs.NoSender);
         return caller.Result;
     }

@@ -1,28 +1,29 @@
 using Akka.Actor;
+using Akka.Smr.Clients;
 using Akka.Smr.Groups;
 
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>
-/// The node's time, and waiting by it. In an actor system with a scheduler of its own, as a simulated one, time is virtual and there is one
+/// The node's time, and waiting by it. In a simulated actor system time is virtual and there is one
 /// thread: whoever waits there goes on at once, within the event for which he has waited, and never on another thread.
 /// </summary>
 internal sealed class NodeTime
 {
     private readonly IScheduler _scheduler;
-    private readonly bool _isReal;
+    private readonly TaskCreationOptions _continuations;
 
     public NodeTime(ActorSystem system)
     {
         _scheduler = SteadyScheduler.Of(system);
-        _isReal = system.Scheduler is HashedWheelTimerScheduler;
+        _continuations = Continuations.In(system);
     }
 
     /// <summary>By the monotonic clock.</summary>
     public TimeSpan Now => _scheduler.MonotonicClock;
 
     /// <summary>A task that somebody completes. What waits for it does not run on the thread of who does.</summary>
-    public TaskCompletionSource<T> Promise<T>() => new(_isReal ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+    public TaskCompletionSource<T> Promise<T>() => new(_continuations);
 
     /// <summary>Waits for some time.</summary>
     public Task Delay(TimeSpan time, CancellationToken cancellationToken)
@@ -49,7 +50,7 @@ internal sealed class NodeTime
     /// <summary>Cancels at once. What is to follow from it does not run on this thread.</summary>
     public void Cancel(CancellationTokenSource source)
     {
-        if (_isReal)
+        if (_continuations == TaskCreationOptions.RunContinuationsAsynchronously)
             _ = source.CancelAsync();
         else
             source.Cancel();

@@ -2,11 +2,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
+using Akka.Smr.Clients;
 
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>The scheduler of a simulated system: timers in the loop, by the node's own clocks.</summary>
-internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider
+internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, ISimulatedScheduler
 {
     public Incarnation Process { get; } = Incarnation.Starting;
 

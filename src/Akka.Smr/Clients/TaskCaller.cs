@@ -1,9 +1,9 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>A task that waits. Whoever cancels it stops waiting; the request goes its way.</summary>
-internal sealed class TaskCaller<T> : Caller
+internal sealed class TaskCaller<T>(TaskCreationOptions continuations = TaskCreationOptions.RunContinuationsAsynchronously) : Caller
 {
-    private readonly TaskCompletionSource<SmrResult<T>> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<SmrResult<T>> _completion = new(continuations);
 
     // Set before the request is told to the proxy, read by whatever completes the task.
     private CancellationTokenRegistration _cancellation;
