@@ -82,6 +82,15 @@ internal sealed class Followers
         return Quorum.Reached(values);
     }
 
+    /// <summary>Whether the leader and this one member are a quorum (§6.4).</summary>
+    public bool IsQuorumWith(Identity member)
+    {
+        var pair = 0UL;
+        for (var slot = 0; slot < _bySlot.Length; slot++)
+            pair |= _bySlot[slot].IsSelf || _bySlot[slot].Identity == member ? 1UL << slot : 0;
+        return Quorum.Elects(pair);
+    }
+
     /// <summary>The latest time by which a quorum was heard (§6.2).</summary>
     public TimeSpan ContactAt()
     {

@@ -37,7 +37,7 @@ internal sealed class ReadIndex(RaftState state, Followers followers, Rounds rou
     /// <summary>Answers at once, by the lease.</summary>
     public void Serve(ReadOnlyMemory<long> waiters) => state.Effects.Add(Effect.ReadReady(waiters, state.Commit));
 
-    /// <summary>Answers a follower at once, by the lease.</summary>
+    /// <summary>Answers a follower at once: by the lease, or since the two are a quorum.</summary>
     public void Serve(Identity from, ReadIndexRequest request) =>
         state.Send(from, new ReadIndexResponse(request.Incarnation, request.Context, true, state.Commit));
 

@@ -38,9 +38,13 @@ internal sealed partial class Leader
         return this;
     }
 
+    /// <summary>
+    /// The question proves as much as an answer to a round: its sender was still in this term after its reads had come (§6.4). So is the leader now.
+    /// Where those two are a quorum, as among three voters, no later term had a leader when the reads came, and no round is needed.
+    /// </summary>
     protected override Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
     {
-        if (message.Lease && HoldsLease)
+        if ((HasCommittedInTerm && _followers.IsQuorumWith(from)) || (message.Lease && HoldsLease))
             _reads.Serve(from, message);
         else
             _reads.Add(from, message);

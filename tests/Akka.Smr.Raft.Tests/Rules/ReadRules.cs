@@ -100,6 +100,78 @@ public sealed class ReadRules
         Assert.Equal([waiter], Assert.Single(group[2].Asked(EffectKind.ReadReady)).Waiters.ToArray());
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    [InlineData(5, false)]
+    public void A_follower_that_is_a_quorum_with_its_leader_needs_no_round(int voters, bool isAtOnce)
+    {
+        var group = TestGroup.Led(voters);
+        group.Forget();
+
+        AskLeader(group, group[2]);
+
+        Assert.Equal(isAtOnce, group[2].Asked(EffectKind.ReadReady).Any());
+        Assert.Equal(isAtOnce, !group[1].SaidTo<Heartbeat>(group[2]).Any());
+    }
+
+    [Fact]
+    [Hazard(30)]
+    public void The_question_of_a_learner_confirms_nothing()
+    {
+        var group = new TestGroup(Configuration.Create([.. TestGroup.Voters(3).Members, new(TestGroup.Named(4), MemberRole.Learner)]));
+        group.StartAll();
+        group.Elect(1);
+        group.Settle();
+
+        AskLeader(group, group[4]);
+        Assert.Empty(group[4].Asked(EffectKind.ReadReady));
+
+        group.Settle();
+        Assert.Single(group[4].Asked(EffectKind.ReadReady));
+    }
+
+    [Fact]
+    public void In_a_joint_configuration_the_two_must_be_a_quorum_of_both_halves()
+    {
+        var group = TestGroup.Led(5);
+        group.Change(group[1], [.. TestGroup.Voters(3).Members]);
+        Assert.True(group[1].Replica.Configuration!.IsJoint);
+
+        AskLeader(group, group[2]);
+
+        Assert.Empty(group[2].Asked(EffectKind.ReadReady));
+    }
+
+    [Fact]
+    [Hazard(24)]
+    public void A_follower_too_reads_nothing_before_the_leader_has_committed_in_its_term()
+    {
+        var group = TestGroup.Of(3);
+        VoteRules.BecomeCandidate(group, 1);
+        group.Say(group[2], group[1], 1, new RequestVoteResponse(true));
+        group.Deliver(envelope => envelope.Body is Heartbeat);
+
+        AskLeader(group, group[2]);
+        Assert.Empty(group[2].Asked(EffectKind.ReadReady));
+
+        group.Settle();
+        Assert.Equal(new LogIndex(1), Assert.Single(group[2].Asked(EffectKind.ReadReady)).Index);
+    }
+
+    [Fact]
+    public void The_question_of_a_follower_confirms_no_read_of_the_leader()
+    {
+        var group = TestGroup.Led(3);
+        group.Read(group[2]);
+        group.Read(group[1]);
+
+        group.Deliver(envelope => envelope.Body is ReadIndexRequest);
+
+        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
+    }
+
     [Fact]
     public void The_answer_tells_a_follower_what_is_committed()
     {
@@ -214,5 +286,13 @@ public sealed class ReadRules
         group.Run(group.Options.ReadTimeout + TimeSpan.FromMilliseconds(50));
 
         Assert.Equal(RefusalReason.TimedOut, Assert.Single(group[2].Asked(EffectKind.ReadFailed)).Reason);
+    }
+
+    /// <summary>A question goes to the leader and its answer comes back, if there is one; nothing else is delivered.</summary>
+    private static void AskLeader(TestGroup group, TestMember asker)
+    {
+        group.Read(asker);
+        group.Deliver(envelope => envelope.Body is ReadIndexRequest);
+        group.Deliver(envelope => envelope.Body is ReadIndexResponse);
     }
 }

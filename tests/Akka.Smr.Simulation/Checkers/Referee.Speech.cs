@@ -52,7 +52,10 @@ internal sealed partial class Referee
                 GrantsPreVote(node, envelope);
                 break;
             case ReadIndexResponse { Confirmed: true } when node.Hearing is ReadIndexRequest:
-                ServesAtOnce(node);
+                if (Majority.Agrees(node.Configuration!, Majority.MaskOf(envelope.From) | Majority.MaskOf(envelope.To)))
+                    _coverage.Count(Met.ReadByQuorumOfTwo);
+                else
+                    ServesAtOnce(node);
                 break;
             default:
                 break;

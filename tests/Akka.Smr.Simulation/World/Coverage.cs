@@ -18,6 +18,7 @@ internal enum Met : byte
     SessionsFull,
     ReadFromDeposedLeader,
     ReadThroughFollower,
+    ReadByQuorumOfTwo,
     ReadByLease,
     VotersRestartedUnderLease,
     DiskWiped,
