@@ -44,9 +44,7 @@ internal sealed class LongTurns : MessageDispatcherConfigurator
 
         protected override void ExecuteTask(IRunnable run) => _host.Run(run);
 
-        protected override void Shutdown()
-        {
-            // The threads end with their own dispatcher.
-        }
+        // Their own dispatcher may have no actor whose end would end them.
+        protected override void Shutdown() => _host.EndThreads();
     }
 }

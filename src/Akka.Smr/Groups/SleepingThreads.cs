@@ -23,10 +23,14 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
     /// <summary>Has the threads run the work of another dispatcher.</summary>
     public void Run(IRunnable run) => _dispatcher.Run(run);
 
+    /// <summary>They end when they have done what waits. For further work there are new ones.</summary>
+    public void EndThreads() => _dispatcher.EndThreads();
+
     private sealed class SleepingDispatcher : MessageDispatcher
     {
         private readonly object _hiring = new();
         private readonly int _threads;
+        private readonly TimeSpan? _watch;
         private Crew? _crew;
 
         public SleepingDispatcher(MessageDispatcherConfigurator configurator)
@@ -39,6 +43,7 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
             ThroughputDeadlineTime = deadline > TimeSpan.Zero ? deadline.Ticks : null;
             ShutdownTimeout = config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
             _threads = config.GetInt("dedicated-thread-pool.thread-count", 2);
+            _watch = config.GetBoolean("pass-turns", false) ? Crew.Watch : null;
         }
 
         /// <summary>Akka.NET ends a dispatcher that has no actors for a while, and may need it again.</summary>
@@ -48,9 +53,11 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
                 Hire();
         }
 
+        public void EndThreads() => Interlocked.Exchange(ref _crew, null)?.End();
+
         protected override void ExecuteTask(IRunnable run) => Run(run);
 
-        protected override void Shutdown() => Interlocked.Exchange(ref _crew, null)?.End();
+        protected override void Shutdown() => EndThreads();
 
         private Crew Hire()
         {
@@ -58,7 +65,7 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
             {
                 if (_crew is { HasEnded: false } crew)
                     return crew;
-                return _crew = new Crew(Id, _threads, Configurator.Prerequisites.EventStream);
+                return _crew = new Crew(Id, _threads, _watch, Configurator.Prerequisites.EventStream);
             }
         }
     }

@@ -36,13 +36,16 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(["threads_1", "threads_2", "threads_3"], threads.Select(thread => thread.Name).Order());
     }
 
-    [Fact]
-    public async Task They_end_when_all_of_their_actors_have_stopped_and_are_there_again_for_the_next()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task They_end_when_all_of_their_actors_have_stopped_and_are_there_again_for_the_next(bool hasLongTurns)
     {
+        var dispatcher = hasLongTurns ? LongTurns.On(Sys, "threads") : "threads";
         using var alone = new Barrier(1);
         for (var i = 0; i < 3; i++)
         {
-            var actor = Sys.ActorOf(Props.Create(() => new Meeting(alone)).WithDispatcher("threads"));
+            var actor = Sys.ActorOf(Props.Create(() => new Meeting(alone)).WithDispatcher(dispatcher));
             var thread = await actor.Ask<Thread>("meet", Patience);
             Assert.True(await actor.GracefulStop(Patience));
             Assert.True(thread.Join(Patience));
@@ -80,6 +83,26 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
         });
 
         Assert.Equal((1000, "alone_1"), ReceiveN(1001, Patience).Last());
+    }
+
+    [Fact]
+    public async Task Replicas_and_remoting_pass_turns()
+    {
+        using var system = ActorSystem.Create("passing", SmrDefaults.Config);
+        Smr.Get(system);
+        var (replicas, remoting) = (system.Dispatchers.Lookup(GroupThreads.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
+        using var patience = new CancellationTokenSource(Patience);
+
+        // Not before one of its threads keeps watch.
+        while (!await IsPassed().WaitAsync(patience.Token))
+            patience.Token.ThrowIfCancellationRequested();
+
+        Task<bool> IsPassed()
+        {
+            var isPassed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            replicas.Schedule(() => remoting.Schedule(() => isPassed.SetResult(Thread.CurrentThread.Name!.StartsWith(GroupThreads.Replicas, StringComparison.Ordinal))));
+            return isPassed.Task;
+        }
     }
 
     private sealed class Parrot : UntypedActor
