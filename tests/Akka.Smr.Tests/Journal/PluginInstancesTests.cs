@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
+using Akka.Persistence.Log;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Tests.Groups;
@@ -36,6 +37,21 @@ public sealed class PluginInstancesTests
             Give(system, "other");
             return Task.CompletedTask;
         });
+
+    [Theory]
+    [InlineData("", "akka.smr.dispatchers.replicas-long-turns")]
+    [InlineData("akka.persistence.journal.log.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
+    [InlineData("akka.persistence.smr.bank.journal.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
+    [InlineData("akka.persistence.log.dispatcher.executor = fork-join-executor", "akka.persistence.log.dispatcher")]
+    public async Task The_embedded_journal_runs_beside_replicas_unless_the_user_says_where(string said, string dispatcher) => await InSystem(said, system =>
+    {
+        system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig.WithFallback("akka.persistence.journal.log.replay-filter.mode = fail"));
+        Smr.Get(system);
+        var own = PluginInstances.Give((ExtendedActorSystem)system, new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true, JournalPluginId = "akka.persistence.journal.log" });
+
+        Assert.Equal(dispatcher, system.Settings.Config.GetString($"{own.JournalPluginId}.plugin-dispatcher"));
+        return Task.CompletedTask;
+    });
 
     [Fact]
     public async Task A_proxy_of_a_journal_elsewhere_goes_by_its_own_name() => await InSystem("""

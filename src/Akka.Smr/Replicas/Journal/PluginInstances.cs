@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
+using Akka.Smr.Groups;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas.Journal;
@@ -15,6 +16,9 @@ internal static class PluginInstances
 {
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
+    private const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
+    private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
+    private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";
 
     /// <summary>The same settings with the instances' ids. Throws <see cref="ConfigurationException"/> if they are not fit for a replica.</summary>
     public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
@@ -27,13 +31,27 @@ internal static class PluginInstances
 
         // Each layer of a configuration makes it slower to read, and a thousand groups may share one instance.
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
-            system.Settings.InjectTopLevelFallback(journal.WithFallback(snapshots));
+            system.Settings.InjectTopLevelFallback(BesideReplicas(system, journalId, journal).WithFallback(snapshots));
 
         // What the user has written under the instance's own id goes over the plugin's: it is judged like that.
         var own = settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
         JournalGuard.Check(system.Settings.Config, own);
         StoredBytes.Check(system, journalId);
         return own;
+    }
+
+    /// <summary>
+    /// The actor of the embedded journal only hands records on to the thread that writes them: it runs where replicas do, and no thread is woken for it.
+    /// Threads that the user has chosen for it stay.
+    /// </summary>
+    private static Config BesideReplicas(ActorSystem system, string id, Config journal)
+    {
+        var isAsShipped = journal.GetString($"{id}.class") == EmbeddedJournal
+            && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
+            && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") == EmbeddedExecutor;
+        return isAsShipped
+            ? ConfigurationFactory.ParseString($"{id}.plugin-dispatcher = \"{LongTurns.On(system, GroupThreads.Replicas)}\"").WithFallback(journal)
+            : journal;
     }
 
     private static (string Id, Config Section) InstanceOf(Config config, string named, string systems, string own)
