@@ -45,6 +45,9 @@ public sealed record RegionSettings
     /// <summary>A node that was not heard for so long is replaced by others.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromMinutes(30);
 
+    /// <summary>So long after a shard has moved away from a node, what it has stored there is erased. Zero for never; at most 30 days.</summary>
+    public TimeSpan EraseAfter { get; init; } = TimeSpan.FromMinutes(10);
+
     /// <summary>How many aggregates of a shard are kept as objects on each node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
 

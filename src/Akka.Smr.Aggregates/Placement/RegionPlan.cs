@@ -106,4 +106,7 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
 
     /// <summary>Whether a node has a replica of it, or is to have one.</summary>
     internal bool Needs(string node) => Joining == node || Members.Contains(node);
+
+    /// <summary>Whether a node may have had a replica of it, and has nothing to do with it any more.</summary>
+    internal bool HasLeft(string node) => HasMoved && !Needs(node) && Leaving != node;
 }

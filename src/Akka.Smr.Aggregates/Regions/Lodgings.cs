@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Groups;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -12,17 +13,21 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </remarks>
 internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
+    private readonly Leftovers _leftovers = new(settings.NodeName, settings.EraseAfter);
     private bool _isEnlisted;
+
+    private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
     /// <summary>Begins the replicas that are missing, and ends those of groups that count this node no more.</summary>
     public void Follow(RegionPlan before, RegionPlan plan)
     {
+        _leftovers.Follow(plan, Now);
         foreach (var given in before.Groups.Where(group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
             smr.EndReplica(groups.NameOf(given.Number), before.AddressesOf(given));
         foreach (var group in plan.Groups)
         {
             var isHere = smr.HasReplica(groups.NameOf(group.Number));
-            if (group.Needs(settings.NodeName) && !isHere)
+            if (group.Needs(settings.NodeName) && !isHere && group.Number != _leftovers.InHand)
                 TryBegin(group.Number, groups.ForReplica(group, plan), plan);
             else if (isHere && !group.Needs(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isEnlisted))
                 smr.EndReplica(groups.NameOf(group.Number), plan.AddressesOf(group));
@@ -39,6 +44,20 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
             Follow(plan, plan);
         else if (!smr.HasReplica(groups.NameOf(0)))
             TryBegin(0, groups.ForKeepers() with { Bootstrap = BootstrapMode.Join }, plan);
+    }
+
+    /// <summary>Has a <see cref="Janitor"/> look after the next shard that has been away for long enough, if there is one.</summary>
+    public void Sweep(IActorContext region, RegionPlan plan)
+    {
+        if (_leftovers.Begin(Now) is { } shard)
+            region.ActorBeside(Janitor.Props(groups, plan, shard));
+    }
+
+    /// <summary>The janitor has ended. Its shard may have been waiting to come back.</summary>
+    public void AfterSweeping(bool isClean, RegionPlan plan)
+    {
+        _leftovers.End(isClean, Now);
+        Follow(plan, plan);
     }
 
     private void TryBegin(int number, GroupSettings replica, RegionPlan plan)

@@ -82,6 +82,11 @@ internal sealed class RegionActor : UntypedActor
                 _watch.Look(Plan);
                 _rounds?.Begin(Plan, Now);
                 _scales?.Begin(Plan, Now);
+                _lodgings?.Sweep(Context, Plan);
+                break;
+            case Janitor.Swept swept:
+                _lodgings!.AfterSweeping(swept.IsClean, Plan);
+                _lodgings.Sweep(Context, Plan);
                 break;
             case Routes.Search search:
                 _routes.Seek(search);

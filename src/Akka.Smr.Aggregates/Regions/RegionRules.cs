@@ -49,6 +49,7 @@ internal static class RegionRules
         complaints.Require(
             settings.ReplaceAfter > settings.AwayAfter && settings.ReplaceAfter <= TimeSpan.FromDays(30), "replace-after", settings.ReplaceAfter,
             $"it must exceed away-after, {Complaints.Show(settings.AwayAfter)}, and be at most 30 d");
+        complaints.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         complaints.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
         complaints.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         complaints.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);

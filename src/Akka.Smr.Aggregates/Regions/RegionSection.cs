@@ -41,6 +41,7 @@ internal static class RegionSection
             BeaconInterval = reader.Time("beacon-interval"),
             AwayAfter = reader.Time("away-after"),
             ReplaceAfter = reader.Time("replace-after"),
+            EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             Growth = Growth(reader.Section("growth")),
             Group = OfRegion(GroupSection.Read(name, whole.GetString("akka.smr.node-name", ""), group)),

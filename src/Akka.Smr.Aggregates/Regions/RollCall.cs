@@ -30,13 +30,18 @@ internal sealed class RollCall(int asked)
     /// Whether the group's events are safe without a member: a majority of the other voters has them all. A new member votes as soon as it has state and log,
     /// and may fetch older events for long after that.
     /// </summary>
-    public bool CanSpare(string node)
-    {
-        var staying = Voters.Where(voter => voter != node).ToList();
-        return Leader is { } leader && (!Votes(node) || staying.Count(voter => _said.Exists(status => status.Node == voter && HasAll(status, leader))) > staying.Count / 2);
-    }
+    public bool CanSpare(string node) => Leader is { } leader && (!Votes(node) || OthersHaveAll(node, leader));
+
+    /// <summary>Whether the group has no member on a node, and no need of the events that one has left there.</summary>
+    public bool HasDoneWithout(string node) => Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAll(node, leader);
 
     private IEnumerable<string> Voters => (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
+
+    private bool OthersHaveAll(string node, GroupStatus leader)
+    {
+        var staying = Voters.Where(voter => voter != node).ToList();
+        return staying.Count(voter => _said.Exists(status => status.Node == voter && HasAll(status, leader))) > staying.Count / 2;
+    }
 
     // Who lags behind the leader's log will be sent a snapshot, and does not know yet what it lacks.
     private static bool HasAll(GroupStatus status, GroupStatus leader) =>

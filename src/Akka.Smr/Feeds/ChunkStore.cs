@@ -22,7 +22,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     private const long AttemptMask = (1 << AttemptBits) - 1;
     private const int ListEvery = 64;
 
-    private readonly string _listId = persistenceId + "-missing";
+    private readonly string _listId = ListOf(persistenceId);
     private readonly SortedSet<long> _missing = [];
     private readonly Queue<Action<Action<string?>>> _jobs = [];
     private long _highest;
@@ -34,6 +34,15 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     /// <summary>The chunks that are named by the feed and are not here.</summary>
     public IReadOnlyCollection<long> Missing => _missing;
+
+    /// <summary>Where the list of missing chunks stands.</summary>
+    public static string ListOf(string persistenceId) => persistenceId + "-missing";
+
+    /// <summary>Which chunk stands under a number of the store.</summary>
+    public static long ChunkOf(long number) => number >> AttemptBits;
+
+    /// <summary>The highest number of the store under which a chunk may stand.</summary>
+    public static long LastNumberOf(long chunk) => (chunk << AttemptBits) | AttemptMask;
 
     /// <summary>Finds out what is there. Whatever is asked for before that waits.</summary>
     public void Open() => Do(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
@@ -51,7 +60,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             return;
         }
 
-        _highest = list.IsDamage ? 0 : highest.Number >> AttemptBits;
+        _highest = list.IsDamage ? 0 : ChunkOf(highest.Number);
         _lists = Math.Max(list.Number, store.Hundredths);
         if (list.Found is SnapshotPiece piece)
             ReadList(piece.Bytes.Span);
@@ -114,9 +123,9 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Reads the events of a chunk. Gives none if they are not here, or not what they were.</summary>
-    public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) => store.LoadHighest(persistenceId, (chunk.Number << AttemptBits) | AttemptMask, outcome =>
+    public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
     {
-        var isHere = outcome.Number >> AttemptBits == chunk.Number && outcome.Found is SnapshotPiece piece && IsRight(chunk, piece.Bytes.Span);
+        var isHere = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && IsRight(chunk, piece.Bytes.Span);
         if (!isHere && (outcome.Failure is null || outcome.IsDamage) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
             WriteListLater();
         done(isHere ? ((SnapshotPiece)outcome.Found!).Bytes : default);
@@ -131,7 +140,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         _missing.RemoveWhere(missing => missing < number);
 
         // What is not deleted now goes with the next ones.
-        Do(done => store.DeleteUpTo(persistenceId, (number << AttemptBits) - 1, _ => done(null)));
+        Do(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
     }
 
     /// <summary>After a rest, what has failed is done again.</summary>

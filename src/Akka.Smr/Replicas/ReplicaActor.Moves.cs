@@ -4,7 +4,7 @@ using Akka.Smr.Replicas.Members;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>To a replica: its group counts it no more, and its node goes on without it. What it has stored stays.</summary>
+/// <summary>To a replica: its group counts it no more, and its node goes on without it. What it has stored stays, until it is erased.</summary>
 internal sealed record GoAway : ILocalMessage
 {
     public static GoAway Instance { get; } = new();

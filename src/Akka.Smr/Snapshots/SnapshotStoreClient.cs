@@ -59,7 +59,8 @@ internal sealed class SnapshotStoreClient
             done(answer.Outcome);
     }
 
-    private void Call(ISnapshotRequest request, Action<StoreOutcome> done)
+    /// <summary>Asks anything of the store.</summary>
+    public void Call(ISnapshotRequest request, Action<StoreOutcome> done)
     {
         _waiting.Add(++_lastCall, done);
         _context.ActorBeside(_call).Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);

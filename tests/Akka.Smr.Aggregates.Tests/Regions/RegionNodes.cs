@@ -97,6 +97,7 @@ internal sealed class RegionNodes : IAsyncDisposable
               beacon-interval = 200 ms
               away-after = 2 s
               replace-after = 4 s
+              erase-after = 1 s
               group { allow-volatile-journal = on, request-timeout = 20 s }
               {{_more}}
             }

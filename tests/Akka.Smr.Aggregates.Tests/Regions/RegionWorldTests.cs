@@ -140,6 +140,10 @@ public sealed class RegionWorldTests
 
         region.Until(plan => plan.Groups[1] is { IsMoving: false, Members.Count: 1 }, Long);
         Assert.NotEqual(0, region.StatusOf(1, taker).MissingEvents);
+
+        // The only copy of them is not erased.
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Contains($"smr:orders.1:{giver}", world[giver].Disk.PersistenceIds);
     });
 
     /// <summary>Other groups use Akka's own JSON then, which makes a text of this reply, and can't read some at all.</summary>

@@ -32,6 +32,15 @@ public sealed class RollCallRules
         Assert.False(new RollCall(5).CanSpare("n5"));
     }
 
+    [Fact]
+    public void A_group_has_done_without_a_node_that_is_no_member_once_a_majority_has_all_events()
+    {
+        Assert.True(With(Whole("n2"), Whole("n3")).HasDoneWithout("n6"));
+        Assert.False(With(Whole("n2"), Whole("n3")).HasDoneWithout("n5"));
+        Assert.False(With(Whole("n2"), Whole("n3") with { MissingEvents = 1 }).HasDoneWithout("n6"));
+        Assert.False(new RollCall(5).HasDoneWithout("n6"));
+    }
+
     private static RollCall With(params GroupStatus?[] others)
     {
         var roll = new RollCall(5);

@@ -155,14 +155,14 @@ internal sealed class SimulatedRegion
     }
 
     /// <summary>What a node says of a group.</summary>
-    public GroupStatus StatusOf(int group, string node) => Call<StatusReport>(group, node, static caller => new AdministrationRequest(GetStatus.Instance, caller)).Status;
+    public GroupStatus StatusOf(int group, string node) => _world.RunUntil(Smr.Get(_world[node].System).Status($"{Name}.{group}"), TimeSpan.FromMinutes(1));
 
     /// <summary>All events so far, in the order that a projection gets. Nobody may be writing.</summary>
-    public List<AggregateEvent> Events()
+    public List<AggregateEvent> Events(string? through = null)
     {
         var weaver = new FeedWeaver(new Dictionary<int, long>());
         var shards = Order(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
-        return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, shard.Members[0]))).Select(static read => read.Happened)];
+        return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
     }
 
     private FeedPage FeedOf(int shard, string node)
@@ -177,7 +177,6 @@ internal sealed class SimulatedRegion
         return feed;
     }
 
-    // Not by SmrClient: what that awaits goes on in the pool, while virtual time runs away.
     private T Call<T>(int group, string node, Func<TaskCaller<T>, object> request)
     {
         var caller = new TaskCaller<T>();
@@ -216,6 +215,7 @@ internal sealed class SimulatedRegion
               beacon-interval = 1 s
               away-after = 4 s
               replace-after = 15 s
+              erase-after = 2 s
               {{more}}
             }
           }

@@ -17,6 +17,9 @@ internal static class JournalIds
     /// <summary>Where the high-water mark stands, in the snapshot store.</summary>
     public static string Mark(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:mark";
 
+    /// <summary>Where the names of disks stand that are being erased, in the snapshot store. No group has such a name.</summary>
+    public static string Erasing(GroupSettings settings) => $"smr:=erasing:{settings.Name}:{settings.NodeName}";
+
     /// <summary>Where a member's marks of all groups of a storage stand, in the snapshot store. No group has such a name.</summary>
     public static string Board(GroupSettings settings) => $"smr:=marks:{settings.StorageName}:{settings.NodeName}";
 }

@@ -27,12 +27,14 @@ internal sealed class ResidentsActor : UntypedActor
     {
         _settings = settings;
         _store = Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
-
-        // No member has this name.
-        _id = $"smr:{settings.Name}:=names";
+        _id = IdOf(settings);
     }
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new ResidentsActor(settings));
+
+    /// <summary>What puts this node's member into the register.</summary>
+    public static SaveSnapshot MovingIn(GroupSettings settings, ActorSystem system) =>
+        new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime), ResidentEntry.Of(settings.NodeName));
 
     protected override void OnReceive(object message)
     {
@@ -60,8 +62,7 @@ internal sealed class ResidentsActor : UntypedActor
                 Answer(new ResidentsUnknown($"The snapshot store has not said for {_settings.JournalWriteTimeout.TotalSeconds} s whose records are in it."));
                 break;
             case MoveIn:
-                var metadata = new SnapshotMetadata(_id, MemberNames.IdOf(_settings.NodeName).Value, Context.System.Scheduler.Now.UtcDateTime);
-                _store.Tell(new SaveSnapshot(metadata, ResidentEntry.Of(_settings.NodeName)), Self);
+                _store.Tell(MovingIn(_settings, Context.System), Self);
                 break;
             case SaveSnapshotFailure failed:
                 _log.Warning(
@@ -78,6 +79,9 @@ internal sealed class ResidentsActor : UntypedActor
                 break;
         }
     }
+
+    // No member has this name.
+    private static string IdOf(GroupSettings settings) => $"smr:{settings.Name}:=names";
 
     /// <summary>A store gives the highest entry up to a number, one at a time.</summary>
     private void FindBelow(long number)

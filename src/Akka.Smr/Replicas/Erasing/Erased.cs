@@ -1,0 +1,7 @@
+using Akka.Smr.Protocol;
+
+namespace Akka.Smr.Replicas.Erasing;
+
+/// <summary>From an <see cref="EraserActor"/> to its parent, once.</summary>
+/// <param name="Failure">Why something may be left; null if nothing is.</param>
+internal sealed record Erased(string? Failure) : ILocalMessage;

@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence.Log;
+using Akka.Persistence.Sql;
+using Akka.Smr.Replicas.Erasing;
+using Akka.Smr.StateMachines;
+using Microsoft.Data.Sqlite;
+using Xunit;
+
+namespace Akka.Smr.Tests.Groups;
+
+/// <summary>Erasing on real journals and snapshot stores. When it is done, and what a crash does to it, is tested with regions.</summary>
+public sealed class EraserTests : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-eraser-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("log", "files")]
+    [InlineData("sql", "sql")]
+    public async Task It_takes_all_of_one_group_and_nothing_of_another(string journal, string snapshots)
+    {
+        await InSystem(async system =>
+        {
+            foreach (var group in new[] { "gone", "stays" })
+            {
+                var writer = Smr.Get(system).Start(group, Props.Create<Writer>());
+                for (var i = 0; i < 10; i++)
+                    await writer.Ask<int>(new string('x', 40_000), Patience);
+                Assert.True((await Smr.Get(system).Client(group).TakeSnapshot()).IsDone);
+            }
+        });
+        var before = Stored();
+
+        await InSystem(async system =>
+        {
+            var erased = new TaskCompletionSource<Erased>(TaskCreationOptions.RunContinuationsAsynchronously);
+            Smr.Get(system);
+            var eraser = EraserActor.Props((ExtendedActorSystem)system, GroupSettings.Create("gone", system.Settings.Config));
+            system.ActorOf(Props.Create(() => new Parent(eraser, erased)));
+            Assert.Null((await erased.Task.WaitAsync(Patience)).Failure);
+        });
+
+        Assert.InRange(Stored(), before * 0.45, before * 0.55);
+        await InSystem(async system =>
+        {
+            Assert.Equal(11, await Smr.Get(system).Start("stays", Props.Create<Writer>()).Ask<int>("more", Patience));
+
+            // It is not damaged, and is not founded a second time.
+            Smr.Get(system).Start("gone", Props.Create<Writer>());
+            using var patience = new CancellationTokenSource(Patience);
+            GroupStatus status;
+            do
+                status = await Smr.Get(system).Client("gone").Status(patience.Token);
+            while (status is { FaultKind: ReplicaFault.None, Leader: null });
+            Assert.Equal(ReplicaFault.NotAMember, status.FaultKind);
+        });
+
+        // Akka.Persistence.Sql keeps the last row of a persistence id, marked as deleted.
+        double Stored() => journal == "sql"
+            ? Bytes("journal.db", "SELECT sum(length(message)) FROM journal WHERE NOT deleted") + Bytes("snapshots.db", "SELECT sum(length(snapshot)) FROM snapshot")
+            : Bytes("events.db", "SELECT sum(length(payload)) FROM events") + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
+
+        async Task InSystem(Func<ActorSystem, Task> work)
+        {
+            var system = ActorSystem.Create("eraser", ConfigurationFactory.ParseString($$"""
+                akka.loglevel = OFF
+                akka.persistence {
+                  log.folder = "{{_folder.FullName}}"
+                  journal.plugin = akka.persistence.journal.{{journal}}
+                  journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/journal.db" }
+                  snapshot-store.plugin = akka.persistence.snapshot-store.{{snapshots}}
+                  snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/snapshots.db" }
+                  journal-plugin-fallback.replay-filter.mode = fail
+                  journal.sql.replay-filter.mode = fail
+                }
+                akka.smr.node-name = n1
+                akka.smr.group { request-timeout = 30 s, journal-write-timeout = 30 s, trim-records = 3 }
+                """).WithFallback(LogPersistence.DefaultConfig).WithFallback(SqlPersistence.DefaultConfiguration));
+            try
+            {
+                await work(system);
+            }
+            finally
+            {
+                await system.Terminate().WaitAsync(Patience);
+            }
+        }
+    }
+
+    private long Bytes(string file, string query)
+    {
+        using var connection = new SqliteConnection($"Data Source={_folder.FullName}/{file};Pooling=false");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = query;
+        return (long)command.ExecuteScalar()!;
+    }
+
+    public sealed class Writer : StateMachineActor
+    {
+        private List<string> _lines = [];
+
+        public Writer()
+        {
+            Command<string>(line =>
+            {
+                _lines.Add(line);
+                Publish(line);
+                return _lines.Count;
+            });
+            Snapshot(() => _lines.ToArray(), lines => _lines = [.. lines]);
+        }
+    }
+
+    private sealed class Parent(Props eraser, TaskCompletionSource<Erased> erased) : UntypedActor
+    {
+        protected override void PreStart() => Context.ActorOf(eraser);
+
+        protected override void OnReceive(object message) => erased.SetResult((Erased)message);
+    }
+}
