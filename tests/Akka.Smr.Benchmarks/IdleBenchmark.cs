@@ -38,18 +38,20 @@ internal static class IdleBenchmark
         Findings.AtMost("idle: bytes a second on a link, both ways", traffic.Bytes, 2_000);
     }
 
-    /// <summary>How much more a node of a group costs at rest than one without the plugin, on average over the group.</summary>
-    public static async Task Compare(Deployment group, Deployment plain, TimeSpan settle, TimeSpan time)
+    /// <summary>
+    /// How much more a node of a group costs at rest than the same node without the plugin, on average. Both are in a cluster of three; a node in none is
+    /// shown beside them.
+    /// </summary>
+    public static async Task Compare(Deployment group, Deployment cluster, Deployment alone, TimeSpan settle, TimeSpan time)
     {
         await Task.Delay(settle);
-        var (cpu, plainCpu) = (CpuOf(group), CpuOf(plain));
+        (string What, Deployment Nodes)[] kinds = [("of the group", group), ("of a cluster without the plugin", cluster), ("in no cluster", alone)];
+        var before = Array.ConvertAll(kinds, kind => CpuOf(kind.Nodes));
         await Task.Delay(time);
-        var (percent, plainPercent) = ((CpuOf(group) - cpu) / time * 100, (CpuOf(plain) - plainCpu) / time * 100);
-        var (memory, plainMemory) = (MegabytesOf(group), MegabytesOf(plain));
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"at rest, a node of the group: {percent:0.00} % of a core, {memory:0} MB; a plain one: {plainPercent:0.00} %, {plainMemory:0} MB"));
-        Findings.Add([Goal.CpuAtRest.Measured(percent - plainPercent), Goal.MemoryAtRest.Measured(memory - plainMemory)]);
+        var costs = kinds.Zip(before, (kind, cpu) => (kind.What, Percent: (CpuOf(kind.Nodes) - cpu) / time * 100, Memory: MegabytesOf(kind.Nodes))).ToList();
+        foreach (var (what, percent, memory) in costs)
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"at rest, a node {what}: {percent:0.00} % of a core, {memory:0} MB"));
+        Findings.Add([Goal.CpuAtRest.Measured(costs[0].Percent - costs[1].Percent), Goal.MemoryAtRest.Measured(costs[0].Memory - costs[1].Memory)]);
     }
 
     private static TimeSpan CpuOf(Deployment nodes) => nodes.Nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.Cpu) / nodes.Nodes.Count;

@@ -61,7 +61,11 @@ internal static class LoadBenchmark
         using (var plain = await Deployment.Start(NodeKind.Plain, options.Folder, 1, journal))
         {
             if (options.IsWanted("rest"))
-                await IdleBenchmark.Compare(group, plain, options.Seconds("settle", 60), options.Seconds("rest", 20));
+            {
+                using var cluster = await Deployment.Start(NodeKind.Plain, options.Folder, 3, journal);
+                await IdleBenchmark.Compare(group, cluster, plain, options.Seconds("settle", 60), options.Seconds("rest", 20));
+            }
+
             if (options.IsWanted("restart"))
                 await RestartBenchmark.Compare(group, plain, options.Number("starts", 5));
         }

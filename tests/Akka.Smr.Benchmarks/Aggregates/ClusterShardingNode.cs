@@ -10,7 +10,7 @@ internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(opt
 {
     private static IActorRef Start(ActorSystem system, NodeOptions options)
     {
-        Akka.Cluster.Cluster.Get(system).JoinSeedNodes(options.PortsByName().Values.Select(port => Address.Parse(NodeOptions.AddressAt(port))));
+        JoinPeers(system, options);
         return ClusterSharding.Get(system).Start(
             "slot", static id => Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), new SlotExtractor(options.Shards));
     }

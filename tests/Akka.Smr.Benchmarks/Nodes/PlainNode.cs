@@ -9,9 +9,12 @@ internal class PlainNode : INode
     private static readonly TimeSpan LeavingTime = TimeSpan.FromSeconds(15);
     private readonly LoadGenerator _load;
 
+    /// <summary>Several of them form a cluster, as the nodes of a group do.</summary>
     public PlainNode(NodeOptions options)
         : this(options, static _ => ActorRefs.Nobody)
     {
+        if (options.PortsByName().Count > 1)
+            JoinPeers(System, options);
     }
 
     /// <param name="options">How it was started.</param>
@@ -35,7 +38,7 @@ internal class PlainNode : INode
         switch (request.Verb)
         {
             case Verb.Status:
-                return NodeStatus.Of(Name, leader: Name);
+                return NodeStatus.Of(Name, leader: "n1");
             case Verb.Start:
                 _load.Start(request.Workload!);
                 return true;
@@ -56,6 +59,9 @@ internal class PlainNode : INode
                 throw new InvalidDataException($"{request.Verb} is unknown to {GetType().Name}.");
         }
     }
+
+    protected static void JoinPeers(ActorSystem system, NodeOptions options) =>
+        Akka.Cluster.Cluster.Get(system).JoinSeedNodes(options.PortsByName().Values.Select(port => Address.Parse(NodeOptions.AddressAt(port))));
 
     public async ValueTask DisposeAsync()
     {
