@@ -13,6 +13,7 @@ namespace Akka.Smr.Benchmarks;
 internal static class AggregatesBenchmark
 {
     private const int Probed = 100;
+    private const string LedHere = "Aggregates, clients at the leaders";
 
     public static async Task Run(string[] words)
     {
@@ -59,12 +60,15 @@ internal static class AggregatesBenchmark
         {
             foreach (var field in fields)
                 rows.Add(await measurement.Of(field.Name, field.Nodes.Nodes, [], load));
+
+            // As Kommander's clients have to.
+            rows.Add(await measurement.Of(LedHere, fields[0].Nodes.Nodes, [], load with { LedHereOf = load.Clients * load.Slots }));
         }
 
         var medians = rows.GroupBy(row => row.What).Select(same => Row.Median([.. same])).ToList();
         foreach (var row in medians)
             Console.WriteLine(Report.LineOf(row));
-        foreach (var rival in medians.Skip(1))
+        foreach (var rival in medians.Skip(1).Where(static row => row.What != LedHere))
             Findings.AtLeast(string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"), medians[0].PerSecond / rival.PerSecond, 1);
     }
 

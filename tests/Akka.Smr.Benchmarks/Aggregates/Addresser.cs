@@ -7,11 +7,28 @@ namespace Akka.Smr.Benchmarks.Aggregates;
 /// <summary>Has clients that know of no aggregates speak to a region: each slot is an aggregate.</summary>
 internal sealed class Addresser(IActorRef region) : UntypedActor
 {
+    public const string Name = "addresser";
+
+    private IReadOnlyList<string> _only = [];
+
+    public static string IdOf(int slot) => slot.ToString(System.Globalization.CultureInfo.InvariantCulture);
+
     protected override void OnReceive(object message)
     {
-        if (message is Write write)
-            region.Forward(new ShardingEnvelope(write.Slot.ToString(System.Globalization.CultureInfo.InvariantCulture), write));
-        else
-            Unhandled(message);
+        switch (message)
+        {
+            case Write write:
+                region.Forward(new ShardingEnvelope(_only.Count > 0 ? _only[write.Slot % _only.Count] : IdOf(write.Slot), write));
+                break;
+            case Only only:
+                _only = only.Ids;
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
     }
+
+    /// <summary>From now on the slots are spread over these aggregates; with none, each is its own again.</summary>
+    internal sealed record Only(IReadOnlyList<string> Ids);
 }

@@ -29,9 +29,10 @@ internal enum Target
 /// <param name="EchoAt">The node of <see cref="Target.Echo"/>, by its address; null for this one.</param>
 /// <param name="Journal">The journal plugin of the one actor that persists; empty for the one that the node uses by default.</param>
 /// <param name="Groups">Over how many of the node's further groups the clients are spread; zero for none.</param>
+/// <param name="LedHereOf">In a region: of so many aggregates, the clients write only to those whose shards their node leads. Zero for no such choice.</param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
-    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0)
+    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0, int LedHereOf = 0)
 {
     /// <summary>The requests of one client, without end, and the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client)
