@@ -100,11 +100,11 @@ internal sealed class Followers
         return new TimeSpan(Quorum.Reached(values));
     }
 
-    /// <summary>Nobody was to speak for a while: their silence does not count.</summary>
+    /// <summary>Nobody was to speak for a while: their silence does not count. Who has spoken all the same was heard now, and not in the future.</summary>
     public void HaveSlept(TimeSpan time)
     {
         foreach (var progress in _bySlot)
-            progress.ContactAt += time;
+            progress.ContactAt = new TimeSpan(Math.Min((progress.ContactAt + time).Ticks, _state.Now.Monotonic.Ticks));
     }
 
     /// <summary>How long a quorum withholds its votes (§6.4.1).</summary>

@@ -62,6 +62,21 @@ public sealed class SleepRules
     }
 
     [Fact]
+    public void An_answer_that_comes_during_the_sleep_does_not_keep_a_leader_without_a_quorum_in_office()
+    {
+        var group = Asleep(3);
+        group.Run(Long);
+        group.Say(group[2], group[1], group[1].Replica.Term.Value, new AppendResponse(1, true, group[1].Replica.CommitIndex, default));
+        Assert.True(group[1].Replica.IsAsleep);
+        group.Isolate(group[1]);
+
+        group.Propose(group[1], "a");
+        group.Run(group.Options.ElectionTimeoutMin + (2 * group.Options.HeartbeatInterval));
+
+        Assert.NotEqual(RoleKind.Leader, group[1].Replica.Role);
+    }
+
+    [Fact]
     public void A_read_through_a_follower_wakes_its_leader()
     {
         var group = Asleep(3);
