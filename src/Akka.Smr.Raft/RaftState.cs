@@ -18,6 +18,9 @@ internal sealed partial class RaftState
     // Kept in memory alone: after a restart of all members time goes on from the end of the log.
     private long _heardClusterTime;
 
+    // By the clock of which term's leader that time is. The next one's is behind it, by as long as nobody has led.
+    private Term _heardInTerm;
+
     public RaftState(Identity self, GroupId group, MemberKind kind, RecoveredState recovered, RaftOptions options)
     {
         Self = self;
@@ -140,7 +143,7 @@ internal sealed partial class RaftState
     /// Replicated time as far as this replica knows it (§6.3): as of the end of the log, or as the last leader has told it since. A leader
     /// goes on from here, so that time passes for an idle group whoever leads it (hazard 70).
     /// </summary>
-    public long ClusterTime => Math.Max(_heardClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
+    public long ClusterTime => Math.Max(_heardInTerm < Log.Last.Term ? 0 : _heardClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
 
     /// <summary>Says something in the current term.</summary>
     public void Send(Identity to, Message body) => Outbox.Send(to, Term, body, Hard, Storage);
@@ -181,8 +184,20 @@ internal sealed partial class RaftState
         Attempt = 0;
     }
 
-    /// <summary>A leader has said what time it is; the own one too, when it leads no more.</summary>
-    public void HearClusterTime(long ticks) => _heardClusterTime = Math.Max(_heardClusterTime, ticks);
+    /// <summary>
+    /// The leader of a term has said what time it is; the own one too, when it leads no more. What an earlier one has said is void then: with that,
+    /// time would leap when this member leads, and sessions would end before their holders know.
+    /// </summary>
+    public void HearClusterTime(long ticks, Term term)
+    {
+        if (term > _heardInTerm)
+            (_heardClusterTime, _heardInTerm) = (ticks, term);
+        else if (term == _heardInTerm)
+            _heardClusterTime = Math.Max(_heardClusterTime, ticks);
+    }
+
+    /// <summary>So much time has passed while the leader that was heard last said nothing, as agreed.</summary>
+    public void PassClusterTime(TimeSpan time) => HearClusterTime(ClusterTime + time.Ticks, _heardInTerm < Log.Last.Term ? Log.Last.Term : _heardInTerm);
 
     /// <summary>This member leads the current term.</summary>
     public void Lead()

@@ -176,7 +176,7 @@ internal sealed class Follower : Role
     protected override Role OnHeartbeat(Identity from, Heartbeat message)
     {
         Hear(from, message.Session);
-        State.HearClusterTime(message.ClusterTimeTicks);
+        State.HearClusterTime(message.ClusterTimeTicks, State.Term);
 
         // A heartbeat never tells more than this disk has acknowledged to its sender in this term: who lacks that has lost it (§3.8).
         if (message.Commit > State.Log.Last.Index)
@@ -360,7 +360,7 @@ internal sealed class Follower : Role
     private void CountSleep()
     {
         if (_sleepsSince is { } since)
-            State.HearClusterTime(State.ClusterTime + (State.Now.Monotonic - since).Ticks);
+            State.PassClusterTime(State.Now.Monotonic - since);
         _sleepsSince = null;
     }
 }

@@ -283,7 +283,7 @@ internal sealed partial class Leader : Role
         foreach (var follower in _followers.All)
             _replication.Stop(follower);
         State.PinnedAt = null;
-        State.HearClusterTime(_clock.Read(State.Now));
+        State.HearClusterTime(_clock.Read(State.Now), _noop.Term);
         if (_isReady)
             State.Effects.Add(Effect.LeadershipLost(_noop.Term));
     }

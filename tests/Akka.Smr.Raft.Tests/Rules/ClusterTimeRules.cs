@@ -28,6 +28,24 @@ public sealed class ClusterTimeRules
     }
 
     [Fact]
+    public void It_does_not_leap_when_a_leader_that_was_paused_leads_again()
+    {
+        var group = TestGroup.Led(3);
+        group.Isolate(group[1]);
+        group.Pass(TimeSpan.FromHours(5));
+        group.Elect(2);
+        group.Heal();
+        group.Run(3 * group.Options.HeartbeatInterval);
+        var now = group[2].Replica.ClusterTimeAt(group.Now);
+
+        group.Transfer(group[2], 1);
+        group.Settle();
+
+        Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
+        Assert.InRange(group[1].Replica.ClusterTimeAt(group.Now), now - group.Options.HeartbeatInterval, now);
+    }
+
+    [Fact]
     [Hazard(70)]
     public void For_an_idle_group_it_goes_on_from_what_the_last_leader_has_told()
     {
