@@ -91,7 +91,9 @@ internal sealed class Courier : UntypedActor
         if (Now - _begunAt >= Patience)
             _errand.Close();
         var (shard, question) = _errand.Next;
-        var asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : question;
+
+        // A shard whose table of sessions is full is one that has to split.
+        object asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : new RepeatableCommand(question);
         (shard == _what.From ? _giver : _taker).Tell(new ClientRequest(asked, Handling.None, new Listener(Self, question)), ActorRefs.NoSender);
     }
 

@@ -9,6 +9,11 @@ namespace Akka.Smr.Clients;
 /// <param name="Caller">Who waits.</param>
 internal sealed record ClientRequest(object Message, Handling Intent, Caller Caller) : ILocalMessage;
 
+/// <summary>
+/// A command that does no harm when it is run twice, late, or out of turn. It goes without a session, so it is run also by a group that has no room for one.
+/// </summary>
+internal sealed record RepeatableCommand(object Message);
+
 /// <summary>To a proxy of a group without a static list: these nodes of the cluster may know of it. Heeded until the group itself says where it is.</summary>
 internal sealed record NodesKnown(IReadOnlyList<string> Addresses) : ILocalMessage;
 

@@ -80,6 +80,7 @@ internal sealed partial class GroupProxy
     {
         RequestKind.Query => default,
         RequestKind.Opening => EntryKind.OpenSession,
+        RequestKind.Repeatable => EntryKind.Command,
         _ => EntryKind.SessionCommand,
     };
 

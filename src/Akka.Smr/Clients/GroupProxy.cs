@@ -229,6 +229,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 SessionName = Encoding.UTF8.GetBytes(command.Session ?? ""),
                 Sequence = command.Sequence,
             },
+            RepeatableCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, Handling.Command, caller) { Kind = RequestKind.Repeatable },
             SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, Handling.Query, caller)
             {
                 Consistency = Enum.IsDefined(query.Consistency) ? query.Consistency : _settings.Read,

@@ -18,6 +18,9 @@ internal enum RequestKind : byte
 
     /// <summary>The opening of the proxy's own session: a second one does no harm, it is never used.</summary>
     Opening = 3,
+
+    /// <summary>A <see cref="RepeatableCommand"/>, which has no session.</summary>
+    Repeatable = 4,
 }
 
 /// <summary>One request between its arrival and its answer.</summary>
@@ -69,7 +72,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public long Sequence { get; set; }
 
     /// <summary>How many bytes its session takes before the body.</summary>
-    public int RoomForSession => Kind == RequestKind.Query ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
+    public int RoomForSession => Kind is RequestKind.Query or RequestKind.Repeatable ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
 
     /// <summary>The user's object as bytes.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }
@@ -101,7 +104,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// Whether a sending may yet have, or have had, an effect that its caller would have to know. A refusal takes back the one sending
     /// that it answers, and nothing else does.
     /// </summary>
-    public bool InDoubt => Kind is RequestKind.OwnSession or RequestKind.CallersSession && (_mayBeInALog || Transmissions.Count > 0);
+    public bool InDoubt => Kind is not (RequestKind.Query or RequestKind.Opening) && (_mayBeInALog || Transmissions.Count > 0);
 
     /// <summary>Whether it is on its way in a batch that still counts.</summary>
     public bool IsInFlight => Transmissions.Count > 0 && !Transmissions[^1].Flight.IsGivenUp;

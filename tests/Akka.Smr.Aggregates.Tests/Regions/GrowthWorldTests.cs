@@ -154,6 +154,21 @@ public sealed class GrowthWorldTests
         Assert.Equal(2, region.Ask<int>(id, new Add(2)));
     });
 
+    [Fact]
+    public void A_shard_without_room_for_a_session_splits_and_has_room_again() => SimulatedWorld.Run(9, world =>
+    {
+        var region = Begin(world, nodes: 3, "group.sessions.max-sessions = 4");
+        Array.ForEach([0, 1, 510, 511], slice => Assert.Equal(1, AddFirst(slice)));
+        Assert.Equal(SmrRejection.TooManySessions, Assert.Throws<SmrRejectedException>(() => AddFirst(2)).Reason);
+
+        region.Order(region => region.Split(1));
+        region.Until(plan => plan.SlicesOf(3).Count == 256, TimeSpan.FromMinutes(1));
+
+        Array.ForEach([2, 0, 511], slice => Assert.Equal(1, AddFirst(slice)));
+
+        int AddFirst(int slice) => region.Ask<int>(IdIn(slice), new SmrCommand(new Add(1), "customer", 1));
+    });
+
     private static string IdIn(int slice) => Enumerable.Range(0, int.MaxValue).Select(number => $"id-{number}").First(id => Slices.Of(id) == slice);
 
     private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more = "")
