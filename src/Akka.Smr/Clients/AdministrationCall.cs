@@ -7,7 +7,8 @@ namespace Akka.Smr.Clients;
 /// <summary>
 /// Carries one operator's call: to this node's replica, or where there is none to the first that answers; from a replica that does
 /// not lead to the leader that it names, and while there is none, again and again within <c>request-timeout</c>. A question is asked
-/// again when nobody answers; a change is sent on only when a replica has said that it did not do it.
+/// again when nobody answers; a change is sent on only when a replica has said that it did not do it. So a change is not tried on
+/// others, who may be down: where a replica names no leader, as one does that waits to be added, all are asked whether they lead.
 /// </summary>
 internal sealed class AdministrationCall : UntypedActor
 {
@@ -20,6 +21,7 @@ internal sealed class AdministrationCall : UntypedActor
     private readonly AdministrationRequest _request;
     private readonly GroupSettings _settings;
     private readonly IReadOnlyList<string> _addresses;
+    private readonly IReadOnlyList<string> _mayLead;
     private readonly ReplicaRefs _replicas;
     private string? _asked;
     private TimeSpan _tryUntil;
@@ -28,17 +30,18 @@ internal sealed class AdministrationCall : UntypedActor
     private int _refusals;
     private bool _isAnswered;
 
-    public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas)
+    public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas)
     {
         _request = request;
         _settings = settings;
         _addresses = addresses;
+        _mayLead = mayLead;
         _replicas = replicas;
     }
 
-    /// <summary>The call of a request; the first of the addresses is asked first.</summary>
-    public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas) =>
-        Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, replicas));
+    /// <summary>The call of a request; the first of the addresses is asked first, and the leader is sought among those that may lead.</summary>
+    public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas) =>
+        Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, mayLead, replicas));
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -72,6 +75,9 @@ internal sealed class AdministrationCall : UntypedActor
                 break;
             case AdministrationDone done:
                 OnDone(done);
+                break;
+            case GroupDescription description:
+                OnDescribed(description);
                 break;
             default:
                 Unhandled(message);
@@ -107,9 +113,27 @@ internal sealed class AdministrationCall : UntypedActor
         else if (done.Leader is { } leader && leader != _asked && _hops++ < MaxHops && _replicas.At(leader) is not null)
             Ask(leader);
         else if (done.TryAgain && Now + _settings.RetryInterval < _tryUntil)
-            BeginAgainLater();
+            AwaitLeader(isNamed: done.Leader is not null);
         else
             Finish(Results.Rejected(RejectionOf(done), done.Error));
+    }
+
+    private void AwaitLeader(bool isNamed)
+    {
+        BeginAgainLater();
+        if (isNamed || !_request.IsForLeader)
+            return;
+        foreach (var address in _mayLead.Where(address => address != _asked))
+            _replicas.At(address)?.Tell(new DescribeGroup(_settings.Name), Self);
+    }
+
+    /// <summary>Only the leader's own word counts, for others may name one that is gone; and only between two tries, when the change is with nobody.</summary>
+    private void OnDescribed(GroupDescription description)
+    {
+        if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path) || !_timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
+            return;
+        _timers.Cancel(Again.Instance);
+        Ask(leader);
     }
 
     private SmrRejection RejectionOf(AdministrationDone done) => (done.TryAgain, _request.Message) switch

@@ -140,7 +140,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 Accept(request.Message, request.Intent, request.Caller);
                 break;
             case AdministrationRequest request:
-                Context.ActorBeside(AdministrationCall.Props(request, _settings, AddressesFor(request), _replicas));
+                Context.ActorBeside(AdministrationCall.Props(request, _settings, AddressesFor(request), _finder.Candidates, _replicas));
                 break;
             case PastRequest request:
                 Context.ActorBeside(PastCall.Props(request, _settings, _finder.Candidates, _replicas, _form));

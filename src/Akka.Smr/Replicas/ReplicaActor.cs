@@ -205,7 +205,11 @@ internal sealed partial class ReplicaActor : UntypedActor
             case GetStatus:
                 Sender.Tell(StatusReports.Report(_lastStatus, _host.Health, state, leader: null, isRunning: false), Self);
                 break;
-            case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or DemandSnapshot or GetDigest or GetLog or ReadBackup or ReleaseAgenda:
+            case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or ReleaseAgenda:
+                // The group may have a leader all the same.
+                Sender.Tell(new AdministrationDone(false, false, OutOf(state), null) { TryAgain = true }, Self);
+                break;
+            case DemandSnapshot or GetDigest or GetLog or ReadBackup:
                 Sender.Tell(new AdministrationDone(false, false, OutOf(state), null), Self);
                 break;
             case DescribeGroup question when question.Group == _settings.Name:

@@ -87,6 +87,19 @@ public sealed class GroupTests
     }
 
     [Fact]
+    public async Task A_node_has_itself_added()
+    {
+        await using var nodes = await TestNodes.Start("remote");
+        await Sums(nodes.All[0], 1);
+        nodes.Outsider.StartReplica();
+
+        var added = await nodes.Outsider.Client.AddMember(nodes.Outsider.Name, nodes.Outsider.Address);
+
+        Assert.True(added.IsDone, added.Detail);
+        await nodes.Agree(nodes.All);
+    }
+
+    [Fact]
     [Hazard("26")]
     public async Task A_group_agrees_on_leases_reads_under_them_and_gives_them_up()
     {

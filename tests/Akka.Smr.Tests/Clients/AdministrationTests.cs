@@ -141,6 +141,23 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
+    public void A_leader_that_this_nodes_replica_does_not_know_is_found_by_its_own_word()
+    {
+        var (follower, gone) = (Replica("n2"), Replica("n3"));
+        (_n1.DescribesGroup, follower.DescribesGroup, gone.DescribesGroup) = (false, false, false);
+        var result = Client(ProxyBeside(_local, Group, follower, gone, _n1)).AddMember("n4", "akka.tcp://s@h:4");
+        Assert.IsType<ChangeMembership>(_local.Next(FakeReplica.Patience));
+
+        (follower.Leader, follower.DescribesGroup) = (gone.Address, true);
+        (_n1.Leader, _n1.DescribesGroup) = (_n1.Address, true);
+        _local.Tell(new AdministrationDone(false, false, "Nobody leads.", null) { TryAgain = true });
+        Answer<ChangeMembership>(_n1, new AdministrationDone(true, false, "", null));
+
+        Assert.True(Within(result).IsDone);
+        Assert.All([follower, gone], other => Assert.Null(other.Next(TimeSpan.Zero)));
+    }
+
+    [Fact]
     public void What_no_leader_was_found_for_in_time_is_certainly_not_done()
     {
         var result = Client(ProxyBeside(_local, Group with { RequestTimeout = TimeSpan.FromMilliseconds(300), RetryInterval = TimeSpan.FromMilliseconds(20) })).RemoveMember("n2");
