@@ -29,10 +29,9 @@ internal sealed class Janitor(RegionGroups groups, RegionPlan plan, int shard) :
     protected override void PreStart()
     {
         var members = plan.AddressesOf(shard);
-        _roll = new RollCall(members.Count);
-        foreach (var address in members)
-            groups.Proxy(shard, members).Tell(new AdministrationRequest(GetStatus.Instance, new Listener(Self, _roll)) { At = address }, ActorRefs.NoSender);
-        if (members.Count == 0)
+        if (members.Count > 0)
+            _roll = RollCall.Begin(groups.Proxy(shard, members), members, Self);
+        else
             End(isClean: false);
     }
 

@@ -66,13 +66,8 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
         FindLeader();
     }
 
-    /// <summary>Asks all members, for some may be down; and not this node's replica alone, which may be the one that waits to be added.</summary>
-    private void FindLeader()
-    {
-        _roll = new RollCall(_members.Count);
-        foreach (var address in _members)
-            Ask(GetStatus.Instance, address, about: _roll);
-    }
+    /// <summary>Not by this node's replica alone, which may be the one that waits to be added.</summary>
+    private void FindLeader() => _roll = RollCall.Begin(_group, _members, Self);
 
     private void Hear(RollCall roll, GroupStatus? status)
     {
@@ -105,8 +100,8 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
             Ask(new ChangeMembership(MembershipStep.Remove, _node, ""), leader);
     }
 
-    private void Ask(ISmrMessage message, string? at, object? about = null) =>
-        _group.Tell(new AdministrationRequest(message, new Listener(Self, about ?? message)) { At = at }, ActorRefs.NoSender);
+    private void Ask(ISmrMessage message, string? at) =>
+        _group.Tell(new AdministrationRequest(message, new Listener(Self, message)) { At = at }, ActorRefs.NoSender);
 
     private void Fail(string why) => _asker.Tell(new Status.Failure(new InvalidOperationException(why)));
 }

@@ -1,3 +1,7 @@
+using Akka.Actor;
+using Akka.Smr.Clients;
+using Akka.Smr.Protocol;
+
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>What the members of a group have said of themselves, when all were asked at once.</summary>
@@ -14,6 +18,15 @@ internal sealed class RollCall(int asked)
 
     /// <summary>What the leader has said; null while none has.</summary>
     public GroupStatus? Leader => _said.Where(static status => status.Role == Leading).MaxBy(static status => status.Term);
+
+    /// <summary>Asks each member of a group, for some may be down. The asker gets a <see cref="Told"/> about the roll call for each.</summary>
+    public static RollCall Begin(IActorRef group, IReadOnlyList<string> members, IActorRef asker)
+    {
+        var roll = new RollCall(members.Count);
+        foreach (var address in members)
+            group.Tell(new AdministrationRequest(GetStatus.Instance, new Listener(asker, roll)) { At = address }, ActorRefs.NoSender);
+        return roll;
+    }
 
     /// <summary>Takes an answer; null for a member that gives none.</summary>
     public void Hear(GroupStatus? status)
