@@ -94,6 +94,27 @@ public sealed class KeepersWorldTests
         Assert.All(region.Nodes, node => Assert.Equal([1], region.Ask<History>("order", new GetHistory(), node).Numbers));
     });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Shards_whose_founder_was_lost_begin_when_an_empty_node_takes_its_name(int lost) => SimulatedWorld.Run(5, world =>
+    {
+        var region = new SimulatedRegion(world, nodes: 4);
+        foreach (var node in region.Nodes.Take(3))
+            region.Start(node);
+        world.RunUntil(() => region.Nodes.Take(3).Any(node => region.HasReplica(1, node)), Long);
+        region.Kill($"n{lost}");
+        region.Start("n4");
+        world.RunFor(TimeSpan.FromMinutes(3));
+        Assert.Throws<SmrRejectedException>(() => region.Ask<int>("order", new Add(1)));
+
+        region.Start($"n{lost}", wiped: true);
+
+        region.Until(plan => !plan.IsMoving && plan.Groups.All(group => group.Members.Count == 3), Long);
+        Assert.Equal(1, region.Ask<int>("order", new Add(1)));
+    });
+
     private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more)
     {
         var region = new SimulatedRegion(world, nodes, $"replace-after = 1 h, {more}");
