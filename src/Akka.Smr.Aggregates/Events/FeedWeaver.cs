@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Akka.Smr.Aggregates.Events;
 
 /// <summary>
@@ -5,9 +7,10 @@ namespace Akka.Smr.Aggregates.Events;
 /// stops at an event until the others have come as far as it says. It names only what was written before it, so no two wait for each other.
 /// </summary>
 /// <param name="after">For each shard, the last event that the reader has had.</param>
-internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after)
+/// <param name="isWanted">Which events are told. The others keep their order all the same, so that what has passed is a place where any reader may go on.</param>
+internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted)
 {
-    private readonly Dictionary<int, long> _passed = new(after);
+    private readonly ImmutableSortedDictionary<int, long>.Builder _passed = after.ToImmutableSortedDictionary().ToBuilder();
     private readonly List<FeedPage> _stopped = [];
 
     /// <summary>Takes a shard's next page, when the one before has passed. Returns what may be told now, of any shard.</summary>
@@ -15,11 +18,16 @@ internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after)
     {
         _stopped.Add(page);
         var told = new List<RegionEvent>();
-        for (var before = -1; told.Count > before;)
+        for (var hasMoved = true; hasMoved;)
         {
-            before = told.Count;
+            hasMoved = false;
             foreach (var stopped in _stopped)
+            {
+                var before = stopped.Events.Count;
                 Pass(stopped, told);
+                hasMoved |= stopped.Events.Count < before;
+            }
+
             _stopped.RemoveAll(static stopped => stopped.Events.Count == 0);
         }
 
@@ -37,7 +45,8 @@ internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after)
             }
 
             _passed[next.Shard] = next.Offset;
-            told.Add(page.Events.Dequeue());
+            if (isWanted(page.Events.Dequeue()))
+                told.Add(next with { Places = _passed.ToImmutable() });
         }
 
         page.Passed.TrySetResult(page);

@@ -44,8 +44,12 @@ public sealed class HandoverProperties(OneSystem one)
 
         Assert.InRange(_moved, 10, int.MaxValue);
         Assert.All(Ids, id => Assert.Equal(_written[id], _shards[_plan[Slices.Of(id)] - 1].Ask(id, new GetBalance())));
-        var events = Weave(chance).ToLookup(read => read.Happened.AggregateId, read => (int)read.Happened.Sequence);
-        Assert.All(Ids, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id]));
+        foreach (var wanted in new[] { Ids, Ids[..1], Ids[2..4] })
+        {
+            var events = Weave(chance, wanted).ToLookup(read => read.Happened.AggregateId);
+            Assert.All(wanted, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id].Select(read => (int)read.Happened.Sequence)));
+            Assert.All(events, own => Assert.All(own.Zip(own.Skip(1)), pair => Assert.True(pair.First.SliceOffset < pair.Second.SliceOffset)));
+        }
     }
 
     private static T Pick<T>(Random chance, IReadOnlyList<T> all) => all[chance.Next(all.Count)];
@@ -124,26 +128,26 @@ public sealed class HandoverProperties(OneSystem one)
         _errands.Add(new Errand(_handover, pieceBytes: 1000));
     }
 
-    /// <summary>Reads the feeds at any speeds, and now and then begins anew from the places that it has kept.</summary>
-    private List<RegionEvent> Weave(Random chance)
+    /// <summary>Reads the feeds at any speeds, and after each few events begins anew from the places of the last one.</summary>
+    private List<RegionEvent> Weave(Random chance, string[] wanted)
     {
-        var told = new List<RegionEvent>();
-        while (told.Count < _feeds.Sum(feed => feed.Count))
+        var (told, all) = (new List<RegionEvent>(), wanted.Sum(id => _written[id]));
+        while (told.Count < all)
         {
-            var (weaver, before) = (new FeedWeaver(_shards.ToDictionary(shard => shard.Number, shard => (long)Passed(shard.Number))), told.Count);
+            var places = told.LastOrDefault()?.Places ?? new Dictionary<int, long>();
+            var (weaver, enough) = (new FeedWeaver(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, told.Count + 1 + chance.Next(30)));
+            var unread = _shards.Select(shard => new Queue<RegionEvent>(_feeds[shard.Number - 1].Skip((int)places.GetValueOrDefault(shard.Number)))).ToList();
             var pages = new FeedPage?[_feeds.Length];
-            for (var turn = 0; turn < 50; turn++)
+            while (told.Count < enough)
             {
-                var feed = chance.Next(_feeds.Length);
-                if (pages[feed] is not { Passed.Task.IsCompleted: false })
-                    told.AddRange(weaver.Add(pages[feed] = _feeds[feed].Skip(Passed(feed + 1)).Take(1 + chance.Next(3)).Aggregate(new FeedPage(), (page, next) => page.With(next))));
+                var feed = Pick(chance, [.. Enumerable.Range(0, pages.Length).Where(feed => unread[feed].Count > 0 && pages[feed] is not { Passed.Task.IsCompleted: false })]);
+                var page = pages[feed] = new FeedPage();
+                for (var size = 1 + chance.Next(3); size > 0 && unread[feed].TryDequeue(out var next); size--)
+                    page.With(next);
+                told.AddRange(weaver.Add(page).Take(enough - told.Count));
             }
-
-            Assert.NotEqual(before, told.Count);
         }
 
         return told;
-
-        int Passed(int shard) => told.Count(read => read.Shard == shard);
     }
 }

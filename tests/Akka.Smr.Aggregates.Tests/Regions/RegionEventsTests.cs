@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -51,6 +52,47 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         async Task<IEnumerable<int>> Numbers(Source<RegionEvent, NotUsed> events, int count) =>
             await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(5 * RegionNodes.Patience);
     }
+
+    [Fact]
+    public async Task Readers_share_the_slices_out_and_each_goes_on_behind_its_last_event()
+    {
+        var smr = Smr.Get(_nodes.System("n4"));
+        using var materializer = _nodes.System("n4").Materializer();
+        string[] ids = [.. Enumerable.Range(0, Aggregates).Select(number => $"shared-{number}").OrderBy(id => Slices.Of(id))];
+        var (lower, upper, border) = (ids[..10], ids[10..], Slices.Of(ids[10]));
+        foreach (var id in ids)
+            await _nodes.Ask<int>("n1", id, new Add(1));
+
+        var begun = await Take(smr.AggregateEventsBySlices(RegionNodes.Region, border, 1023), 7);
+        var rest = await Take(smr.AggregateEventsBySlices(RegionNodes.Region, border, 1023, begun[^1].Places), upper.Length - begun.Count);
+        var others = await Take(smr.AggregateEventsBySlices(RegionNodes.Region, 0, Slices.Of(lower[^1])), lower.Length);
+
+        Assert.Equal(upper.Order(), begun.Concat(rest).Select(read => read.Happened.AggregateId).Order());
+        Assert.Equal(lower.Order(), others.Select(read => read.Happened.AggregateId).Order());
+
+        async Task<IReadOnlyList<RegionEvent>> Take(Source<RegionEvent, NotUsed> events, int count) =>
+            await events.Where(read => ids.Contains(read.Happened.AggregateId)).Take(count).RunWith(Sink.Seq<RegionEvent>(), materializer).WaitAsync(RegionNodes.Patience);
+    }
+
+    [Fact]
+    public void The_places_of_an_event_count_those_that_were_passed_over_and_are_no_part_of_it()
+    {
+        var weaver = new FeedWeaver(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");
+        var wanted = new RegionEvent(2, 1, new AggregateEvent("wanted", 1, new Added(1)));
+
+        Assert.Empty(weaver.Add(new FeedPage().With(new RegionEvent(1, 5, new AggregateEvent("other", 1, new Added(1))))));
+        var told = Assert.Single(weaver.Add(new FeedPage().With(wanted).With(new RegionEvent(2, 2, new AggregateEvent("later", 1, new Added(1))))));
+
+        Assert.Equal(new Dictionary<int, long> { [1] = 5, [2] = 1, [3] = 9 }, told.Places.ToDictionary());
+        Assert.Equal(wanted, told);
+    }
+
+    [Theory]
+    [InlineData(-1, 5, "first")]
+    [InlineData(6, 5, "last")]
+    [InlineData(0, 1024, "last")]
+    public void What_is_no_range_of_slices_is_refused(int first, int last, string wrong) =>
+        Assert.Throws<ArgumentOutOfRangeException>(wrong, () => Smr.Get(_nodes.System("n4")).AggregateEventsBySlices(RegionNodes.Region, first, last));
 
     [Fact]
     public void Who_reads_must_have_started_the_region() =>

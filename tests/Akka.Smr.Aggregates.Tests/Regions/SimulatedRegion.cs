@@ -160,7 +160,7 @@ internal sealed class SimulatedRegion
     /// <summary>All events so far, in the order that a projection gets. Nobody may be writing.</summary>
     public List<AggregateEvent> Events(string? through = null)
     {
-        var weaver = new FeedWeaver(new Dictionary<int, long>());
+        var weaver = new FeedWeaver(new Dictionary<int, long>(), static _ => true);
         var shards = Order(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
         return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
     }
