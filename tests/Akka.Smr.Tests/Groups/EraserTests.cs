@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log;
@@ -5,6 +6,7 @@ using Akka.Persistence.Sql;
 using Akka.Smr.Replicas.Erasing;
 using Akka.Smr.StateMachines;
 using Microsoft.Data.Sqlite;
+using Npgsql;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
@@ -14,15 +16,24 @@ public sealed class EraserTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
+    /// <summary>Names a PostgreSQL server by a connection string, where there is one to test with.</summary>
+    private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-eraser-");
+
+    // The server's tables may hold other runs.
+    private readonly string _node = $"n{Guid.NewGuid():N}";
+
+    public static TheoryData<string> Stores => ["log", "sqlite", .. Postgres is null ? Array.Empty<string>() : ["postgres"]];
 
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData("log", "files")]
-    [InlineData("sql", "sql")]
-    public async Task It_takes_all_of_one_group_and_nothing_of_another(string journal, string snapshots)
+    [MemberData(nameof(Stores))]
+    public async Task It_takes_all_of_one_group_and_nothing_of_another(string store)
     {
+        var (journal, snapshots) = store == "log" ? ("log", "files") : ("sql", "sql");
+        var provider = store == "postgres" ? "PostgreSQL.15" : "SQLite.MS";
         await InSystem(async system =>
         {
             foreach (var group in new[] { "gone", "stays" })
@@ -61,8 +72,9 @@ public sealed class EraserTests : IDisposable
 
         // Akka.Persistence.Sql keeps the last row of a persistence id, marked as deleted.
         double Stored() => journal == "sql"
-            ? Bytes("journal.db", "SELECT sum(length(message)) FROM journal WHERE NOT deleted") + Bytes("snapshots.db", "SELECT sum(length(snapshot)) FROM snapshot")
-            : Bytes("events.db", "SELECT sum(length(payload)) FROM events") + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
+            ? Bytes(store, "journal.db", $"SELECT sum(length(message)) FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'")
+                + Bytes(store, "snapshots.db", $"SELECT sum(length(snapshot)) FROM snapshot WHERE persistence_id LIKE '%{_node}%'")
+            : Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events") + _folder.EnumerateFiles("*.snapshot", SearchOption.AllDirectories).Sum(static file => file.Length);
 
         async Task InSystem(Func<ActorSystem, Task> work)
         {
@@ -71,13 +83,13 @@ public sealed class EraserTests : IDisposable
                 akka.persistence {
                   log.folder = "{{_folder.FullName}}"
                   journal.plugin = akka.persistence.journal.{{journal}}
-                  journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/journal.db" }
+                  journal.sql { provider-name = "{{provider}}", connection-string = "{{Connection(store, "journal.db")}}" }
                   snapshot-store.plugin = akka.persistence.snapshot-store.{{snapshots}}
-                  snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/snapshots.db" }
+                  snapshot-store.sql { provider-name = "{{provider}}", connection-string = "{{Connection(store, "snapshots.db")}}" }
                   journal-plugin-fallback.replay-filter.mode = fail
                   journal.sql.replay-filter.mode = fail
                 }
-                akka.smr.node-name = n1
+                akka.smr.node-name = {{_node}}
                 akka.smr.group { request-timeout = 30 s, journal-write-timeout = 30 s, trim-records = 3 }
                 """).WithFallback(LogPersistence.DefaultConfig).WithFallback(SqlPersistence.DefaultConfiguration));
             try
@@ -91,9 +103,12 @@ public sealed class EraserTests : IDisposable
         }
     }
 
-    private long Bytes(string file, string query)
+    private string Connection(string store, string file) => store == "postgres" ? Postgres! : $"Data Source={_folder.FullName}/{file}";
+
+    private long Bytes(string store, string file, string query)
     {
-        using var connection = new SqliteConnection($"Data Source={_folder.FullName}/{file};Pooling=false");
+        var unpooled = $"{Connection(store, file)};Pooling=false";
+        using DbConnection connection = store == "postgres" ? new NpgsqlConnection(unpooled) : new SqliteConnection(unpooled);
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = query;
