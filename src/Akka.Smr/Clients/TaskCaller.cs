@@ -1,7 +1,7 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>A task that waits. Whoever cancels it stops waiting; the request goes its way.</summary>
-internal sealed class TaskCaller<T>(TaskCreationOptions continuations = TaskCreationOptions.RunContinuationsAsynchronously) : Caller
+internal sealed class TaskCaller<T>(TaskCreationOptions continuations) : Caller
 {
     private readonly TaskCompletionSource<SmrResult<T>> _completion = new(continuations);
 

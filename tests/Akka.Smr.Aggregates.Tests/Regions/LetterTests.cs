@@ -15,7 +15,7 @@ public sealed class LetterTests
     [InlineData(false, true, SmrOutcome.Rejected)]
     public async Task A_command_whose_session_has_moved_is_not_said_to_be_without_effect(bool isInSession, bool wasSentOn, SmrOutcome expected)
     {
-        var asker = new TaskCaller<int>();
+        var asker = new TaskCaller<int>(TaskCreationOptions.None);
         var letter = new Letter(ActorRefs.Nobody, asker) { Number = 1, Slice = 0, Until = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
 
         if (wasSentOn)

@@ -168,7 +168,7 @@ internal sealed class SimulatedRegion
     private FeedPage FeedOf(int shard, string node)
     {
         var feed = new FeedPage();
-        while (Call<EventsPage>(shard, node, caller => new EventsRequest(feed.Events.Count, caller)).Events is { IsEmpty: false } events)
+        while (PageOf(shard, node, after: feed.Events.Count).Events is { IsEmpty: false } events)
         {
             while (EventBytes.TryRead(ref events, out _, out var payload))
                 feed.With(new RegionEvent(shard, feed.Events.Count + 1, (AggregateEvent)UserPayload.Decode(_world[node].System.Serialization, payload)!));
@@ -177,10 +177,10 @@ internal sealed class SimulatedRegion
         return feed;
     }
 
-    private T Call<T>(int group, string node, Func<TaskCaller<T>, object> request)
+    private EventsPage PageOf(int group, string node, long after)
     {
-        var caller = new TaskCaller<T>();
-        Smr.Get(_world[node].System).Client($"{Name}.{group}").Proxy.Tell(request(caller), ActorRefs.NoSender);
+        var caller = new TaskCaller<EventsPage>(TaskCreationOptions.None);
+        Smr.Get(_world[node].System).Client($"{Name}.{group}").Proxy.Tell(new EventsRequest(after, caller), ActorRefs.NoSender);
         var answer = _world.RunUntil(caller.Result, TimeSpan.FromMinutes(1));
         return answer.IsDone ? answer.Value! : throw new InvalidOperationException(answer.Detail);
     }
