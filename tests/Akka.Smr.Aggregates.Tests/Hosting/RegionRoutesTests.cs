@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting.Tests.Page;
 using Microsoft.AspNetCore.Builder;
 using Xunit;
@@ -92,9 +93,8 @@ public sealed class RegionRoutesTests
     /// <summary>Waits for the first weighing, before which no shard splits.</summary>
     private static async Task<Site> Serve(RegionNodes nodes)
     {
-        using var patience = new CancellationTokenSource(RegionNodes.Patience);
-        while (await Smr.Get(nodes.System("n1")).Region(RegionNodes.Region).Load() is not { Value.Shards.Count: 4 })
-            await Task.Delay(100, patience.Token);
+        var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);
+        await Patience.Until("all shards are weighed", () => region.Load(), load => load is { Value.Shards.Count: 4 }, RegionNodes.Patience);
         return await Site.Start(nodes.System("n1"), app =>
         {
             app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymous();

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
@@ -52,11 +53,7 @@ public sealed class OperatorTests
         foreach (var group in plan.Groups.Skip(1))
             await Leads(group);
 
-        async Task Leads(RegionGroup group)
-        {
-            using var patience = new CancellationTokenSource(RegionNodes.Patience);
-            while ((await smr.Status($"{RegionNodes.Region}.{group.Number}")).Leader != group.Members[0])
-                await Task.Delay(50, patience.Token);
-        }
+        Task Leads(RegionGroup group) => Patience.Until(
+            $"{group.Members[0]} leads", () => smr.Status($"{RegionNodes.Region}.{group.Number}"), status => status.Leader == group.Members[0], RegionNodes.Patience);
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
@@ -59,19 +58,8 @@ internal sealed class RegionNodes : IAsyncDisposable
     }
 
     /// <summary>Waits until a plan is as it should be.</summary>
-    public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight)
-    {
-        var started = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var plan = await Plan(node);
-            if (isRight(plan))
-                return plan;
-            if (Stopwatch.GetElapsedTime(started) > Patience)
-                throw new TimeoutException($"The plan is still {string.Join("; ", plan.Groups)}, with {string.Join("; ", plan.Nodes)}.");
-            await Task.Delay(100);
-        }
-    }
+    public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight) =>
+        (await Cluster.Tests.Patience.Until("the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), Patience)).Plan;
 
     public Task Kill(string node) => _systems.Remove(node, out var system) ? system.Terminate() : Task.CompletedTask;
 
@@ -104,4 +92,9 @@ internal sealed class RegionNodes : IAsyncDisposable
           }
         }
         """).WithFallback(SmrDefaults.Config);
+
+    private sealed record Seen(RegionPlan Plan)
+    {
+        public override string ToString() => $"{string.Join("; ", Plan.Groups)}, with {string.Join("; ", Plan.Nodes)}";
+    }
 }
