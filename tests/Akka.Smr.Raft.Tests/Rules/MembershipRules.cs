@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Leading;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
@@ -7,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Changes of the membership by joint consensus (§4.3), with learners first (§4.2.1).</summary>
+/// <summary>Changes of the membership by joint consensus (§4.3).</summary>
 public sealed class MembershipRules
 {
     [Fact]
@@ -157,70 +156,6 @@ public sealed class MembershipRules
     }
 
     [Fact]
-    [Hazard(30)]
-    public void The_intent_to_promote_survives_a_change_of_leader()
-    {
-        var group = TestGroup.Led(3);
-        var learner = group.AddBlank(TestGroup.Named(4));
-        group.Isolate(learner);
-        group.Change(group[1], Voters(1, 2, 3, 4));
-        group.Settle();
-        group[1].Crash();
-        group.RunUntil(() => group.Leader is not null);
-
-        group.Heal();
-        group.RunUntil(() => learner.State.Own is { IsVoter: true } && learner.Replica.Configuration is { IsJoint: false });
-
-        Assert.NotEqual(group[1], group.Leader);
-    }
-
-    [Fact]
-    [Hazard(30)]
-    public void A_learner_counts_nowhere()
-    {
-        var group = new TestGroup(Configuration.Create(
-            [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner)]));
-        group.StartAll();
-        group.Elect(1);
-        group.Isolate(group[2]);
-
-        group.Propose(group[1], "a");
-        group.Read(group[1]);
-        group.Settle();
-
-        Assert.Empty(group[1].Commands);
-        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
-        group.Run(2 * group.Options.ElectionTimeoutMin);
-        Assert.NotEqual(RoleKind.Leader, group[1].Replica.Role);
-    }
-
-    [Fact]
-    [Hazard(30)]
-    public void A_learner_that_is_level_with_the_log_has_caught_up_however_long_it_took()
-    {
-        var limit = TimeSpan.FromSeconds(1);
-        var begun = new CatchUp(new LogIndex(5), TimeSpan.Zero);
-
-        Assert.False(begun.Reached(new LogIndex(4), new LogIndex(5), limit, limit).IsDone);
-        Assert.True(begun.Reached(new LogIndex(5), new LogIndex(6), limit, limit).IsDone);
-        Assert.Equal(new CatchUp(new LogIndex(6), 2 * limit), begun.Reached(new LogIndex(5), new LogIndex(6), 2 * limit, limit));
-        Assert.True(begun.Reached(new LogIndex(5), new LogIndex(5), 2 * limit, limit).IsDone);
-    }
-
-    [Fact]
-    public void Several_promotions_are_one_change()
-    {
-        var group = TestGroup.Led(1);
-        foreach (var id in new[] { 2, 3, 4 })
-            group.AddBlank(TestGroup.Named(id));
-        group.Change(group[1], Voters(1, 2, 3, 4));
-
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
-
-        Assert.Equal(3, group[1].Asked(EffectKind.ConfigurationInForce).Count());
-    }
-
-    [Fact]
     public void A_demoted_voter_becomes_a_learner_on_leaving_joint()
     {
         var group = TestGroup.Led(3);
@@ -288,75 +223,6 @@ public sealed class MembershipRules
     }
 
     [Fact]
-    public void A_change_that_waits_for_its_learners_can_be_called_off()
-    {
-        var group = TestGroup.Led(3);
-        var first = group.Change(group[1], Voters(1, 2, 3, 9));
-        group.Settle();
-
-        var second = group.Change(group[1], Voters(1, 2, 3));
-        group.Settle();
-
-        Assert.Equal(
-            [(first, ChangeOutcome.Abandoned), (second, ChangeOutcome.Succeeded)],
-            group[1].Asked(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
-        Assert.Equal("1:voter 2:voter 3:voter", group[1].Replica.Configuration!.ToString());
-    }
-
-    [Fact]
-    public void A_change_that_waits_for_its_learners_gives_way_to_one_that_wants_others()
-    {
-        var group = TestGroup.Led(3);
-        var learner = group.AddBlank(TestGroup.Named(4));
-        group.Change(group[1], Voters(1, 2, 9));
-        group.Settle();
-
-        group.Change(group[1], Voters(1, 2, 4));
-        Assert.Equal("1:voter 2:voter 3:voter 4:learner changing", group[1].Replica.Configuration!.ToString());
-        group.RunUntil(() => learner.State.Own is { IsVoter: true } && group[1].Replica.Configuration is { IsJoint: false });
-
-        Assert.Equal([ChangeOutcome.Abandoned, ChangeOutcome.Succeeded], group[1].Asked(EffectKind.ChangeDone).Select(done => done.Outcome));
-        Assert.Equal("1:voter 2:voter 4:voter", group[1].Replica.Configuration!.ToString());
-    }
-
-    [Fact]
-    public void What_is_asked_for_beside_a_change_that_waits_for_its_learners_is_done_with_it()
-    {
-        var group = TestGroup.Led(3);
-        var learner = group.AddBlank(TestGroup.Named(4));
-        group.Isolate(learner);
-        var added = group.Change(group[1], Voters(1, 2, 3, 4));
-        group.Settle();
-        var terms = new LeaseTerms(TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(1));
-        const long leased = 77;
-
-        group[1].Step(Input.ChangeRequested(leased, group[1].Replica.Configuration!.Intended with { Lease = terms }));
-        group.Settle();
-        Assert.Empty(group[1].Asked(EffectKind.ChangeDone));
-        group.Heal();
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
-
-        Assert.Equal(
-            [(added, ChangeOutcome.Succeeded), (leased, ChangeOutcome.Succeeded)],
-            group[1].Asked(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
-        Assert.Equal("1:voter 2:voter 3:voter 4:voter", group[1].Replica.Configuration!.ToString());
-        Assert.Equal(terms, group[1].Replica.Configuration!.Lease);
-    }
-
-    [Fact]
-    public void Who_wanted_what_the_next_change_undoes_is_told_so()
-    {
-        var current = Configuration.Create([.. Voters(1, 2, 3), new Member(TestGroup.Named(4), MemberRole.Learner)]);
-        var waiting = new MembershipIntent(Voters(1, 2, 4));
-
-        Assert.True(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2, 4, 5)), waiting));
-        Assert.True(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 4)), waiting));
-        Assert.False(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2)), waiting));
-        Assert.False(MembershipChange.Includes(current, new MembershipIntent([.. Voters(1, 2), new Member(TestGroup.Named(4), MemberRole.Learner)]), waiting));
-        Assert.False(MembershipChange.Includes(current, new MembershipIntent(Voters(1, 2, 3, 4)), waiting));
-    }
-
-    [Fact]
     public void A_member_removed_and_added_again_begins_a_new_session()
     {
         var group = TestGroup.Led(3);
@@ -387,38 +253,6 @@ public sealed class MembershipRules
     }
 
     [Fact]
-    [Hazard(30)]
-    public void A_learner_that_kept_up_once_must_keep_up_still_when_it_is_promoted()
-    {
-        var group = TestGroup.Led(1);
-        var learner = group.AddBlank(TestGroup.Named(2));
-        group.Change(group[1], Voters(1)[0], new Member(TestGroup.Named(2), MemberRole.Learner));
-        group.Run(TimeSpan.FromMilliseconds(300));
-        learner.Crash();
-
-        group.Change(group[1], Voters(1, 2));
-        group.Run(TimeSpan.FromSeconds(5));
-        group.Propose(group[1], "a");
-        Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
-        Assert.Equal(["a"], group[1].Commands);
-        learner.Restart();
-
-        group.RunUntil(() => learner.State.Own is { IsVoter: true } && !group[1].Replica.Configuration!.IsJoint);
-    }
-
-    [Fact]
-    public void A_change_of_learners_alone_needs_no_joint_configuration()
-    {
-        var group = TestGroup.Led(3);
-        group.AddBlank(TestGroup.Named(4));
-        group.Change(group[1], [.. Voters(1, 2, 3), new Member(TestGroup.Named(4), MemberRole.Learner)]);
-        group.Settle();
-
-        Assert.Single(group[1].Asked(EffectKind.ConfigurationInForce));
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Outcome);
-    }
-
-    [Fact]
     public void A_membership_without_voters_or_with_too_many_or_with_doubles_is_refused()
     {
         var group = TestGroup.Led(1);
@@ -446,5 +280,5 @@ public sealed class MembershipRules
             Assert.Null(ConfigurationCodec.TryDecode(bytes.AsSpan(0, length)));
     }
 
-    private static Member[] Voters(params long[] ids) => [.. ids.Select(id => new Member(TestGroup.Named(id), MemberRole.Voter))];
+    internal static Member[] Voters(params long[] ids) => [.. ids.Select(id => new Member(TestGroup.Named(id), MemberRole.Voter))];
 }
