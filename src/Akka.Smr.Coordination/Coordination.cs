@@ -35,11 +35,7 @@ public sealed partial class Coordination : IExtension
         _keeper = system.SystemActorOf(SessionKeeper.Props(Store, Time, Settings.Session).OnThreads(GroupThreads.Replicas), "smr-coordination-sessions");
 
         // What uses sessions has stopped by then: singletons, shards, and the node's part in the cluster.
-        var shutdown = CoordinatedShutdown.Get(system);
-        shutdown.AddTask(
-            CoordinatedShutdown.PhaseClusterShutdown,
-            "smr-coordination-sessions",
-            () => _keeper.Ask<Done>(CloseAllSessions.Instance, shutdown.Timeout(CoordinatedShutdown.PhaseClusterShutdown)));
+        Leaving.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
     }
 
     /// <summary>Keys with revisions, transactions and watches.</summary>

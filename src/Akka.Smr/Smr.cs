@@ -30,7 +30,7 @@ public sealed class Smr : IExtension
         var longTurns = LongTurns.On(system, GroupThreads.Replicas);
         _post = system.SystemActorOf(PostActor.Props().OnThreads(longTurns), GroupPaths.Post);
         system.SystemActorOf(VigilActor.Props(Settings).OnThreads(longTurns), GroupPaths.Vigil);
-        Leaving.Arrange(system, _guardian, Settings);
+        Leaving.Arrange(system, _guardian);
     }
 
     /// <summary>The settings of this node.</summary>

@@ -156,6 +156,33 @@ public class LoopTests
         Assert.Equal("again", world.RunUntil(node.System.ActorOf(Props.Create(() => new Echo())).Ask<string>("again"), Second));
     }
 
+    [Fact]
+    public void A_node_of_the_plugin_that_is_held_up_while_it_leaves_sets_no_real_timer()
+    {
+        var world = new SimulatedWorld(1);
+        var config = ConfigurationFactory.ParseString("""akka.smr { hand-over-timeout = 25 ms, groups.g.members = ["n9=akka.tcp://sim@n9:2552"] }""");
+        var (node, busy) = (world.AddNode("n1", config.WithFallback(SimulatedGroup.NodeSettings)), world.AddNode("n2"));
+        Smr.Get(node.Start()).StartProxy("g").Tell("what the node waits for");
+        world.RunFor(Second);
+        var hasBegun = false;
+        CoordinatedShutdown.Get(node.System).AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "begun", () =>
+        {
+            hasBegun = true;
+            return Task.FromResult(Done.Instance);
+        });
+        var leaving = node.Leave();
+        world.RunUntil(() => hasBegun, Second);
+
+        // Real time passes for this, and a timer would go off on another thread.
+        node.Pause();
+        for (var i = 0; i < 200; i++)
+            busy.Restart();
+        node.Resume();
+        world.RunUntil(leaving, TimeSpan.FromMinutes(1));
+
+        Assert.Equal(NodeState.Down, node.State);
+    }
+
     private sealed class Recorder(List<string> log, string name) : UntypedActor
     {
         protected override void OnReceive(object message) => log.Add(name);
