@@ -148,13 +148,14 @@ public sealed class AdministrationTests : ProxyTest
         var result = Client(ProxyBeside(_local, Group, follower, gone, _n1)).AddMember("n4", "akka.tcp://s@h:4");
         Assert.IsType<ChangeMembership>(_local.Next(FakeReplica.Patience));
 
-        (follower.Leader, follower.DescribesGroup) = (gone.Address, true);
-        (_n1.Leader, _n1.DescribesGroup) = (_n1.Address, true);
+        (follower.Leader, _n1.Leader) = (gone.Address, _n1.Address);
         _local.Tell(new AdministrationDone(false, false, "Nobody leads.", null) { TryAgain = true });
+        foreach (var replica in new[] { follower, _n1, _n1 })
+            replica.Describe(_local.Speaker);
         Answer<ChangeMembership>(_n1, new AdministrationDone(true, false, "", null));
 
         Assert.True(Within(result).IsDone);
-        Assert.All([follower, gone], other => Assert.Null(other.Next(TimeSpan.Zero)));
+        Assert.All([follower, gone, _n1], other => Assert.Null(other.Next(TimeSpan.Zero)));
     }
 
     [Fact]

@@ -46,6 +46,9 @@ internal sealed class FakeReplica
     /// <summary>Who wants to be told of leaders.</summary>
     public IActorRef? Follower { get; private set; }
 
+    /// <summary>Who has sent what <see cref="Next"/> gave last.</summary>
+    public IActorRef Speaker => _proxy;
+
     public int MaxPayloadBytes { get; set; }
 
     public IReadOnlyList<string> Addresses { get; set; } = [];
