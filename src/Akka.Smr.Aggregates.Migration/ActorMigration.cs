@@ -52,6 +52,7 @@ public sealed class ActorMigration
     /// </summary>
     /// <returns>The number of the last event that the aggregate has.</returns>
     /// <exception cref="MissingPastException">Events are missing.</exception>
+    /// <exception cref="SmrRejectedException">One event, or the snapshot, is larger than a command may be.</exception>
     /// <exception cref="SmrCommandFailedException">The aggregate does not take it, and says why: it has begun by itself, or an event's handler throws.</exception>
     public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) => Move(persistenceId, isLast: false, cancellationToken);
 
@@ -150,8 +151,28 @@ public sealed class ActorMigration
         return arrived;
     }
 
-    /// <summary>What is told twice is taken once, so whatever may pass is tried again.</summary>
+    /// <summary>Events that do not fit one command go in halves.</summary>
     private async Task<long> Tell(string id, History history, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Insist(id, history, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge && history.Events.Count > 1)
+        {
+            var half = history.Events.Count / 2;
+            await Tell(id, new History(history.After, [.. history.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
+            return await Tell(id, new History(history.After + half, [.. history.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge)
+        {
+            var what = history.Snapshot is null ? $"Event {history.After + 1}" : "The snapshot";
+            throw new SmrRejectedException(refused.Reason, $"{what} of {id} does not fit one command, as the adapter has made it: {refused.Message}");
+        }
+    }
+
+    /// <summary>What is told twice is taken once, so whatever may pass is tried again.</summary>
+    private async Task<long> Insist(string id, History history, CancellationToken cancellationToken)
     {
         while (true)
         {

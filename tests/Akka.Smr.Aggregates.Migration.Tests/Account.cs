@@ -1,9 +1,9 @@
 namespace Akka.Smr.Aggregates.Migration.Tests;
 
 public sealed record Deposit(decimal Amount);
-public sealed record Deposited(decimal Amount);
+public sealed record Deposited(decimal Amount, string Remark = "");
 public sealed record GetBalance;
-public sealed record AccountState(decimal Balance);
+public sealed record AccountState(decimal Balance, string Remark = "");
 
 public sealed class Account : Aggregate<AccountState>
 {

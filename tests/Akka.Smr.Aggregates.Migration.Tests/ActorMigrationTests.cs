@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Query;
 using Akka.Smr.Cluster.Tests;
 using Microsoft.Data.Sqlite;
 using Xunit;
@@ -118,6 +120,32 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Events_that_do_not_fit_one_command_go_in_several()
+    {
+        await PutIn(Start("ann"), times: 57);
+
+        Assert.Equal(57, await Wordy(letters: 30_000).Finish("account-ann"));
+
+        Assert.Equal(0.57m, await Balance("ann"));
+    }
+
+    [Fact]
+    public async Task What_fits_no_command_is_named()
+    {
+        var (ann, bob) = (Start("ann"), Start("bob"));
+        await PutIn(ann, times: 3);
+        await PutIn(bob, times: 2);
+        await Ask(bob, new CleanUp());
+
+        var events = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-ann"));
+        var snapshot = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-bob"));
+
+        Assert.Equal((SmrRejection.TooLarge, SmrRejection.TooLarge), (events.Reason, snapshot.Reason));
+        Assert.Contains("Event 1 of ann", events.Message, StringComparison.Ordinal);
+        Assert.Contains("The snapshot of bob", snapshot.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_manual_shows_the_code_that_is_run()
     {
         var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "src", "Akka.Smr.Aggregates.Migration", "README.md"));
@@ -126,6 +154,13 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+
+    private ActorMigration Wordy(int letters) => new(
+        _new,
+        _accounts,
+        new WordyPast(new string('x', letters)),
+        PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier),
+        "akka.persistence.snapshot-store.sql");
 
     private IActorRef Start(string id) => _old.ActorOf(Props.Create(() => new OldAccount(id)));
 
@@ -148,4 +183,15 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     private Task<decimal> Balance(string id) => Ask<decimal>(id, new GetBalance());
 
     private Task<T> Ask<T>(string id, object message) => _accounts.Ask<T>(new ShardingEnvelope(id, message), Patience);
+
+    private sealed class WordyPast(string remark) : IPastAdapter
+    {
+        private readonly AccountsPast _plain = new();
+
+        public string? AggregateIdOf(string persistenceId) => _plain.AggregateIdOf(persistenceId);
+
+        public object Event(object persisted) => (Deposited)_plain.Event(persisted) with { Remark = remark };
+
+        public object State(object snapshot) => (AccountState)_plain.State(snapshot) with { Remark = remark };
+    }
 }
