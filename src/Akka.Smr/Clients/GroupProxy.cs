@@ -297,6 +297,7 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         // Every version that has parts of state machines reads the second form, whether the log shows it or not.
         var form = request.Message is IAddressed ? PayloadForm.Second : _form;
+        var type = ((request.Message as IAddressed)?.Message ?? message).GetType();
         byte[] bytes;
         try
         {
@@ -304,14 +305,14 @@ internal sealed partial class GroupProxy : UntypedActor
         }
         catch (Exception unfit)
         {
-            Reject(request, SmrRejection.NotSerializable, $"{message.GetType()} can't be serialized: {unfit.Message}");
+            Reject(request, SmrRejection.NotSerializable, $"{type} can't be serialized: {unfit.Message}");
             return false;
         }
 
         var length = bytes.Length - request.RoomForSession;
         if (length > _maxPayloadBytes)
         {
-            Reject(request, SmrRejection.TooLarge, $"{message.GetType()} has {length} bytes; {_maxPayloadBytes} are the most, see max-command-bytes.");
+            Reject(request, SmrRejection.TooLarge, $"{type} has {length} bytes; {_maxPayloadBytes} are the most, see max-command-bytes.");
             return false;
         }
 

@@ -43,6 +43,9 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
         var unknown = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes.Ask<int>("n1", "refusing", "who knows"));
         Assert.Equal(SmrRejection.NotHandled, unknown.Reason);
 
+        var large = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes.Ask<int>("n1", "refusing", new Remark(new string('x', 200_000))));
+        Assert.StartsWith($"{typeof(Remark)} has 200", large.Message, StringComparison.Ordinal);
+
         var lost = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes["n4"].Ask<int>(new Add(1), RegionNodes.Patience));
         Assert.Equal(SmrRejection.NotHandled, lost.Reason);
         Assert.Contains("names no aggregate", lost.Message, StringComparison.Ordinal);
