@@ -14,6 +14,11 @@ internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
     public Task<T> Start<T>(Func<Task<T>> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, this).Unwrap();
 
+    /// <summary>What a task of the loop leaves to a timer is such a task too: a phase's time-out goes on by a continuation.</summary>
+    public static Action Keep(Action later) => Current is LoopTaskScheduler loop
+        ? () => Task.Factory.StartNew(later, CancellationToken.None, TaskCreationOptions.None, loop)
+        : later;
+
     protected override IEnumerable<Task> GetScheduledTasks() => [];
 
     protected override void QueueTask(Task task) =>

@@ -157,6 +157,18 @@ public class LoopTests
     }
 
     [Fact]
+    public void A_phase_of_the_shutdown_that_does_not_end_times_out_in_virtual_time()
+    {
+        var world = new SimulatedWorld(1);
+        var node = world.AddNode("n1", ConfigurationFactory.ParseString("akka.coordinated-shutdown.phases.service-unbind.timeout = 7 s"));
+        CoordinatedShutdown.Get(node.Start()).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "never", () => new TaskCompletionSource<Done>().Task);
+
+        world.RunUntil(node.Leave(), TimeSpan.FromMinutes(1));
+
+        Assert.Equal((7 * Second, NodeState.Down), (world.Now, node.State));
+    }
+
+    [Fact]
     public void A_node_of_the_plugin_that_is_held_up_while_it_leaves_sets_no_real_timer()
     {
         var world = new SimulatedWorld(1);
