@@ -83,9 +83,10 @@ internal sealed class LoneMachine
             body = Versions.Agenda.TakeDue(entry.ClusterTimeTicks)?.Command
                 ?? throw new SimulationException($"a timer of {Name} has gone off at index {entry.Index} of the log, and none was due.");
         }
-        else if (entry.Kind == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer) && !Versions.Agenda.Close(answer.Call))
+        else if (entry.Kind == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer))
         {
-            throw new SimulationException($"{Name} was given an answer to call {answer.Call} at index {entry.Index} of the log, and had one, or had not asked.");
+            body = Versions.Agenda.TakeAnswer(answer)
+                ?? throw new SimulationException($"{Name} was given an answer to call {answer.Call} at index {entry.Index} of the log, and had one, or had not asked.");
         }
 
         var commands = Versions.Current.Commands;

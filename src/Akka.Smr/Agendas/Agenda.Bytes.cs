@@ -1,3 +1,5 @@
+using Akka.Smr.Serialization;
+
 namespace Akka.Smr.Agendas;
 
 /// <content>Timers and calls as the bytes in which they are kept, and in which they go from one group's agenda to another's.</content>
@@ -15,6 +17,13 @@ internal sealed partial class Agenda
         var due = delayTicks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delayTicks;
         var timer = new PendingTimer(key, due, intervalTicks, NextOrigin(), command);
         _timerChanges.Add((_timers.Put(timer), timer));
+    }
+
+    /// <summary>Closes the call that is answered. Returns the command that is to be run for it; null if there is no such call.</summary>
+    public ReadOnlyMemory<byte>? TakeAnswer(in CallAnswer answer)
+    {
+        var asked = _calls.GetValueOrDefault(answer.Call)?.Message ?? default;
+        return Close(answer.Call) ? GivenUpCodec.Complete(answer.Command, asked) : default(ReadOnlyMemory<byte>?);
     }
 
     /// <summary>Asks for a call, in a command that is run for the first time.</summary>

@@ -8,7 +8,7 @@ namespace Akka.Smr.Agendas;
 /// <param name="Command">What the state machine is given for it, as bytes.</param>
 internal readonly record struct CallAnswer(Origin Call, ReadOnlyMemory<byte> Command)
 {
-    private const int HeaderBytes = sizeof(long) + sizeof(int);
+    public const int HeaderBytes = sizeof(long) + sizeof(int);
 
     public static byte[] Encode(Origin call, ReadOnlySpan<byte> command)
     {

@@ -38,6 +38,8 @@ internal sealed class CallsActor : UntypedActor
         _chance = Chance.For(Context.System, $"calls of {settings.Name}");
     }
 
+    private int MostAnswerBytes => _settings.Raft.MaxCommandBytes - CallAnswer.HeaderBytes;
+
     public static Props Props(GroupSettings settings, Props worker) => Actor.Props.Create(() => new CallsActor(settings, worker));
 
     protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
@@ -76,8 +78,8 @@ internal sealed class CallsActor : UntypedActor
                 break;
             case TryAgain again when _calls.TryGetValue(again.Call, out var call):
                 call.IsResting = false;
-                if (call.Answer is not null)
-                    Propose(call);
+                if (call.Answer is { } answer)
+                    Propose(call, answer);
                 break;
         }
 
@@ -155,18 +157,26 @@ internal sealed class CallsActor : UntypedActor
 
     private void Answered(PendingCall call, object answer)
     {
+        byte[] command;
         try
         {
-            call.Answer = CallAnswer.Encode(call.Open.Origin, UserPayload.Encode(Context.System.Serialization, answer, PayloadUse.Request, PayloadForm.Second));
+            command = Encode(answer);
         }
         catch (Exception unfit)
         {
-            Failed(call, $"Its answer, {answer.GetType()}, can't be serialized: {unfit.Message}");
+            Failed(call, $"Its answer, {TypeOf(answer)}, can't be serialized: {unfit.Message}");
             return;
         }
 
-        Propose(call);
+        if (command.Length > MostAnswerBytes)
+            Failed(call, $"Its answer, {TypeOf(answer)}, has {command.Length} bytes; {MostAnswerBytes} are the most, see max-command-bytes.");
+        else
+            Propose(call, command);
     }
+
+    private static Type TypeOf(object answer) => ((answer as ICarrier)?.Message ?? answer).GetType();
+
+    private static byte[] Encode(object? message) => UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, PayloadForm.Second);
 
     private void Failed(PendingCall call, string reason)
     {
@@ -187,7 +197,24 @@ internal sealed class CallsActor : UntypedActor
     private void GiveUp(PendingCall call, string reason)
     {
         call.IsGivenUp = true;
-        Answered(call, new EffectGivenUp(call.Message!, reason));
+        Propose(call, AsAnyCommand(new EffectGivenUp(call.Message!, reason)) ?? GivenUpCodec.Write(reason, MostAnswerBytes));
+    }
+
+    /// <summary>
+    /// The form that all versions read, so that no update is waited for; null where it does not serve. The message goes as JSON in it, whatever serializer it has.
+    /// </summary>
+    private byte[]? AsAnyCommand(EffectGivenUp givenUp)
+    {
+        try
+        {
+            var command = Encode(givenUp);
+            return command.Length <= MostAnswerBytes && UserPayload.Decode(Context.System.Serialization, command) is EffectGivenUp read
+                && Encode(read.Message).AsSpan().SequenceEqual(Encode(givenUp.Message)) ? command : null;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
     }
 
     private void Rest(PendingCall call)
@@ -196,11 +223,11 @@ internal sealed class CallsActor : UntypedActor
         _timers.StartSingleTimer(call.Open.Origin, new TryAgain(call.Open.Origin), call.Backoff.Next());
     }
 
-    private void Propose(PendingCall call)
+    private void Propose(PendingCall call, byte[] answer)
     {
-        call.Proposal = ++_lastProposal;
+        (call.Answer, call.Proposal) = (answer, ++_lastProposal);
         _proposed.Add(call.Proposal, call);
-        _replica.Tell(new CommandBatch([new Request(call.Proposal, EntryKind.EffectAnswer, call.Answer!)]), Self);
+        _replica.Tell(new CommandBatch([new Request(call.Proposal, EntryKind.EffectAnswer, CallAnswer.Encode(call.Open.Origin, answer))]), Self);
     }
 
     /// <summary>The replica says what became of an answer. One that is in the log is heard of by <see cref="CallsChanged"/> as well.</summary>

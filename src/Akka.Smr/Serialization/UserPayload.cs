@@ -15,6 +15,7 @@ namespace Akka.Smr.Serialization;
 /// <item>2: <see cref="UserJson"/>, for what has no serializer of its own. What it can carry stands there.</item>
 /// <item>3: as 1, from one who would have written 2.</item>
 /// <item>4: a <see cref="FeedOrder"/>, which is no user's object. It is read whatever serializers the actor system knows.</item>
+/// <item>5: that a call is given up, see <see cref="GivenUpCodec"/>.</item>
 /// </list>
 /// </summary>
 internal static class UserPayload
@@ -50,12 +51,12 @@ internal static class UserPayload
 
     /// <summary>The form in which a request came, and its reply is to go.</summary>
     public static PayloadForm FormOf(ReadOnlyMemory<byte> payload) =>
-        payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder, ..] ? PayloadForm.Second : PayloadForm.First;
+        payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder or GivenUpCodec.Mark, ..] ? PayloadForm.Second : PayloadForm.First;
 
     /// <summary>Form, serializer and manifest: what comes before the serializer's own bytes, or nothing for bytes of an unknown form.</summary>
     public static ReadOnlySpan<byte> HeadOf(ReadOnlySpan<byte> payload)
     {
-        if (payload is [OfJson or OfFeedOrder, ..])
+        if (payload is [OfJson or OfFeedOrder or GivenUpCodec.Mark, ..])
             return payload[..1];
         if (payload.Length < HeaderBytes || payload[0] is not (OfSerializer or OfSerializerInSecondForm))
             return [];
@@ -85,6 +86,8 @@ internal static class UserPayload
             return UserJson.Of(serialization).Read(json);
         if (bytes is [OfFeedOrder, ..])
             return FeedCodec.ReadOrder(payload[1..]);
+        if (bytes is [GivenUpCodec.Mark, ..])
+            return GivenUpCodec.Read(serialization, payload);
         if (bytes.Length < HeaderBytes || bytes[0] is not (OfSerializer or OfSerializerInSecondForm))
             throw new InvalidDataException("The payload has an unknown form.");
         var manifestBytes = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(1 + sizeof(int))..]);

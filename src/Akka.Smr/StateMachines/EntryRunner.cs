@@ -125,7 +125,9 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
     {
         if (!CallAnswer.TryDecode(entry.Payload, out var answer))
             return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no answer to a call.");
-        return Agenda.Close(answer.Call) ? Run(entry, answer.Command, read) : NothingToDo(entry);
+
+        // What the leader has read ahead lacks what the agenda adds.
+        return Agenda.TakeAnswer(answer) is { } command ? Run(entry, command, command.Length == answer.Command.Length ? read : null) : NothingToDo(entry);
     }
 
     private Outcome ChangeVersion(Entry entry)

@@ -24,18 +24,24 @@ internal sealed class SimulatedRegion
     private readonly Queue<(string Node, ActorSystem System)> _shutOut = [];
     private (string Node, TimeSpan Until)? _restarting;
 
-    public SimulatedRegion(SimulatedWorld world, int nodes, string more = "")
+    public SimulatedRegion(SimulatedWorld world, int nodes, string more = "", string ofSystems = "")
     {
         (_world, _chance) = (world, world.RandomOf("region"));
         Nodes = [.. Enumerable.Range(1, nodes).Select(static number => $"n{number}")];
         foreach (var node in Nodes)
-            world.AddNode(node, ConfigurationOf(node, more));
+            world.AddNode(node, ConfigurationFactory.ParseString(ofSystems).WithFallback(ConfigurationOf(node, more)));
     }
 
     public IReadOnlyList<string> Nodes { get; }
 
     /// <summary>The nodes that run, and the region's ref on each.</summary>
     public IReadOnlyList<(string Node, IActorRef Region)> Refs => [.. _refs.Where(pair => _world[pair.Key].State == NodeState.Running).Select(pair => (pair.Key, pair.Value))];
+
+    /// <summary>What nodes run that start from now on.</summary>
+    public Props Aggregate { get; set; } = Props.Create<Ledger>();
+
+    /// <summary>Who works outside; null for one who answers after three seconds.</summary>
+    public Props? Effects { get; init; }
 
     /// <summary>Every attempt at a call to the outside.</summary>
     public List<EffectCall> Calls { get; } = [];
@@ -44,9 +50,19 @@ internal sealed class SimulatedRegion
     public void Start(string node, bool wiped = false)
     {
         var system = _world[node].Restart(wiped);
-        _refs[node] = Smr.Get(system).StartAggregates(Name, Props.Create<Ledger>(), effects: Props.Create(() => new SlowOutside(Calls)));
+        _refs[node] = Smr.Get(system).StartAggregates(Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowOutside(Calls)));
         Action<object> shutOut = _ => _shutOut.Enqueue((node, system));
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(shutOut))), typeof(ThisActorSystemQuarantinedEvent));
+    }
+
+    /// <summary>Starts all nodes, and lets the region begin.</summary>
+    public SimulatedRegion Begun()
+    {
+        foreach (var node in Nodes)
+            Start(node);
+        Until(static plan => plan.IsFounded, TimeSpan.FromMinutes(5));
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        return this;
     }
 
     public void StartProxy(string node) => _refs[node] = Smr.Get(_world[node].Restart()).StartAggregatesProxy(Name);

@@ -15,6 +15,7 @@ namespace Akka.Smr.Tests.Agendas;
 /// <summary>Calls to the outside on the node that leads. The test is the replica, and each worker does as the test tells it.</summary>
 public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
 {
+    private const int MostBytes = 2000;
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(20);
     private readonly TestProbe _replica;
     private readonly TestProbe _work;
@@ -105,6 +106,44 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public void An_answer_that_fits_no_command_is_a_failed_attempt()
+    {
+        _options = _options with { MaxAttempts = 1 };
+        Lead(Call(7, 1));
+        _work.ExpectMsg<EffectCall>();
+
+        _work.LastSender.Tell(new Charged(new string('x', MostBytes), 1));
+
+        Assert.Contains($"{typeof(Charged)}, has", Assert.IsType<EffectGivenUp>(Read(Proposed())).Reason);
+    }
+
+    [Theory]
+    [InlineData(MostBytes, 10)]
+    [InlineData(10, MostBytes)]
+    public void What_is_too_large_to_be_said_again_is_given_up_by_its_reason_alone(int letters, int reasonLetters)
+    {
+        _options = _options with { MaxAttempts = 1 };
+        var charge = new Charge(new string('x', letters), 1);
+        var call = new OpenCall(new Origin(7, 1), UserPayload.Encode(Sys.Serialization, charge));
+        Lead(call);
+        _work.ExpectMsg<EffectCall>();
+
+        _work.LastSender.Tell(new Status.Failure(new TimeoutException(new string('ü', reasonLetters))));
+
+        var answer = Proposed();
+        Assert.InRange(CallAnswer.HeaderBytes + answer.Command.Length, 0, MostBytes);
+        Assert.Equal(
+            new EffectGivenUp(charge, new string('ü', Math.Min(reasonLetters, 992))), UserPayload.Decode(Sys.Serialization, GivenUpCodec.Complete(answer.Command, call.Message)));
+    }
+
+    [Theory]
+    [InlineData("05")]
+    [InlineData("05090061")]
+    [InlineData("050000050000")]
+    public void What_only_begins_as_a_call_that_is_given_up_is_refused(string bytes) =>
+        Assert.Throws<InvalidDataException>(() => UserPayload.Decode(Sys.Serialization, Convert.FromHexString(bytes)));
+
+    [Fact]
     public void So_many_are_under_way_at_once_and_the_others_wait_in_order()
     {
         _options = _options with { MaxConcurrent = 2 };
@@ -135,7 +174,8 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
     private IActorRef Lead(params OpenCall[] open)
     {
         var probe = _work.Ref;
-        var calls = Sys.ActorOf(CallsActor.Props(new GroupSettings { Name = "g", NodeName = "n1", Effects = _options }, Props.Create(() => new Hand(probe))));
+        var settings = new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MostBytes } };
+        var calls = Sys.ActorOf(CallsActor.Props(settings, Props.Create(() => new Hand(probe))));
         calls.Tell(new TakeCallsOver("group-0", open), _replica);
         return calls;
     }
