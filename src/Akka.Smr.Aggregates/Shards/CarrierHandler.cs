@@ -19,7 +19,8 @@ internal sealed class CarrierHandler<T>(HandlerTable carried, Func<T, object?> r
         return handler?.IsQuery == IsQuery ? null : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
     }
 
-    public override IEnumerable<HandledType> Describe() => base.Describe().Concat(carried.Describe().Where(handled => handled.IsQuery == IsQuery));
+    // Commands and queries in one row, for a proxy goes by the order of their declaration as the aggregate does.
+    public override IEnumerable<HandledType> Describe() => typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(carried.Describe()) : base.Describe();
 
     public override Handler Copy() => new CarrierHandler<T>(carried.Copy(), run, IsQuery);
 }
