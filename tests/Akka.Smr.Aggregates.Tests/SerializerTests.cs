@@ -30,7 +30,8 @@ public sealed class SerializerTests
         { "o1", $"0A0161{Field(0x12)}2809", new AggregateCall("a", new Count(7), 9) },
         { "a1", $"0A0161{Field(0x12)}2809", new AggregateAnswer("a", new Count(7), 9) },
         { "e1", $"0A01611005{Field(0x1A)}2103000000000000002A01782A01793001", new AggregateEvent("a", 5, new Count(7)) { At = new DateTimeOffset(3, TimeSpan.Zero), Tags = ["x", "y"], IsLast = true } },
-        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new History(4, [new PastEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsWhole = true } },
+        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new History(4, [new PastEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsWhole = true, StartsPlans = true } },
+        { "h1", "080420012801", new History(4, []) { IsWhole = true } },
         { "p1", "0A070A016112020102", new ShardPart([("a", new byte[] { 1, 2 })]) },
     };
 

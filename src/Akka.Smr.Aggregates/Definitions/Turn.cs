@@ -17,6 +17,9 @@ internal sealed class Turn(AggregateDefinition definition)
     private ReplicatedEffects? _effects;
     private string? _id;
 
+    // Events that have happened elsewhere have had their timers and calls there: none is started again.
+    private bool _isOfPast;
+
     public string Id => _id ?? throw new InvalidOperationException("An aggregate has an id while its command or query is handled, and at no other time.");
 
     public ApplyContext Apply => _apply ?? throw new InvalidOperationException("Apply can be used in the handlers of an aggregate that was started.");
@@ -30,7 +33,7 @@ internal sealed class Turn(AggregateDefinition definition)
     public void Serve(MachineDefinition shard, ApplyContext apply, ReplicatedEffects effects) => (_shard, _apply, _effects) = (shard, apply, effects);
 
     /// <summary>It is an aggregate's turn.</summary>
-    public void Begin(string id, Plans plans) => (_id, Plans) = (id, plans);
+    public void Begin(string id, Plans plans, bool isOfPast) => (_id, Plans, _isOfPast) = (id, plans, isOfPast);
 
     public void End() => _id = null;
 
@@ -40,6 +43,8 @@ internal sealed class Turn(AggregateDefinition definition)
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(message.GetType()) is not { IsQuery: false })
             throw new InvalidOperationException($"A timer runs a command: declare Command<{message.GetType().Name}>(...) in the constructor.");
+        if (_isOfPast)
+            return;
         var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
         Shard.Agenda.StartTimer(TimerName(Id, key), timer, delay, interval);
         Plans = Plans with { Timers = (Plans.Timers ?? None).Add(key) };
@@ -48,18 +53,22 @@ internal sealed class Turn(AggregateDefinition definition)
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return Shard.Agenda.IsTimerActive(TimerName(Id, key));
+        return !_isOfPast && Shard.Agenda.IsTimerActive(TimerName(Id, key));
     }
 
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
+        if (_isOfPast)
+            return;
         Shard.Agenda.CancelTimer(TimerName(Id, key));
         Plans = Plans.Without(key);
     }
 
     public void CancelAllTimers()
     {
+        if (_isOfPast)
+            return;
         foreach (var key in Plans.Timers ?? None)
             Shard.Agenda.CancelTimer(TimerName(Id, key));
         Plans = Plans with { Timers = null };
@@ -70,6 +79,8 @@ internal sealed class Turn(AggregateDefinition definition)
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType().Name}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
+        if (_isOfPast)
+            return;
         Shard.Agenda.Call(new AggregateCall(Id, message, Plans.Born));
         Plans = Plans with { Calls = Plans.Calls + 1 };
     }

@@ -14,6 +14,9 @@ internal sealed record History(long After, IReadOnlyList<PastEvent> Events)
 
     /// <summary>Whether nothing follows: from here on the aggregate takes commands.</summary>
     public bool IsWhole { get; init; }
+
+    /// <summary>Whether the handlers of its events start timers and calls. Only those do that older versions have written: logs must give what they gave.</summary>
+    public bool StartsPlans { get; init; }
 }
 
 /// <summary>An event that has happened elsewhere.</summary>

@@ -11,6 +11,7 @@ namespace Akka.Smr.Aggregates.Histories;
 ///   repeated PastEvent events = 2;
 ///   bytes snapshot = 3;         // a UserPayload
 ///   bool is_whole = 4;
+///   bool starts_no_plans = 5;
 /// }
 /// message PastEvent { bytes event = 1; fixed64 utc_ticks = 2; }
 /// </code>
@@ -35,12 +36,13 @@ internal static class HistoryCodec
         if (history.Snapshot is { } snapshot)
             writer.Bytes(3, Encode(snapshot, serialization));
         writer.Bool(4, history.IsWhole);
+        writer.Bool(5, !history.StartsPlans);
         return writer.ToArray();
     }
 
     public static History Read(byte[] bytes, Akka.Serialization.Serialization serialization)
     {
-        var history = new History(0, []);
+        var history = new History(0, []) { StartsPlans = true };
         var events = new List<PastEvent>();
         var reader = new ProtoReader(bytes);
         while (reader.Next())
@@ -58,6 +60,9 @@ internal static class HistoryCodec
                     break;
                 case 4:
                     history = history with { IsWhole = reader.Bool() };
+                    break;
+                case 5:
+                    history = history with { StartsPlans = !reader.Bool() };
                     break;
             }
         }

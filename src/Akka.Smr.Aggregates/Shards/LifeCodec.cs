@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// message Life {
 ///   uint64 sequence = 1;
 ///   uint64 born = 2;
-///   uint64 calls = 3;
+///   int64 calls = 3;
 ///   repeated string timers = 4;
 ///   bytes state = 5;               // a UserPayload
 ///   bool of_version_before = 6;    // the state is still to be upgraded
@@ -89,7 +89,8 @@ internal sealed class LifeCodec
                     plans = plans with { Born = reader.Count() };
                     break;
                 case 3:
-                    plans = plans with { Calls = reader.Small(int.MaxValue) };
+                    // Below zero after the answer to a call that a history has started.
+                    plans = plans with { Calls = (int)reader.Int64() };
                     break;
                 case 4:
                     (timers ??= ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal)).Add(reader.String());

@@ -14,7 +14,7 @@ internal sealed partial class ShardActor
 
         var sequence = life?.Sequence ?? 0;
         var plans = life?.Plans ?? new Plans(Apply.Index, 0, null);
-        Begin(id, life, plans);
+        Begin(id, life, plans, isOfPast: !history.StartsPlans);
         try
         {
             if (history.Snapshot is { } snapshot && history.After > sequence)

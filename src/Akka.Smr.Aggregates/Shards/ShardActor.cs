@@ -60,7 +60,7 @@ internal sealed partial class ShardActor : StateMachineBase
     {
         var life = _store.Find(id);
         var (sequence, plans) = (life?.Sequence ?? 0, life?.Plans ?? new Plans(Apply.Index, 0, null));
-        Begin(id, life, plans);
+        Begin(id, life, plans, isOfPast: true);
         try
         {
             foreach (var happened in events)
@@ -186,10 +186,10 @@ internal sealed partial class ShardActor : StateMachineBase
         }
     }
 
-    private void Begin(string id, Life? life, Plans plans)
+    private void Begin(string id, Life? life, Plans plans, bool isOfPast = false)
     {
         _aggregate.State = life is null ? _definition.Initial : life.State;
-        _aggregate.Turn.Begin(id, plans);
+        _aggregate.Turn.Begin(id, plans, isOfPast);
     }
 
     /// <summary>That it has gone off is so whatever its command does.</summary>
