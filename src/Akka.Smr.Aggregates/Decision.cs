@@ -31,17 +31,18 @@ public sealed record Decision<TState> : IDecision
     /// <param name="reply">Is given the state as it is after the events.</param>
     public Decision<TState> Reply(Func<TState, object?> reply)
     {
-        ArgumentNullException.ThrowIfNull(reply);
+        if (reply is null)
+            throw new ArgumentNullException(nameof(reply), "To answer with null, leave Reply out.");
         return Refusal is null ? this with { _reply = reply } : throw Refused();
     }
 
     /// <summary>Answers the caller.</summary>
-    /// <param name="reply">The answer, which may be null.</param>
+    /// <param name="reply">The answer. It may be null, but the word <c>null</c> is taken for a function: leave the call out then.</param>
     public Decision<TState> Reply(object? reply) => Refusal is null ? this with { _reply = _ => reply } : throw Refused();
 
     /// <summary>
-    /// These events are the aggregate's last: it is gone, with its state, timers and calls, and costs nothing any more. Whoever speaks to the same id again
-    /// begins another aggregate, whose events count from 1.
+    /// These events are the aggregate's last: it is gone, with its state and timers. Its calls to the outside are still made, and nobody hears their answers.
+    /// Whoever speaks to the same id again begins another aggregate, whose events count from 1; sessions belong to the id, and go on.
     /// </summary>
     /// <exception cref="InvalidOperationException">There is no event that would tell others of it.</exception>
     public Decision<TState> End() => Events.Count > 0

@@ -38,7 +38,9 @@ internal sealed partial class ShardActor : StateMachineBase
         Definition.Describe(aggregate.GetType());
         aggregate.Turn.Serve(Definition, Apply, Effects);
         var codec = new LifeCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
-        CheckState(codec);
+        Pitfalls = [.. Definitions.Pitfalls.Of(_definition, FirstStateReadBack(codec))];
+        foreach (var pitfall in Pitfalls)
+            Log.Warning("{0}: {1}", aggregate.GetType().Name, pitfall);
         next.Store = _store = new AggregateStore(codec, options.MostAwake, WarnOfNotRested);
         _slices = new SliceKeeper(Definition, Apply, _store, codec, options);
         DeclareHandovers();
@@ -48,6 +50,9 @@ internal sealed partial class ShardActor : StateMachineBase
 
     /// <summary>How many aggregates there are, and how many of them as objects.</summary>
     public (int All, int Awake) Count => (_store.Count, _store.AwakeCount);
+
+    /// <summary>See <see cref="Definitions.Pitfalls"/>.</summary>
+    public IReadOnlyList<string> Pitfalls { get; }
 
     /// <summary>Why the last aggregate that was to rest could not; null if all could.</summary>
     public Exception? NotRested { get; private set; }
@@ -227,11 +232,11 @@ internal sealed partial class ShardActor : StateMachineBase
     }
 
     /// <summary>A state that can't be read back would be found out when it is too late.</summary>
-    private void CheckState(LifeCodec codec)
+    private object? FirstStateReadBack(LifeCodec codec)
     {
         try
         {
-            codec.Write(new Life(0, default, _definition.Initial));
+            return codec.Read(codec.Write(new Life(0, default, _definition.Initial))).State;
         }
         catch (UnreadablePartException unreadable)
         {

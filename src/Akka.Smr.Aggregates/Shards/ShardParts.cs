@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -19,7 +20,7 @@ internal static class ShardParts
         var bytes = 0;
         foreach (var (id, known) in view)
         {
-            var life = Write(known, codec);
+            var life = known is Life awake ? codec.Write(awake) : Upgraded(id, (byte[])known, codec);
             part.Add((id, life));
             bytes += life.Length;
             if (part.Count < MostAggregates && bytes < MostBytes)
@@ -52,7 +53,17 @@ internal static class ShardParts
         }
     }
 
-    private static byte[] Write(object known, LifeCodec codec) => known is Life life ? codec.Write(life) : codec.Upgrade((byte[])known);
+    private static byte[] Upgraded(string id, byte[] life, LifeCodec codec)
+    {
+        try
+        {
+            return codec.Upgrade(life);
+        }
+        catch (Exception thrown) when (!OneSidedFailure.InHandler(thrown))
+        {
+            throw new InvalidOperationException($"The aggregate {id} can't be upgraded: {thrown.Message} Mend Upgrade, and start the nodes again: nothing is lost.", thrown);
+        }
+    }
 
     private static void Write(IBufferWriter<byte> destination, string text)
     {

@@ -27,6 +27,8 @@ public sealed class AggregateTest
     {
         _id = id;
         _shard = new LoneShard(system, aggregate, new ShardOptions { MostAwake = 0 });
+        if (_shard.Machine.Pitfalls is [var first, ..])
+            throw new InvalidOperationException(first);
     }
 
     /// <summary>What the aggregate has asked to be done outside and has no answer to, in order.</summary>
@@ -36,7 +38,7 @@ public sealed class AggregateTest
     /// <typeparam name="TAggregate">Its class, whose constructor needs no arguments.</typeparam>
     /// <param name="id">Its id.</param>
     /// <param name="system">An actor system whose serializers are used; null for one without any of yours.</param>
-    /// <exception cref="InvalidOperationException">Its constructor throws, or its state can't become bytes and be read again.</exception>
+    /// <exception cref="InvalidOperationException">Its constructor throws, its state can't become bytes and be read again or loses a comparer by that, or its upgrade is from the wrong type.</exception>
     public static AggregateTest Of<TAggregate>(string id = "1", ActorSystem? system = null)
         where TAggregate : AggregateBase =>
         Of(Props.Create<TAggregate>(), id, system);
@@ -50,7 +52,7 @@ public sealed class AggregateTest
         return new AggregateTest(system ?? Shared.Value, aggregate, id);
     }
 
-    /// <summary>These events have happened to it before.</summary>
+    /// <summary>These events have happened to it before. Timers and calls that their handlers ask for are not started.</summary>
     public AggregateTest Given(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
@@ -108,5 +110,6 @@ public sealed class AggregateTest
     {
         if (_shard.Machine.NotRested is { } thrown)
             throw new InvalidOperationException($"The state can't become bytes and be read again: {thrown.Message}", thrown);
+        _shard.ReadTimers();
     }
 }

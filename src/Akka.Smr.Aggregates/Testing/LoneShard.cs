@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Serialization;
@@ -95,6 +96,22 @@ internal sealed class LoneShard
             return null;
         ClusterTime = new TimeSpan(Math.Max(ClusterTime.Ticks, due.Span[0]));
         return Run(Agenda.TakeDue(ClusterTime.Ticks)!.Command);
+    }
+
+    /// <summary>Throws for a timer that would stop the replicas when it goes off.</summary>
+    public void ReadTimers()
+    {
+        foreach (var timer in Agenda.Timers)
+        {
+            try
+            {
+                UserPayload.Decode(_system.Serialization, timer.Command);
+            }
+            catch (SerializationException unreadable)
+            {
+                throw new InvalidOperationException($"The message of a timer can't be read back, which would stop its shard when it goes off: {unreadable.Message}", unreadable);
+            }
+        }
     }
 
     /// <summary>What aggregates want to have done outside, in order.</summary>

@@ -117,8 +117,20 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
     }
 
     /// <summary>Each entry lets one timer go off: so each command has an entry, and chance, of its own.</summary>
-    private Outcome Elapse(Entry entry) =>
-        Agenda.TakeDue(entry.ClusterTimeTicks) is { } timer ? Run(entry, timer.Command, read: null) : NothingToDo(entry);
+    private Outcome Elapse(Entry entry)
+    {
+        if (Agenda.TakeDue(entry.ClusterTimeTicks) is not { } timer)
+            return NothingToDo(entry);
+        try
+        {
+            return Run(entry, timer.Command, read: null);
+        }
+        catch (UnknownCommandException unknown)
+        {
+            throw new UnknownCommandException(
+                $"{unknown.Message} It is what the timer \"{timer.Key}\" runs: its type must be one that can be read back, and have a handler for as long as such timers are set.", unknown);
+        }
+    }
 
     /// <summary>The first answer counts. A leader that was deposed may have another.</summary>
     private Outcome TakeAnswer(Entry entry, object? read)

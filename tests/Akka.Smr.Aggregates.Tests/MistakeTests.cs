@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.Aggregates.Tests.Handovers;
+using Akka.Smr.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests;
+
+/// <summary>What an aggregate's class may have wrong is said early, and by name.</summary>
+[Collection(nameof(OneSystem))]
+public sealed class MistakeTests(OneSystem one)
+{
+    [Fact]
+    public void A_comparer_that_bytes_lose_is_named()
+    {
+        var lost = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(Props.Create(() => new Party(true)), system: one.System));
+
+        Assert.StartsWith("Room.Guests.Names loses its comparer", lost.Message, StringComparison.Ordinal);
+        Assert.Empty(new LoneShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.Pitfalls);
+    }
+
+    [Fact]
+    public void An_upgrade_from_another_type_than_the_old_state_is_named() =>
+        Assert.EndsWith("Write Upgrade<CountV2>.", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Mistaken>(system: one.System)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void An_aggregate_that_can_not_be_upgraded_is_named()
+    {
+        var shard = one.Shard<Counter>();
+        shard.Restore(2);
+        shard.Run(new AggregateCommand("odd", new Count(-1)));
+        shard.SwitchTo(3);
+
+        Assert.StartsWith("The aggregate odd can't be upgraded: It never was negative.", Assert.Throws<InvalidOperationException>(() => shard.Save()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_timer_that_can_not_be_read_back_fails_the_test_and_is_named_by_a_replica()
+    {
+        var early = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Retrier>(system: one.System).When(new Count(1)));
+        var shard = new LoggedShard(one.System, Props.Create<Retrier>(), 1);
+        shard.Run("a", new Count(1));
+
+        Assert.StartsWith("The message of a timer can't be read back", early.Message, StringComparison.Ordinal);
+        Assert.Contains("the timer \"1:aretry\"", Assert.Throws<UnknownCommandException>(() => shard.Pass(seconds: 6)).Message, StringComparison.Ordinal);
+    }
+
+    internal sealed record Guests(ImmutableSortedSet<string> Names, ImmutableDictionary<string, int> Seats);
+
+    internal sealed record Room(Guests Guests, int Size);
+
+    internal sealed record Retry(string What, int Attempt)
+    {
+        public Retry(string what)
+            : this(what, 1)
+        {
+        }
+    }
+
+    internal sealed class Party(bool ignoresCase) : Aggregate<Room>(new Room(
+        new Guests(ImmutableSortedSet.Create<string>(ignoresCase ? StringComparer.OrdinalIgnoreCase : null), ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1));
+
+    [StateMachineVersion(3)]
+    internal sealed class Mistaken : Aggregate<CountV2>
+    {
+        public Mistaken() => Upgrade<CountV1>(Props.Create<CounterV2>(), old => new CountV2(old.Sum, 0));
+    }
+
+    internal sealed class Retrier : Aggregate<CountV1>
+    {
+        public Retrier()
+        {
+            Command<Count>((_, _) =>
+            {
+                Timers.StartSingleTimer("retry", new Retry("it"), TimeSpan.FromSeconds(5));
+                return Reply(0);
+            });
+            Command<Retry>((_, _) => Reply(null));
+        }
+    }
+}
