@@ -12,6 +12,16 @@ internal sealed partial class GroupProxy
         return (replica, own, new ReplicaRefs(address => address == own ? replica : _resolve(address)), new LeaderFinder(addresses, own));
     }
 
+    /// <summary>This node's replica may have described the group without being a member, or knowing one. Those nodes that have a replica say where the members are.</summary>
+    private void OnNodesKnown(NodesKnown known)
+    {
+        if (_finder.IsConfirmed)
+            return;
+        _finder.Learn(known.Addresses, leader: null);
+        _describeAgainAt = Now;
+        AskForDescription(Now);
+    }
+
     /// <summary>
     /// Requests go on: what was sent to a replica that is gone is answered by it while it ends, or sent again. Refs are resolved anew, for one to this
     /// very node means an actor that has ended.

@@ -126,8 +126,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 Turn();
                 break;
             case NodesKnown known:
-                if (_classifier is null)
-                    _finder.Learn(known.Addresses, leader: null);
+                OnNodesKnown(known);
                 break;
             case MembersKnown known:
                 _finder.Learn(known.Addresses, leader: null);

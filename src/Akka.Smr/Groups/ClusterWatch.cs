@@ -52,6 +52,9 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         // Age is the order in which nodes came up, on which all nodes of one cluster agree.
         _members.Sort(Member.AgeOrdering);
         group.Replica?.Tell(new ClusterNodesKnown([.. _members.Select(member => member.Address)]));
+
+        // All of them: after restarts the oldest need not be those who have founded it.
+        group.Proxy.Tell(new NodesKnown([.. _members.Select(member => member.Address.ToString())]));
         var expect = group.Settings.BootstrapExpect;
         if (_members.Count < expect)
             return;
@@ -62,6 +65,5 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
             return;
         _told = oldest;
         group.Replica?.Tell(new ExpectedMembersKnown(oldest));
-        group.Proxy.Tell(new NodesKnown([.. oldest.Select(member => member.Address)]));
     }
 }

@@ -35,12 +35,12 @@ public class ClusterWatchTests : ClusterNodes
         var expected = await told.Next<ExpectedMembersKnown>();
         Assert.Equal([AddressOf(first), AddressOf(second)], expected.Members.Select(member => member.Address));
         Assert.Equal($"127.0.0.1:{cluster.SelfAddress.Port}", expected.Members[0].Name);
-        Assert.Equal(expected.Members.Select(member => member.Address), (await told.Next<NodesKnown>()).Addresses);
 
         // A third one is younger, and one that is downed is still whom the group was founded with: both are no news.
         var third = StartNode(role);
         ClusterOf(third).Join(cluster.SelfAddress);
         await UpOf(third);
+        Assert.Equal([AddressOf(first), AddressOf(second), AddressOf(third)], await AllThatTheProxyHearsOf(told, 3));
         cluster.Down(ClusterOf(other).SelfAddress);
         await other.WhenTerminated.WaitAsync(Patience);
         Assert.True(told.HasNo<ExpectedMembersKnown>());
@@ -76,6 +76,18 @@ public class ClusterWatchTests : ClusterNodes
         while (!addresses.SetEquals((await told.Next<ClusterNodesKnown>()).Up.Select(address => address.ToString())))
         {
             // It is told at every event, also at those that change nothing.
+        }
+    }
+
+    /// <summary>Nobody is expected anew meanwhile.</summary>
+    private static async Task<IReadOnlyList<string>> AllThatTheProxyHearsOf(Heard told, int nodes)
+    {
+        while (true)
+        {
+            var next = await told.Next<object>();
+            Assert.IsNotType<ExpectedMembersKnown>(next);
+            if (next is NodesKnown known && known.Addresses.Count == nodes)
+                return known.Addresses;
         }
     }
 
