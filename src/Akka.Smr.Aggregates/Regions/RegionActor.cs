@@ -16,6 +16,7 @@ internal sealed class RegionActor : UntypedActor
     private readonly SteadyTimers _timers = new(Context);
     private readonly RegionSettings _settings;
     private readonly AddressReader _reader;
+    private readonly IActorRef _keepers;
     private readonly Lodgings? _lodgings;
     private readonly PlanWatch _watch;
     private readonly Rounds? _rounds;
@@ -32,7 +33,7 @@ internal sealed class RegionActor : UntypedActor
 
     public RegionActor(RegionSettings settings, AddressReader reader, RegionGroups groups, IActorRef keepers, Lodgings? lodgings)
     {
-        (_settings, _reader, _lodgings) = (settings, reader, lodgings);
+        (_settings, _reader, _keepers, _lodgings) = (settings, reader, keepers, lodgings);
         _watch = new PlanWatch(Context, _timers, settings, keepers, hasAggregates: lodgings is not null);
         _rounds = lodgings is null ? null : new Rounds(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, keepers);
         _routes = new Routes(Self, _timers, groups, _watch, _waiting);
@@ -153,6 +154,9 @@ internal sealed class RegionActor : UntypedActor
 
     private void Follow(RegionPlan plan)
     {
+        // Who only asks learns from no command of its own where the plan is kept by now.
+        if (_lodgings is null && plan.IsFounded)
+            _keepers.Tell(new MembersKnown(plan.AddressesOf(0)), ActorRefs.NoSender);
         _lodgings?.Follow(Plan, plan);
         _routes.Follow(plan, Now);
         _scales?.Begin(plan, Now);
