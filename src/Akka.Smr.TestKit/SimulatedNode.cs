@@ -14,7 +14,7 @@ public sealed class SimulatedNode
 {
     private readonly EventLoop _loop;
     private readonly string _systemName;
-    private readonly Config _config;
+    private Config _config;
     private Incarnation? _process;
     private int _starts;
     private double _lateness = 1.0 / 32;
@@ -92,6 +92,9 @@ public sealed class SimulatedNode
         IsPowered = false;
         End(Connection.SilencedBy, Disk.OnPowerLost);
     }
+
+    /// <summary>From its next start on, these settings go over those that it has. Its host stays.</summary>
+    internal void Reconfigure(Config over) => _config = over.WithFallback(_config);
 
     /// <summary>
     /// The process leaves in good order, as of <c>SIGTERM</c>: Akka.NET's coordinated shutdown runs in the loop up to the phase in which

@@ -123,6 +123,9 @@ public sealed class Smr : IExtension
     /// <summary>Ends this node's replica of a group, and leaves the proxy; see <see cref="RunningGroup.EndReplica"/>.</summary>
     internal void EndReplica(string group, IReadOnlyList<string> addresses) => Running(group).EndReplica(addresses);
 
+    /// <summary>Tells this node's replica of a group where the members are now.</summary>
+    internal void Relist(GroupSettings settings) => Running(settings.Name).Relist(settings.Members);
+
     internal void StartDeclaredGroups()
     {
         if (!Settings.AutoStart)

@@ -18,7 +18,7 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
-    /// <summary>Begins the replicas that are missing, and ends those of groups that count this node no more.</summary>
+    /// <summary>Begins the replicas that are missing, ends those of groups that count this node no more, and tells the others who has moved.</summary>
     public void Follow(RegionPlan before, RegionPlan plan)
     {
         _leftovers.Follow(plan, Now);
@@ -31,6 +31,8 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
                 TryBegin(group.Number, groups.ForReplica(group, plan), plan);
             else if (isHere && !group.Needs(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isEnlisted))
                 smr.EndReplica(groups.NameOf(group.Number), plan.AddressesOf(group));
+            else if (isHere && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
+                smr.Relist(groups.ForReplica(group, plan));
         }
     }
 

@@ -77,6 +77,9 @@ internal sealed class RunningGroup
         _replica?.Tell(GoAway.Instance, ActorRefs.NoSender);
     }
 
+    /// <summary>Tells this node's replica where the members are now.</summary>
+    public void Relist(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new Relisted(members), ActorRefs.NoSender);
+
     /// <summary>Throws if the group was started here in another way than is asked for now.</summary>
     public void MustFit(GroupSettings settings, Props? stateMachine)
     {

@@ -35,13 +35,21 @@ internal sealed class AddressBook
         _group = settings.Name;
         _own = system.Provider.DefaultAddress;
         _silence = settings.Raft.ElectionTimeoutMax;
-        foreach (var member in settings.Members)
+        Relist(settings.Members);
+    }
+
+    /// <summary>The list, or a newer one than the replica has begun with.</summary>
+    public void Relist(IReadOnlyList<MemberAddress> members)
+    {
+        foreach (var member in members)
         {
             var id = MemberNames.IdOf(member.Name);
             _names[id] = member.Name;
             if (KnownNodes.TryParse(member.Address, out var address))
                 _listed[id] = PlaceAt(address);
         }
+
+        LookElsewhere();
     }
 
     /// <summary>A configuration is in force.</summary>

@@ -14,6 +14,9 @@ internal sealed record GoAway : ILocalMessage
 /// <param name="Settings">Complete and checked.</param>
 internal sealed record ComeBack(GroupSettings Settings) : ILocalMessage;
 
+/// <summary>To a replica: where the members are now, says somebody who knows better than the list that it has begun with.</summary>
+internal sealed record Relisted(IReadOnlyList<MemberAddress> Members) : ILocalMessage;
+
 /// <content>
 /// Replicas that go from node to node. The actor stays, without a life, and sends everybody away who still asks here: Akka.Remote goes on delivering to an
 /// actor that has ended when another one has taken its path.

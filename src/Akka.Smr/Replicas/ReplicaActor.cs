@@ -257,6 +257,9 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ThisActorSystemQuarantinedEvent shutOut:
                 ShutOutBy(shutOut.RemoteAddress);
                 break;
+            case Relisted list:
+                _host.Book.Relist(list.Members);
+                break;
             case GoAway:
                 Depart();
                 break;

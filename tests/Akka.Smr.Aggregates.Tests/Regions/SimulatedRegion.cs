@@ -50,6 +50,8 @@ internal sealed class SimulatedRegion
     public void Start(string node, bool wiped = false)
     {
         var system = _world[node].Restart(wiped);
+        if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
+            Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
         _refs[node] = Smr.Get(system).StartAggregates(Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowOutside(Calls)));
         Action<object> shutOut = _ => _shutOut.Enqueue((node, system));
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(shutOut))), typeof(ThisActorSystemQuarantinedEvent));
@@ -79,6 +81,14 @@ internal sealed class SimulatedRegion
         var running = Refs.Select(static at => at.Node).ToList();
         running.ForEach(Kill);
         running.ForEach(node => Start(node));
+    }
+
+    /// <summary>From their next starts on all nodes are at another port, and their lists say so.</summary>
+    public void MoveTo(int port)
+    {
+        var moved = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.port = {port}\nakka.smr.regions.{Name}.members = {ListAt(port)}");
+        foreach (var node in Nodes)
+            _world[node].Reconfigure(moved);
     }
 
     public bool HasReplica(int group, string node) => Smr.Get(_world[node].System).HasReplica($"{Name}.{group}");
@@ -210,6 +220,8 @@ internal sealed class SimulatedRegion
 
     private string Describe(RegionGroup group) => $"{group.Number} on {string.Join(",", group.Members)} +{group.Joining} -{group.Leaving}: {ReplicasOf(group.Number)}";
 
+    private static string ListAt(int port) => $"""["n1=akka.tcp://sim@n1:{port}", "n2=akka.tcp://sim@n2:{port}", "n3=akka.tcp://sim@n3:{port}"]""";
+
     private Config ConfigurationOf(string node, string more) => ConfigurationFactory.ParseString($$"""
         akka {
           actor.provider = remote
@@ -226,7 +238,7 @@ internal sealed class SimulatedRegion
             node-name = {{node}}
             random-seed = "{{_world.Seed}}"
             regions.{{Name}} {
-              members = ["n1=akka.tcp://sim@n1:2552", "n2=akka.tcp://sim@n2:2552", "n3=akka.tcp://sim@n3:2552"]
+              members = {{ListAt(2552)}}
               shards = 2
               beacon-interval = 1 s
               away-after = 4 s
