@@ -6,6 +6,8 @@ namespace Akka.Smr.Aggregates.Placement;
 /// </summary>
 internal sealed class NextMove
 {
+    private const int FewestToSurviveALoss = 3;
+
     private readonly RegionPlan _plan;
     private readonly Dictionary<string, RegionNode> _nodes;
     private readonly Dictionary<string, Presence> _presence;
@@ -33,6 +35,21 @@ internal sealed class NextMove
         var next = new NextMove(plan, presence);
         return next.Replace() ?? next.Grow() ?? next.Separate() ?? next.Spread();
     }
+
+    /// <summary>
+    /// A member that was dismissed, of a group that has more than it needs: as group 0 has where five nodes have founded it. Null if there is none, or the
+    /// others would lack a majority that answers.
+    /// </summary>
+    public static (RegionGroup Group, string Member)? Spare(RegionPlan plan, Func<RegionNode, Presence> presence) => (
+        from @group in plan.Groups
+        where !@group.IsMoving && @group.Members.Count > Math.Max(plan.Replicas, FewestToSurviveALoss) && CanGoOn(plan, @group, presence)
+        from member in @group.Members
+        where plan.Find(member) is { IsLeaving: true } && CanGoOn(plan, @group with { Members = [.. @group.Members.Where(other => other != member)] }, presence)
+        select ((RegionGroup, string)?)(@group, member)).FirstOrDefault();
+
+    /// <summary>Whether a majority of a group's members answers.</summary>
+    public static bool CanGoOn(RegionPlan plan, RegionGroup group, Func<RegionNode, Presence> presence) =>
+        group.Members.Count(member => plan.Find(member) is { } node && Answers(presence(node))) > group.Members.Count / 2;
 
     /// <summary>
     /// Whether a group can take a member in and let one go, at every step with a majority that answers. While the new one catches up it counts for

@@ -6,6 +6,8 @@ namespace Akka.Smr.Aggregates.Placement;
 /// Keeps a region's plan, as the state machine of the region's own group. It decides what moves, by the rules of <see cref="NextMove"/>, and has each
 /// move made by the member that leads: so a move that was begun goes on after any failure, and none is made twice.
 /// </summary>
+/// <remarks>From version 2 on, moves that can't go on take no room from others, and a member that is dismissed may go with nobody in its place.</remarks>
+[StateMachineVersion(2, Since = 1)]
 internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
 {
     public PlanKeeper()
@@ -72,17 +74,23 @@ internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
         var now = Apply.ClusterTime;
         state = Reshape(state).ForgetUnused();
         while (state is { Terms: { } terms, Plan: { IsFounded: true, IsHeld: false } plan }
-            && plan.Groups.Count(static group => group.IsMoving) < terms.Moves
-            && NextMove.Of(plan, node => state.PresenceOf(node, now)) is { } move)
+            && plan.Groups.Count(group => group.IsMoving && (Apply.Version == 1 || NextMove.CanGoOn(plan, group, Presence))) < terms.Moves)
         {
-            state = Begin(state, move);
+            if (NextMove.Of(plan, Presence) is { } move)
+                state = Begin(state, move);
+            else if (Apply.Version > 1 && NextMove.Spare(plan, Presence) is var (group, member))
+                state = Part(state, group, member);
+            else
+                break;
         }
 
         while (Reshape(state).Next() is { } next)
             state = Carry(state, next);
         return state.Plan is { IsFounded: true, IsHeld: false }
-            ? state with { Plan = Leaderships.Spread(state.Plan, node => state.PresenceOf(node, now), state.Growth?.Loads) }
+            ? state with { Plan = Leaderships.Spread(state.Plan, Presence, state.Growth?.Loads) }
             : state;
+
+        Presence Presence(RegionNode node) => state.PresenceOf(node, now);
     }
 
     private PlanState Begin(PlanState state, Move move)
@@ -117,8 +125,13 @@ internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
         var group = state.Plan.Find(lost.Group);
         if (state.Plan.IsHeld || group is null or { IsMoving: true } or { Members.Count: 1 } || !group.Members.Contains(lost.Node))
             return state;
-        Effects.Run(new SendOff(group.Number, lost.Node, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Leaving = lost.Node }) };
+        return Part(state, group, lost.Node);
+    }
+
+    private PlanState Part(PlanState state, RegionGroup group, string member)
+    {
+        Effects.Run(new SendOff(group.Number, member, state.Plan.AddressesOf(group)));
+        return state with { Plan = state.Plan.With(group with { Leaving = member }) };
     }
 
     /// <summary>
