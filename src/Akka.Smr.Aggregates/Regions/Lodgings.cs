@@ -22,6 +22,7 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
     public void Follow(RegionPlan before, RegionPlan plan)
     {
         _leftovers.Follow(plan, Now);
+        WarnOfListOfOne(before, plan);
         foreach (var given in before.Groups.Where(group => group.IsUnused && plan.Find(group.Number) is null && smr.HasReplica(groups.NameOf(group.Number))))
             smr.EndReplica(groups.NameOf(given.Number), before.AddressesOf(given));
         foreach (var group in plan.Groups)
@@ -60,6 +61,17 @@ internal sealed class Lodgings(Smr smr, RegionSettings settings, RegionGroups gr
     {
         _leftovers.End(isClean, Now);
         Follow(plan, plan);
+    }
+
+    /// <summary>A longer list founds nothing unless all of its first nodes have lost their disks.</summary>
+    private void WarnOfListOfOne(RegionPlan before, RegionPlan plan)
+    {
+        if (settings.Members is [var only] && only.Name == settings.NodeName && before.AddressesOf(0).Count <= 1 && plan.Find(0) is { Members.Count: > 1 } keepers)
+        {
+            smr.System.Log.Warning(
+                "Region {0}: the list of members names this node alone. Started with an empty disk, it would found a second region. List those who keep the plan now: {1}.",
+                settings.Name, string.Join(", ", keepers.Members));
+        }
     }
 
     private void TryBegin(int number, GroupSettings replica, RegionPlan plan)

@@ -115,6 +115,48 @@ public sealed class KeepersWorldTests
         Assert.Equal(1, region.Ask<int>("order", new Add(1)));
     });
 
+    [Fact]
+    public void One_of_five_who_keep_the_plan_can_be_dismissed_with_nobody_in_its_place() => SimulatedWorld.Run(6, world =>
+    {
+        var list = string.Join(", ", Enumerable.Range(1, 5).Select(number => $"\"n{number}=akka.tcp://sim@n{number}:2552\""));
+        var region = new SimulatedRegion(world, nodes: 5, ofSystems: $"akka.smr.regions.orders.members = [{list}]").Begun();
+
+        Assert.Equal(4, Dismiss(region, "n5").Groups[0].Members.Count);
+        Assert.Equal(3, Dismiss(region, "n1").Groups[0].Members.Count);
+
+        region.Order(region => region.Dismiss("n2"));
+        world.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(["n2", "n3", "n4"], region.StatusOf(0, "n3").Members.Select(member => member.Name).Order());
+    });
+
+    [Fact]
+    public void Moves_of_shards_that_are_lost_hold_no_others_up() => SimulatedWorld.Run(7, world =>
+    {
+        var region = Begin(world, nodes: 4, "shards = 8, replicas = 1");
+        region.Until(plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        region.Order(region => region.Dismiss("n4"));
+        region.Kill("n4");
+
+        region.Order(region => region.Dismiss("n2"));
+
+        var plan = region.Until(plan => !plan.Groups.Skip(1).Any(group => group.Members.Contains("n2")), Long);
+        Assert.InRange(plan.Groups.Count(group => group.Leaving == "n4" || group.Members.Contains("n4")), 2, 8);
+    });
+
+    [Fact]
+    public void A_list_of_one_is_warned_of_once_others_keep_the_plan_too() => SimulatedWorld.Run(
+        8,
+        world =>
+        {
+            var region = new SimulatedRegion(world, nodes: 2, ofSystems: """akka.smr.regions.orders.members = ["n1=akka.tcp://sim@n1:2552"]""").Begun();
+
+            region.Until(plan => plan.Groups[0].Members.Count == 2 && !plan.IsMoving, Long);
+            world.RunFor(TimeSpan.FromSeconds(5));
+
+            Assert.Single(world.Trace.Lines, line => line.Contains("would found a second region", StringComparison.Ordinal));
+        },
+        keepsText: true);
+
     private static SimulatedRegion Begin(SimulatedWorld world, int nodes, string more)
     {
         var region = new SimulatedRegion(world, nodes, $"replace-after = 1 h, {more}");
