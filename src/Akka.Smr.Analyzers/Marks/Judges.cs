@@ -14,6 +14,7 @@ internal static class Judges
             marks.Add(mark);
         if (OrderMarks.Of(operation, code) is { } order)
             marks.Add(order);
+        marks.AddRange(DigestedMarks.Of(operation, code));
         if (code.HasCultures && (TextMarks.Of(operation) ?? ComparisonMarks.Of(operation)) is { } text)
             marks.Add(text);
     }

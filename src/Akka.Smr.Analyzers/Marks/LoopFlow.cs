@@ -24,6 +24,7 @@ internal static class LoopFlow
                 IReturnOperation { Kind: OperationKind.YieldReturn } => Ends.Returned,
                 IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsOf(loop, part)) && !IsLookUp(loop, step) => Ends.Used,
                 IInvocationOperation { Instance: { } list } call when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
+                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } told } when Digested.By(told) => Ends.Used,
                 ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } => OfTarget(loop, text, ofList),
                 IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,
                 IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,

@@ -19,6 +19,9 @@ internal sealed class Mark(Rule rule, IOperation value, Fix? fix = null)
     /// <summary>Whether it matters only where a handler itself answers, and not in what it calls.</summary>
     public bool IsOfReply { get; init; }
 
+    /// <summary>Whether it matters only if what is returned goes into the digest as it is.</summary>
+    public bool IsOfBytes { get; init; }
+
     /// <summary>Of the code in which its rule matters, that in which it does.</summary>
     public Roles Only { get; init; } = Roles.All;
 

@@ -79,6 +79,10 @@ internal static class OrderFlow
     {
         switch (call)
         {
+            // The collection itself is for DigestedMarks.
+            case IInvocationOperation digested when Digested.By(digested.TargetMethod):
+                return Unordered.Is(argument.Value.WithoutConversions().Type) ? Ends.None : Ends.Used;
+
             case IInvocationOperation { TargetMethod: { } method } invocation:
                 var home = method.ContainingType;
                 if (home.Is("System.Linq.Enumerable") || home.Is("System.Collections.Immutable.ImmutableExtensions") || (home.IsIn("System.Collections") && home.IsStatic))

@@ -20,13 +20,16 @@ internal static class OrderMarks
         var ends = OrderFlow.Of(operation);
         if ((ends & Ends.Used) != 0)
             return new Mark(Catalogue.Order, operation) { IsDeed = true };
-        if ((ends & Ends.Returned) != 0)
+        if ((ends & Ends.Returned) != 0 && !(isOrigin && IsReturnedAsItIs(operation)))
             return new Mark(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true };
-        return isOrigin && IsInReply(operation) ? new Mark(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true, Only = Roles.Command } : null;
+        return isOrigin && IsInReply(operation) ? new Mark(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true, IsOfBytes = true, Only = Roles.Command } : null;
     }
 
     /// <summary>Whether a method with this operation gives its caller a sequence in an order that is none.</summary>
     public static bool IsReturned(IOperation operation, Code code) => IsOrigin(operation, code) && (OrderFlow.Of(operation) & Ends.Returned) != 0;
+
+    private static bool IsReturnedAsItIs(IOperation collection) =>
+        Unordered.Is(collection.Type) && collection.Parent is IConversionOperation { Type.SpecialType: SpecialType.System_Object, Parent: IReturnOperation };
 
     private static ISymbol? MemberOf(IOperation operation) => operation switch
     {
@@ -45,7 +48,8 @@ internal static class OrderMarks
         Unordered.Is(operation.Type)
         || (operation is IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } && Unordered.Is(dictionary.Type));
 
-    private static bool IsOfState(IOperation operation, Code code) => operation switch
+    /// <summary>Whether a collection may have come to be in another way on each replica.</summary>
+    public static bool IsOfState(IOperation operation, Code code) => operation switch
     {
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } when Unordered.Is(dictionary.Type) => IsOfState(dictionary, code),
         _ when IsScattered(operation.Type) => true,
@@ -56,11 +60,11 @@ internal static class OrderMarks
     };
 
     /// <summary>Whether its order follows from hash codes, which are others in each process.</summary>
-    private static bool IsScattered(ITypeSymbol? type) =>
+    public static bool IsScattered(ITypeSymbol? type) =>
         type.IsIn("System.Collections.Immutable") || type.IsIn("System.Collections.Concurrent") || type.IsIn("System.Collections.Frozen");
 
     /// <summary>Whether it is the message that a handler was given, or a part of it.</summary>
-    private static bool IsOfMessage(IOperation? owner, Code code)
+    public static bool IsOfMessage(IOperation? owner, Code code)
     {
         for (; owner is not null; owner = (owner as IMemberReferenceOperation)?.Instance)
         {

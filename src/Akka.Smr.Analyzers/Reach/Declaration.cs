@@ -17,6 +17,9 @@ internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
 
     public ITypeSymbol? Message => message;
 
+    /// <inheritdoc cref="Step.ReturnsState" />
+    public bool ReturnsState { get; private init; }
+
     /// <summary>
     /// The declaration that a lambda or a method's name stands in, or null. What is kept in a local or a field, returned, or given to
     /// the base class may be declared there: it counts as a command's.
@@ -46,6 +49,9 @@ internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
             _ => Roles.Command,
         };
         var message = role is Roles.Command or Roles.Query ? method.TypeArguments.FirstOrDefault() : null;
-        return new Declaration(role, message is null ? method.Name : $"{method.Name}<{message.Name}>", message);
+        return new Declaration(role, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
+        {
+            ReturnsState = method is { Name: "Event" or "Upgrade", ContainingType.Name: "Aggregate" },
+        };
     }
 }

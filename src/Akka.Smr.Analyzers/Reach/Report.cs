@@ -32,7 +32,7 @@ internal sealed class Report
 
     private static bool Matters(Mark mark, Step step)
     {
-        if (!mark.Rule.MattersIn(step.Role) || (mark.Only & step.Role) == 0 || (mark.IsOfReply && !step.IsHandler))
+        if (!mark.Rule.MattersIn(step.Role) || (mark.Only & step.Role) == 0 || (mark.IsOfReply && !step.IsHandler) || (mark.IsOfBytes && step.ReturnsState))
             return false;
         if (mark.IsDeed)
             return true;

@@ -20,4 +20,7 @@ internal sealed class Step(ISymbol symbol, Roles role, Way way)
 
     /// <summary>Whether it is what the state machine declares, so that what it returns is the answer.</summary>
     public bool IsHandler { get; init; }
+
+    /// <summary>Whether what it returns is the next state of an aggregate, which may hold any collection.</summary>
+    public bool ReturnsState { get; init; }
 }

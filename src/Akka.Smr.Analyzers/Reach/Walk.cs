@@ -84,12 +84,12 @@ internal sealed class Walk
         {
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
-            _handlers.Add(new Step(target, declaration.Role, new Way(null, declaration.Name)) { Lambda = lambda, IsHandler = true });
+            _handlers.Add(new Step(target, declaration.Role, new Way(null, declaration.Name)) { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
             return null;
         }
 
         // A static field is made once in each process, whoever asks for it first.
         var role = target is IMethodSymbol ? step.Role : Roles.Construction;
-        return new Step(target, role, lambda is null ? step.Way.To(target.Spell()) : step.Way) { Lambda = lambda };
+        return new Step(target, role, lambda is null ? step.Way.To(target.Spell()) : step.Way) { Lambda = lambda, IsHandler = Digested.IsReply(call.At) };
     }
 }
