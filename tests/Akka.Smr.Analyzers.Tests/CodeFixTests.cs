@@ -65,6 +65,35 @@ public sealed class CodeFixTests
         Assert.Equal(after.ReplaceLineEndings("\n"), await Mended.By(new UserProject(("Machine.cs", before)), "Machine.cs"));
     }
 
+    /// <summary>An aggregate that rests loses the comparers in its state, and does so at other times on each replica.</summary>
+    [Theory]
+    [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet<string>.Empty")]
+    [InlineData("IImmutableSet<string>", "ImmutableSortedSet.Create(\"a\")")]
+    [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet.Create<string>(StringComparer.CurrentCulture)")]
+    [InlineData("SortedDictionary<string, int>", "new SortedDictionary<string, int>()")]
+    [InlineData("ImmutableList<ImmutableSortedDictionary<string, int>>", "[ImmutableSortedDictionary<string, int>.Empty]")]
+    public async Task The_state_of_an_aggregate_is_given_no_comparer(string type, string value)
+    {
+        var project = Club(type, value);
+        var marks = await project.Marks();
+        Assert.Equal(["SMR0012", "SMR0012"], marks.Select(mark => mark.Id));
+        Assert.All(marks, mark => Assert.Contains("keep a list that the handler sorts", mark.GetMessage(null), StringComparison.Ordinal));
+        Assert.Equal(project.Files[0].Text, await Mended.By(project, "Club.cs"));
+    }
+
+    [Theory]
+    [InlineData("ImmutableList<string>", "[.. \"a b\".Split(' ').Order()]", "[.. \"a b\".Split(' ').Order(StringComparer.Ordinal)]")]
+    [InlineData("IReadOnlyList<string>", "ImmutableSortedSet<string>.Empty.ToList()", "ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).ToList()")]
+    public async Task What_an_aggregate_only_sorts_with_is_mended(string type, string before, string after) =>
+        Assert.Equal(Club(type, after).Files[0].Text, await Mended.By(Club(type, before), "Club.cs"));
+
+    [Fact]
+    public async Task A_state_machine_beside_an_aggregate_is_mended()
+    {
+        var project = new UserProject(Club("SortedSet<string>", "null!").Files[0], Handler.Of("return new SortedSet<string>();").Files[0]).Compiles();
+        Assert.Contains("new SortedSet<string>(StringComparer.Ordinal)", await Mended.By(project, "Machine.cs"), StringComparison.Ordinal);
+    }
+
     /// <summary>Outside of a command's handler there is no chance to draw from, and outside of the state machine no <c>Apply</c>.</summary>
     [Fact]
     public async Task What_is_not_there_is_not_offered()
@@ -96,4 +125,18 @@ public sealed class CodeFixTests
         Assert.Equal(5, (await project.Marks()).Length);
         Assert.Equal(project.Files[0].Text, await Mended.By(project, "Machine.cs"));
     }
+
+    /// <summary>An aggregate that begins with a value, and makes it again on an event.</summary>
+    private static UserProject Club(string type, string value) => new UserProject(("Club.cs", $$"""
+        using System.Collections.Immutable;
+        using Akka.Smr.Aggregates;
+
+        public sealed record ClubState({{type}} Names);
+
+        public sealed class Club : Aggregate<ClubState>
+        {
+            public Club()
+                : base(new ClubState({{value}})) => Event<int>((_, _) => new ClubState({{value}}));
+        }
+        """)).Compiles();
 }

@@ -8,10 +8,11 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Reach;
 
 /// <summary>Decides which marks matter where they were found, and puts them into words, once for each place.</summary>
-internal sealed class Report
+internal sealed class Report(AggregateStates states)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
+    private const string NoComparer = "an aggregate's state loses its comparers, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MostCharacters = 40;
 
     private readonly HashSet<(SyntaxNode, Rule)> _places = [];
@@ -26,8 +27,10 @@ internal sealed class Report
     {
         if (!Matters(mark, step) || !_places.Add((mark.Value.Syntax, mark.Rule)))
             return;
-        var properties = mark.Fix is { } fix && CanHave(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
-        _diagnostics.Add(Diagnostic.Create(mark.Rule.Descriptor, PlaceOf(mark.Value), properties, NameOf(mark.Value), mark.Rule.AdviceFor(step.Role), step.Way));
+        var losesComparer = mark.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine) && states.Hold(mark.Value);
+        var advice = losesComparer ? NoComparer : mark.Rule.AdviceFor(step.Role);
+        var properties = mark.Fix is { } fix && !losesComparer && CanHave(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
+        _diagnostics.Add(Diagnostic.Create(mark.Rule.Descriptor, PlaceOf(mark.Value), properties, NameOf(mark.Value), advice, step.Way));
     }
 
     private static bool Matters(Mark mark, Step step)

@@ -18,12 +18,13 @@ internal sealed class Walk
     private readonly Dictionary<ISymbol, Function> _functions = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<Roles, HashSet<ISymbol>> _visited = [];
     private readonly List<Step> _handlers = [];
-    private readonly Report _report = new();
+    private readonly Report _report;
 
     private Walk(Code code)
     {
         _code = code;
         _implementations = new Implementations(code);
+        _report = new Report(new AggregateStates(_implementations.Types));
     }
 
     /// <summary>All that is to be said of a project, by file.</summary>
