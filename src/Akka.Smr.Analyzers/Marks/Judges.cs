@@ -12,6 +12,8 @@ internal static class Judges
     {
         if ((ApiMarks.Of(operation) ?? ChanceMarks.Of(operation) ?? StaticMarks.Of(operation) ?? HashCodeMarks.Of(operation) ?? TimeZoneMarks.Of(operation)) is { } mark)
             marks.Add(mark);
+        if (TurnMarks.Of(operation) is { } turn)
+            marks.Add(turn);
         if (OrderMarks.Of(operation, code) is { } order)
             marks.Add(order);
         marks.AddRange(DigestedMarks.Of(operation, code));

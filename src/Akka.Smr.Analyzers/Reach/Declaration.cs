@@ -28,6 +28,9 @@ internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
     {
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
+            // What makes the version before is a construction, with handlers of its own.
+            if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade", ContainingType.Name: "Aggregate" } } })
+                return null;
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method } && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
                 return Of(method);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
@@ -46,12 +49,13 @@ internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
             "Query" => Roles.Query,
             "Snapshot" => Roles.Snapshot,
             "Digest" => Roles.Digest,
+            "Upgrade" when method.ContainingType.Name == "Aggregate" => Roles.Upgrade,
             _ => Roles.Command,
         };
         var message = role is Roles.Command or Roles.Query ? method.TypeArguments.FirstOrDefault() : null;
         return new Declaration(role, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
         {
-            ReturnsState = method is { Name: "Event" or "Upgrade", ContainingType.Name: "Aggregate" },
+            ReturnsState = method is { Name: "Event", ContainingType.Name: "Aggregate" },
         };
     }
 }

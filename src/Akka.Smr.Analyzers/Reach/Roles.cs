@@ -21,6 +21,9 @@ internal enum Roles
     /// <summary>To make the state before the first command.</summary>
     Construction = 16,
 
-    Handlers = Command | Query | Snapshot | Digest,
+    /// <summary>To bring an aggregate's state into a new version, whenever a replica first needs it.</summary>
+    Upgrade = 32,
+
+    Handlers = Command | Query | Snapshot | Digest | Upgrade,
     All = Handlers | Construction,
 }

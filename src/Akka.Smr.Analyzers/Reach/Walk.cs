@@ -10,8 +10,8 @@ namespace Akka.Smr.Analyzers.Reach;
 /// </summary>
 internal sealed class Walk
 {
-    /// <summary>What several of them run is reported for the first.</summary>
-    private static readonly Roles[] HandlersInOrder = [Roles.Command, Roles.Query, Roles.Digest, Roles.Snapshot];
+    /// <summary>What several of them run is reported for the first. An upgrade must not be told to use <c>Apply</c>.</summary>
+    private static readonly Roles[] HandlersInOrder = [Roles.Upgrade, Roles.Command, Roles.Query, Roles.Digest, Roles.Snapshot];
 
     private readonly Code _code;
     private readonly Implementations _implementations;

@@ -48,6 +48,9 @@ internal static class Catalogue
     private static readonly DiagnosticDescriptor TimeZoneDescriptor = new(
         "SMR0013", "A state machine uses local time", "'{0}' depends on the time zone of the node: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
+    private static readonly DiagnosticDescriptor TurnDescriptor = new(
+        "SMR0014", "An aggregate's upgrade uses what belongs to a command", "'{0}' belongs to a command, and each replica may upgrade in another one, in a query or in a snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
+
     public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime to measure", Roles.All);
 
     public static readonly Rule Chance = new(ChanceDescriptor, "draw from Apply.Random in a command", Roles.All);
@@ -66,7 +69,7 @@ internal static class Catalogue
 
     public static readonly Rule HashCode = new(HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", Roles.All);
 
-    public static readonly Rule Order = new(OrderDescriptor, "sort it first, or keep a sorted collection or a list", Roles.Command | Roles.Query | Roles.Digest);
+    public static readonly Rule Order = new(OrderDescriptor, "sort it first, or keep a sorted collection or a list", Roles.Command | Roles.Query | Roles.Digest | Roles.Upgrade);
 
     public static readonly Rule Text = new(TextDescriptor, "pass CultureInfo.InvariantCulture", Roles.Handlers);
 
@@ -74,9 +77,11 @@ internal static class Catalogue
 
     public static readonly Rule TimeZone = new(TimeZoneDescriptor, "keep to UTC", Roles.All);
 
+    public static readonly Rule Turn = new(TurnDescriptor, Rule.InUpgrade, Roles.Upgrade);
+
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [
         ClockDescriptor, ChanceDescriptor, NewGuidDescriptor, BesideDescriptor, ActorsDescriptor, OutsideDescriptor, EnvironmentDescriptor,
-        StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, TextDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
+        StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, TextDescriptor, ComparisonDescriptor, TimeZoneDescriptor, TurnDescriptor,
     ];
 }

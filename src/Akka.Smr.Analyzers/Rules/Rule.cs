@@ -9,6 +9,7 @@ namespace Akka.Smr.Analyzers.Rules;
 /// <param name="roles">The code in which it matters.</param>
 internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, Roles roles)
 {
+    public const string InUpgrade = "make the new state of the old one alone, and leave the rest to a command";
     private const string Begin = "begin with a fixed value, and let a command set it";
 
     public DiagnosticDescriptor Descriptor => descriptor;
@@ -16,6 +17,11 @@ internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, Roles
     /// <summary>Whether it matters in code of this role.</summary>
     public bool MattersIn(Roles role) => (roles & role) != 0;
 
-    /// <summary>What to do instead. Before the first command there is nothing replicated to draw from.</summary>
-    public string AdviceFor(Roles role) => role == Roles.Construction && this != Catalogue.Comparison ? Begin : advice;
+    /// <summary>What to do instead. Before the first command there is nothing replicated to draw from, and neither is there in an upgrade.</summary>
+    public string AdviceFor(Roles role) => role switch
+    {
+        Roles.Construction when this != Catalogue.Comparison => Begin,
+        Roles.Upgrade when advice.Contains("Apply.") || advice.Contains("Effects.") => InUpgrade,
+        _ => advice,
+    };
 }
