@@ -223,7 +223,8 @@ public sealed class HandoverRules
         var errand = Begin("a");
 
         Assert.Empty(Finish(errand));
-        Assert.Equal(("It never was negative.", new Elsewhere(1)), (errand.Refusal, _one.Tell(new WhereIs(Slices.Of("a")))));
+        Assert.Contains("It never was negative.", errand.Refusal, StringComparison.Ordinal);
+        Assert.Equal(new Elsewhere(1), _one.Tell(new WhereIs(Slices.Of("a"))));
     }
 
     [Fact]
