@@ -80,7 +80,7 @@ public sealed class ErasingWorldTests
 
             bool HasChanged()
             {
-                if (disk.IsWriting || StoredOn(world) is var now && now.SequenceEqual(seen))
+                if (StoredOn(world) is var now && now.SequenceEqual(seen))
                     return false;
                 seen = now;
                 return true;
