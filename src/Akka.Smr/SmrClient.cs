@@ -251,7 +251,7 @@ public sealed partial class SmrClient
         return Administer<bool>(new ChangeMembership(step, name, address), cancellationToken);
     }
 
-    private TaskCaller<T> NewCaller<T>(CancellationToken cancellationToken)
+    internal TaskCaller<T> NewCaller<T>(CancellationToken cancellationToken)
     {
         var caller = new TaskCaller<T>(Continuations.In(System));
         caller.StopWaitingWith(cancellationToken, _termination);

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Clients;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Util;
@@ -33,7 +34,8 @@ internal sealed class ShardsOfRegion
     {
         try
         {
-            var answer = await _keepers.Query<PlanNews>(new GetPlan(known.Version), ReadConsistency.Local).ConfigureAwait(false);
+            var question = new SmrQuery(new GetPlan(known.Version), ReadConsistency.Local);
+            var answer = await PlanRequest.Ask<PlanNews>(_keepers, question, Handling.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
                 return (plan, Meet(plan, known));
             if (answer.IsDone)

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Placement;
@@ -16,6 +17,7 @@ internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
         Command<Enlist>((state, node) => Enlist(state, node));
         Query<GetPlan>(static (state, question) => News(state, question.Known));
         Query<ShowPlan>(static (state, _) => state.Plan);
+        Query<ReadPlan>(static (state, question) => PackedPlan.PageOf(state.Plan, question));
         Command<BroughtIn>((state, done) => Answer(BroughtIn(state, done)));
         Command<SentOff>((state, done) => Answer(SentOff(state, done)));
         Command<EffectGivenUp>((state, failed) => Answer(failed.Message is CarrySlices call ? CarryAgain(state, call.What.Number) : GivenUp(state, failed.Message)));

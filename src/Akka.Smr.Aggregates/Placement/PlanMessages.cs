@@ -43,3 +43,14 @@ internal sealed record PlanNews(RegionPlan? Plan) : IRegionMessage;
 
 /// <summary>An operator asks for the plan, whatever he knows.</summary>
 internal sealed record ShowPlan : IRegionMessage;
+
+/// <summary>Asks for a part of a plan that is too large for one reply. The answer is a <see cref="PlanPage"/>.</summary>
+/// <param name="Offset">Where it begins, in the bytes of a <see cref="PackedPlan"/>.</param>
+/// <param name="MostBytes">How long it may be.</param>
+internal sealed record ReadPlan(int Offset, int MostBytes) : IRegionMessage;
+
+/// <summary>A part of the plan as it is now.</summary>
+/// <param name="Stamp">Pages fit together if they have the same.</param>
+/// <param name="Length">Of all pages together.</param>
+/// <param name="Bytes">Of this one.</param>
+internal sealed record PlanPage(long Stamp, int Length, byte[] Bytes) : IRegionMessage;

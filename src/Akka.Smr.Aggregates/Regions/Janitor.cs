@@ -77,7 +77,7 @@ internal sealed class Janitor(RegionGroups groups, RegionPlan plan, int shard) :
         {
             _roll = null;
             var question = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
-            groups.Proxy(0, plan.AddressesOf(0)).Tell(new ClientRequest(question, Handling.Query, new Listener(Self, question)), ActorRefs.NoSender);
+            PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), question, Handling.Query, new Listener(Self, question));
         }
         else if (roll.IsOver)
         {

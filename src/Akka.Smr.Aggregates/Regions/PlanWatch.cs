@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Groups;
@@ -19,6 +20,7 @@ internal sealed class PlanWatch
     private readonly RegionSettings _settings;
     private readonly IActorRef _region;
     private readonly IActorRef _keepers;
+    private readonly ILoggingAdapter _log;
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayKeep;
@@ -27,9 +29,13 @@ internal sealed class PlanWatch
     public PlanWatch(IActorContext context, SteadyTimers timers, RegionSettings settings, IActorRef keepers, bool hasAggregates)
     {
         (_timers, _settings, _region, _keepers, _hasAggregates) = (timers, settings, context.Self, keepers, hasAggregates);
+        _log = context.System.Log;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         _mayKeep = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
+
+    /// <summary>Why there is a newer plan that this node does not have; null if none is known of.</summary>
+    public string? Trouble { get; private set; }
 
     /// <summary>Asks what is new.</summary>
     public void Look(RegionPlan plan)
@@ -52,13 +58,14 @@ internal sealed class PlanWatch
             return;
         _isHurrying = true;
         var question = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
-        _keepers.Tell(new ClientRequest(question, Handling.Query, new Listener(_region, question)), ActorRefs.NoSender);
+        PlanRequest.Send(_keepers, question, Handling.Query, new Listener(_region, question));
     }
 
     /// <summary>Takes an answer in. Returns the plan, if it is a newer one.</summary>
     public RegionPlan? Hear(Told told, RegionPlan plan)
     {
         var news = told.Result is { IsDone: true, Value: PlanNews { Plan: { } found } } && found.Version > plan.Version ? found : null;
+        NoteTrouble(told.Result);
         if (told.About is SmrQuery)
             _isHurrying = false;
         else if (told.About is GetStatus)
@@ -66,6 +73,18 @@ internal sealed class PlanWatch
         else if (told.About is Enlist || !_hasAggregates)
             LookLater(news ?? plan);
         return news;
+    }
+
+    private void NoteTrouble(in SmrResult<object?> result)
+    {
+        if (result.Value is PlanNews)
+            Trouble = null;
+        if (!PlanRequest.IsUnreadable(result))
+            return;
+        var isNew = Trouble is null;
+        Trouble = $"The plan of the region \"{_settings.Name}\" does not reach this node, which asks again. The answer was: {result.Detail}";
+        if (isNew)
+            _log.Warning("{0}", Trouble);
     }
 
     /// <summary>Only a group that is founded can take anybody in. Those who have founded it keep the plan from then on; it does not know the others, who stand ready as well.</summary>
@@ -94,7 +113,7 @@ internal sealed class PlanWatch
     private void Ask(object message, Handling handling)
     {
         var asked = handling == Handling.Query ? new SmrQuery(message, ReadConsistency.Local) : message;
-        _keepers.Tell(new ClientRequest(asked, handling, new Listener(_region, message)), ActorRefs.NoSender);
+        PlanRequest.Send(_keepers, asked, handling, new Listener(_region, message));
     }
 
     private void LookLater(RegionPlan plan)

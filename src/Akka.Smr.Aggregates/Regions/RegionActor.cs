@@ -169,7 +169,7 @@ internal sealed class RegionActor : UntypedActor
             ? $"The aggregate is on its way to another shard of the region \"{_settings.Name}\", and has not arrived. See that both shards, and group 0, have a majority of their members."
             : $"The region \"{_settings.Name}\" has not begun, as far as this node knows: {Plan.Nodes.Count} of {_settings.FoundingNodes} nodes have come. See that all of them run, and reach each other.";
         foreach (var letter in _waiting.Take(letter => letter.Until <= now))
-            Refuse(letter, SmrRejection.Unavailable, why);
+            Refuse(letter, SmrRejection.Unavailable, _watch.Trouble ?? why);
         _armedFor = null;
         Arm();
     }

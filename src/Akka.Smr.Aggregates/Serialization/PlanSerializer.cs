@@ -30,6 +30,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["get-1"] = typeof(GetPlan),
         ["show-1"] = typeof(ShowPlan),
         ["news-1"] = typeof(PlanNews),
+        ["read-plan-1"] = typeof(ReadPlan),
+        ["page-1"] = typeof(PlanPage),
         ["plan-1"] = typeof(RegionPlan),
         ["state-1"] = typeof(PlanState),
         ["carry-1"] = typeof(CarrySlices),
@@ -54,7 +56,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
 
-    private static readonly JsonSerializerOptions Form = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitWhatIsEmpty } } };
+    public static JsonSerializerOptions Form { get; } = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitWhatIsEmpty } } };
 
     /// <inheritdoc />
     public override int Identifier => 4111;

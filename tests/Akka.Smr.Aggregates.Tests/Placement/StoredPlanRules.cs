@@ -58,6 +58,8 @@ public sealed class StoredPlanRules
         ("show-1", "{}", new ShowPlan()),
         ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanNews(Plan)),
         ("news-1", """{"Plan":null}""", new PlanNews(null)),
+        ("read-plan-1", """{"Offset":8,"MostBytes":16}""", new ReadPlan(8, 16)),
+        ("page-1", """{"Stamp":-5,"Length":9,"Bytes":"AQ=="}""", new PlanPage(-5, 9, [1])),
         ("plan-1", PlanJson, Plan),
         ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{TermsJson}}}""", new PlanState(Plan, Terms)),
         ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""", new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),

@@ -75,6 +75,18 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     }
 
     [Fact]
+    public async Task A_reader_finds_the_shards_of_a_plan_that_is_too_large_for_one_reply()
+    {
+        await using var nodes = new RegionNodes(founders: 1, more: "group.max-command-bytes = 2 KiB").StartFounders();
+        using var materializer = nodes.System("n1").Materializer();
+        await nodes.Ask<int>("n1", "one", new Add(1));
+
+        var read = await Smr.Get(nodes.System("n1")).AggregateEvents(RegionNodes.Region).RunWith(Sink.First<RegionEvent>(), materializer).WaitAsync(RegionNodes.Patience);
+
+        Assert.Equal("one", read.Happened.AggregateId);
+    }
+
+    [Fact]
     public void The_places_of_an_event_count_those_that_were_passed_over_and_are_no_part_of_it()
     {
         var weaver = new FeedWeaver(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");

@@ -1,0 +1,72 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>A plan that is too large for one reply, which here is small.</summary>
+public sealed class LargePlanWorldTests
+{
+    private const string Small = "group.max-command-bytes = 2 KiB";
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public void It_reaches_nodes_and_proxies() => SimulatedWorld.Run(1, world =>
+    {
+        var region = Begin(world, Small);
+        region.StartProxy("n4");
+
+        Assert.Equal((1, 2), (region.Ask<int>("a", new Add(1), "n1"), region.Ask<int>("a", new Add(2), "n4")));
+    });
+
+    [Fact]
+    public void An_operator_sees_what_was_ordered_and_what_has_moved_is_erased() => SimulatedWorld.Run(2, world =>
+    {
+        var region = Begin(world, Small);
+        Assert.True(Done(world, region.Operator("n2").Hold()).IsHeld);
+        region.Start("n4");
+        world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Contains("smr:orders.1:n1", world["n1"].Disk.PersistenceIds);
+
+        Assert.Equal("n4", Done(world, region.Operator("n2").Move(1, "n1", "n4")).Groups[1].Joining);
+
+        world.RunUntil(() => !world["n1"].Disk.PersistenceIds.Contains("smr:orders.1:n1"), Long);
+        Assert.All(Done(world, region.Operator("n4").Plan()).Nodes, node => Assert.True(node.HeardAt > TimeSpan.Zero));
+    });
+
+    [Fact]
+    public void A_region_that_has_split_past_the_limit_comes_back_from_a_restart() => SimulatedWorld.Run(3, world =>
+    {
+        var region = Begin(world, "group.max-command-bytes = 3 KiB");
+        Assert.Equal(1, region.Ask<int>("a", new Add(1)));
+        Assert.True(world.RunUntil(InOneReply(world), Long).IsDone);
+        for (var shard = 1; world.RunUntil(InOneReply(world), Long).IsDone; shard++)
+        {
+            Done(world, region.Operator("n1").Split(shard));
+            region.Until(plan => !plan.IsMoving, Long);
+        }
+
+        region.RestartAll();
+        world.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(2, region.Ask<int>("a", new Add(2)));
+    });
+
+    private static SimulatedRegion Begin(SimulatedWorld world, string more)
+    {
+        var region = new SimulatedRegion(world, nodes: 4, more);
+        foreach (var node in region.Nodes.Take(3))
+            region.Start(node);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        return region;
+    }
+
+    private static Task<SmrResult<RegionPlan>> InOneReply(SimulatedWorld world) => Smr.Get(world["n1"].System).Client("orders.0").Query<RegionPlan>(new ShowPlan());
+
+    private static RegionPlan Done(SimulatedWorld world, Task<SmrResult<RegionPlan>> call)
+    {
+        var answer = world.RunUntil(call, Long);
+        Assert.True(answer.IsDone, answer.Detail);
+        return answer.Value!;
+    }
+}

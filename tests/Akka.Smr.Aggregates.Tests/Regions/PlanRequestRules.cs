@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Clients;
+using Akka.Smr.Raft.Log;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>How a plan is read in pages, from keepers that are played here.</summary>
+public sealed class PlanRequestRules
+{
+    private static readonly SmrResult<object?> TooLarge = Results.Unknown(UnknownReason.UnreadableReply, "Too large.");
+
+    [Theory]
+    [InlineData(10, 10, 100)]
+    [InlineData(1000, 1024, 3000)]
+    [InlineData(1000, 1024, 92_000)]
+    public void A_plan_arrives_as_it_is(int nodes, int shards, int mostBytes)
+    {
+        var plan = PlanOf(nodes, shards);
+
+        Assert.Equal(Json(plan), Json(Ask(new ShowPlan(), Pages(_ => plan, mostBytes)).Value));
+    }
+
+    [Fact]
+    public void Pages_of_two_versions_are_not_mixed()
+    {
+        var (before, after) = (PlanOf(10, 10), PlanOf(9, 12) with { Version = 8 });
+
+        Assert.Equal(Json(after), Json(Ask(new ShowPlan(), Pages(page => page < 4 ? before : after)).Value));
+    }
+
+    [Fact]
+    public void Beacons_make_nobody_begin_anew()
+    {
+        var plan = PlanOf(30, 10);
+
+        var read = Ask(new ShowPlan(), Pages(page => plan with { Nodes = [.. plan.Nodes.Select(node => node with { HeardAt = new TimeSpan(page * 0x0101010101010101) })] }));
+
+        Assert.All(Assert.IsType<RegionPlan>(read.Value).Nodes, node => Assert.Equal(0, node.HeardAt.Ticks % 0x0101010101010101));
+    }
+
+    [Fact]
+    public void A_plan_that_never_rests_is_given_up() =>
+        Assert.EndsWith("it changes faster than they are read.", Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(6, true)]
+    [InlineData(7, false)]
+    public void Only_a_newer_plan_is_news(long known, bool isNews) =>
+        Assert.Equal(isNews, Assert.IsType<PlanNews>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
+
+    [Fact]
+    public void An_order_that_an_older_version_has_done_is_not_told_as_rejected()
+    {
+        var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), Handling.Command);
+
+        Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (answer.Outcome, answer.Unknown));
+        Assert.Equal("Too large. Nor could the plan be read in pages: a member of group 0 is of an older version, which has none.", answer.Detail);
+    }
+
+    [Fact]
+    public void Pages_that_make_no_sense_throw_nothing() =>
+        Assert.Equal(UnknownReason.UnreadableReply, Ask(new ShowPlan(), _ => Results.Done(new PlanPage(1, 3, [1, 2, 3]), EntryId.Zero)).Unknown);
+
+    private static RegionPlan PlanOf(int nodes, int shards)
+    {
+        string[] names = [.. Enumerable.Range(0, nodes).Select(number => $"orders-{number}.orders.production.svc.cluster.local")];
+        return new RegionPlan
+        {
+            Version = 7,
+            FoundedWith = 2,
+            Nodes = [.. names.Select((name, place) => new RegionNode(name, $"akka.tcp://shop@{name}:4051", "a") { HeardAt = TimeSpan.FromSeconds(place) })],
+            Groups = [.. Enumerable.Range(0, shards + 1).Select(number => new RegionGroup(number, [.. Enumerable.Range(1, 7).Select(place => names[((number * place * 31) + place) % nodes])]))],
+            Slices = [.. Enumerable.Range(0, Slices.Count).Select(slice => 1 + (slice % shards))],
+        };
+    }
+
+    private static string Json(object? plan) => JsonSerializer.Serialize(Assert.IsType<RegionPlan>(plan), PlanSerializer.Form);
+
+    /// <summary>Answers with the plan as it is after so many pages.</summary>
+    private static Func<ReadPlan, SmrResult<object?>> Pages(Func<int, RegionPlan> planAfter, int mostBytes = 100)
+    {
+        var pages = 0;
+        return read => read.MostBytes > mostBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
+    }
+
+    private static SmrResult<object?> Ask(object message, Func<ReadPlan, SmrResult<object?>> pages, Handling handling = Handling.Query)
+    {
+        var (keepers, asker) = (new Keepers(), new Asker());
+        PlanRequest.Send(keepers, message, handling, asker);
+        while (keepers.Requests.TryDequeue(out var request))
+            request.Caller.Answer(((request.Message as SmrQuery)?.Message ?? request.Message) is ReadPlan read ? pages(read) : TooLarge);
+        return Assert.Single(asker.Answers);
+    }
+
+    private sealed class Asker : Caller
+    {
+        public List<SmrResult<object?>> Answers { get; } = [];
+
+        public override void Answer(in SmrResult<object?> result) => Answers.Add(result);
+    }
+
+    private sealed class Keepers : MinimalActorRef
+    {
+        public Queue<ClientRequest> Requests { get; } = [];
+
+        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems) / "keepers";
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        protected override void TellInternal(object message, IActorRef sender) => Requests.Enqueue((ClientRequest)message);
+    }
+}
