@@ -52,6 +52,17 @@ public sealed class LargePlanWorldTests
         Assert.Equal(2, region.Ask<int>("a", new Add(2)));
     });
 
+    [Fact]
+    public void An_order_that_fails_with_a_long_sentence_is_not_told_as_done() => SimulatedWorld.Run(4, world =>
+    {
+        var region = Begin(world, "group.max-command-bytes = 512 B");
+
+        var answer = world.RunUntil(region.Operator("n1").Move(1, new string('x', 300), "n2"), Long);
+
+        Assert.Equal(SmrOutcome.Failed, answer.Outcome);
+        Assert.StartsWith("A member can't move from xxx", answer.Detail, StringComparison.Ordinal);
+    });
+
     private static SimulatedRegion Begin(SimulatedWorld world, string more)
     {
         var region = new SimulatedRegion(world, nodes: 4, more);

@@ -25,7 +25,12 @@ internal sealed class AnswerDesk(ReplicaHost host)
     public void Add(Waiter waiter, in Outcome outcome, bool isPremature = false)
     {
         var (kind, payload) = (outcome.Kind, outcome.Payload);
-        if (payload.Length > host.Settings.MaxCommandBytes)
+        if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.Failed)
+        {
+            // It had no effect, and must not be told as done: its sentence is cut.
+            payload = payload[..host.Settings.MaxCommandBytes];
+        }
+        else if (payload.Length > host.Settings.MaxCommandBytes)
         {
             kind = ReplyKind.ReplyTooLarge;
             payload = Encoding.UTF8.GetBytes($"It was done, but its reply has {payload.Length} bytes, and {host.Settings.MaxCommandBytes} are the most; see max-command-bytes.");
