@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -34,7 +35,12 @@ public static class AkkaSmrAggregatesHostingExtensions
         configure?.Invoke(options);
         Prepare(builder, region, options);
         return builder.StartActors((system, registry, resolver) =>
-            registry.Register<TAggregate>(Smr.Get(system).StartAggregates(region, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver))));
+        {
+            var smr = Smr.Get(system);
+            var settings = RegionSettings.Create(region, system.Settings.Config);
+            SharedStorage.Place((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
+            registry.Register<TAggregate>(smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
+        });
     }
 
     /// <summary>Gives a node without aggregates the ref of a region, registered under <typeparamref name="TKey"/> in the <see cref="ActorRegistry"/>.</summary>

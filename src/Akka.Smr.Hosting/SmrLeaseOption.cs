@@ -4,6 +4,7 @@ using Akka.Hosting.Coordination;
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Hosting.Defaults;
+using Akka.Smr.Hosting.Starting;
 
 namespace Akka.Smr.Hosting;
 
@@ -52,6 +53,9 @@ public sealed class SmrLeaseOption : LeaseOptionBase
         builder.AddHocon(
             new ReplicatedActorOptions { Members = Members, DataFolder = DataFolder, InMemory = InMemory }.ToConfig(SmrLeaseExtensions.Group), HoconAddMode.Prepend);
         builder.AddHocon(SmrLease.DefaultConfiguration, HoconAddMode.Append);
+
+        if (DataFolder is not null)
+            builder.WithExtension<LeaseStorage>();
 
         // A member serves the others, whether it ever wants a lease itself or not.
         builder.WithExtension<CoordinationProvider>();

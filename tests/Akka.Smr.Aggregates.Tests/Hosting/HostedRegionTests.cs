@@ -35,6 +35,28 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_folder_counts_under_any_storage_name()
+    {
+        var first = await StartNode();
+        Assert.Equal(1, await Tell(first, 1));
+        await first.StopAsync();
+
+        Assert.Equal(2, await Tell(await StartNode("akka.smr.region.group.storage-name = shared"), 2));
+    }
+
+    [Fact]
+    public async Task A_storage_with_another_folder_keeps_it()
+    {
+        var host = await StartNode($"""
+            akka.smr.region.group.storage-name = shared
+            akka.persistence.log.folder = "{_folder.Replace('\\', '/')}/other"
+            """);
+
+        Assert.Equal(1, await Tell(host, 1));
+        Assert.Equal([Path.Combine(_folder, "other")], Directory.GetFileSystemEntries(_folder));
+    }
+
+    [Fact]
     public async Task The_shop_of_the_manual_sells()
     {
         var host = await Start(_ports[0], akka => HostedShop.Configure(akka, Members, _folder));
@@ -59,13 +81,13 @@ public sealed class HostedRegionTests : IAsyncLifetime
     private static Task<int> Tell(IHost host, int number) =>
         host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(new ShardingEnvelope("order-1", new Add(number)), RegionNodes.Patience);
 
-    private Task<IHost> StartNode() => Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
+    private Task<IHost> StartNode(string hocon = "") => Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
     {
         options.Members = Members;
         options.DataFolder = _folder;
         options.Shards = 2;
         options.RequestTimeout = TimeSpan.FromSeconds(20);
-    }));
+    }).AddHocon(hocon, HoconAddMode.Prepend));
 
     private async Task<IHost> Start(int port, Action<AkkaConfigurationBuilder> configure)
     {

@@ -23,6 +23,16 @@ internal static class PluginInstances
     /// <summary>The same settings with the instances' ids. Throws <see cref="ConfigurationException"/> if they are not fit for a replica.</summary>
     public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
     {
+        // What the user has written under the instance's own id goes over the plugin's: it is judged like that.
+        var own = Declare(system, settings);
+        JournalGuard.Check(system.Settings.Config, own);
+        StoredBytes.Check(system, own.JournalPluginId);
+        return own;
+    }
+
+    /// <summary>The same settings with the instances' ids. Their sections are in the configuration then, and nothing has been started.</summary>
+    public static GroupSettings Declare(ExtendedActorSystem system, GroupSettings settings)
+    {
         // No name of a group has a tilde, and a dot would begin a section inside another group's.
         var name = (settings.StorageName.Length > 0 ? settings.StorageName : settings.Name).Replace('.', '~');
         var config = system.Settings.Config;
@@ -32,12 +42,7 @@ internal static class PluginInstances
         // Each layer of a configuration makes it slower to read, and a thousand groups may share one instance.
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
             system.Settings.InjectTopLevelFallback(BesideReplicas(system, journalId, journal).WithFallback(snapshots));
-
-        // What the user has written under the instance's own id goes over the plugin's: it is judged like that.
-        var own = settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
-        JournalGuard.Check(system.Settings.Config, own);
-        StoredBytes.Check(system, journalId);
-        return own;
+        return settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
     }
 
     /// <summary>

@@ -1,0 +1,97 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Coordination;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Coordination.Leases;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests;
+
+/// <summary>A DataFolder together with a storage-name, which is set after the call.</summary>
+public sealed class SharedStorageTests
+{
+    private const string Shared = "akka.smr.group.storage-name = shared\n";
+
+    [Fact]
+    public async Task The_folder_counts_under_any_storage_name()
+    {
+        await using var hosts = new TestHosts(1);
+        Assert.Equal(9.5m, await DepositOnce(hosts, hosts.FolderOf(0), ""));
+
+        Assert.Equal(19m, await DepositOnce(hosts, hosts.FolderOf(0), Shared));
+    }
+
+    [Fact]
+    public async Task Data_in_the_common_folder_is_not_left_behind()
+    {
+        await using var hosts = new TestHosts(1);
+        var hocon = Shared + Folder("log", hosts.FolderOf(1));
+        Assert.Equal(9.5m, await DepositOnce(hosts, hosts.FolderOf(1), hocon));
+
+        Assert.Equal(19m, await DepositOnce(hosts, hosts.FolderOf(0), hocon));
+    }
+
+    [Fact]
+    public async Task A_storage_that_names_the_folder_leaves_the_common_one_to_others()
+    {
+        await using var hosts = new TestHosts(1);
+        Assert.Equal(9.5m, await DepositOnce(hosts, hosts.FolderOf(0), ""));
+        var own = Folder("smr.shared.journal", hosts.FolderOf(0)) + Folder("smr.shared.snapshot-store", hosts.FolderOf(0));
+
+        Assert.Equal(19m, await DepositOnce(hosts, hosts.FolderOf(0), Shared + Folder("log", hosts.FolderOf(1)) + own));
+    }
+
+    [Fact]
+    public async Task A_second_folder_for_one_storage_is_warned_of()
+    {
+        await using var hosts = new TestHosts(1);
+        var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        await hosts.Start(0, akka => Accounts(akka, hosts, hosts.FolderOf(0), Shared + "akka.loglevel = WARNING")
+            .StartActors((system, _) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Ear(warned))), typeof(Warning)))
+            .WithReplicatedActor<SharedStorageTests>(
+                "others", (_, _, resolver) => resolver.Props<Account>(), new ReplicatedActorOptions { Members = hosts.Members, DataFolder = hosts.FolderOf(1) }));
+
+        Assert.Contains($"is kept in {hosts.FolderOf(0)}", await warned.Task.WaitAsync(Patience.Long), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Leases_and_an_actor_share_a_storage_in_their_folder()
+    {
+        await using var hosts = new TestHosts(1);
+        var host = await hosts.Start(0, akka => Accounts(akka, hosts, hosts.FolderOf(0), Shared)
+            .WithSmrLease(options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
+
+        await host.UntilReady();
+        Assert.True(await LeaseProvider.Get(host.System()).GetLease("any", SmrLease.ConfigPath, "owner").Acquire().WaitAsync(Patience.Long));
+        Assert.Single(Directory.GetFiles(hosts.FolderOf(0), "events.db"));
+    }
+
+    private static string Folder(string section, string folder) => $"akka.persistence.{section}.folder = \"{folder.Replace('\\', '/')}\"\n";
+
+    private static AkkaConfigurationBuilder Accounts(AkkaConfigurationBuilder akka, TestHosts hosts, string folder, string hocon) => akka
+        .WithClustering()
+        .WithReplicatedActor<Account>("accounts", options => (options.Members, options.DataFolder) = (hosts.Members, folder))
+        .AddHocon(hocon, HoconAddMode.Prepend);
+
+    /// <summary>Starts a node, pays in, and stops it. Returns the balance.</summary>
+    private static async Task<decimal> DepositOnce(TestHosts hosts, string folder, string hocon)
+    {
+        var host = await hosts.Start(0, akka => Accounts(akka, hosts, folder, hocon));
+        await host.UntilReady();
+        var balance = await host.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+        await host.StopAsync();
+        return balance.Value;
+    }
+
+    private sealed class Ear(TaskCompletionSource<string> warned) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if ($"{((Warning)message).Message}" is var said && said.StartsWith("The DataFolder of \"others\"", StringComparison.Ordinal))
+                warned.TrySetResult(said);
+        }
+    }
+}
