@@ -59,7 +59,11 @@ internal sealed class Rounds(RaftState state, Followers followers, ClusterClock 
             if (follower.IsSelf)
                 continue;
             follower.CommitSent = LogIndex.Min(state.Commit, follower.Match);
-            state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)) { Sleep = true });
+
+            // A voter that was held for gone may hear this, and can't tell from its commit index that it is behind. It gets a plain
+            // heartbeat, which wakes it if it sleeps: when no other follows it asks for votes, and so wakes the leader.
+            var sleep = SleepRule.LacksNothing(state, follower);
+            state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)) { Sleep = sleep });
         }
     }
 

@@ -23,14 +23,17 @@ internal static class SleepRule
         return true;
     }
 
+    /// <summary>A witness that votes has no more of the log than it takes to commit; it needs no more to sleep (§11.7.2).</summary>
+    public static bool LacksNothing(RaftState state, Progress follower) =>
+        follower.Match == state.Log.Last.Index || follower.Member is { IsWitness: true, IsVoter: true };
+
     /// <summary>A voter that is gone asks for votes when it is back, and so wakes everybody. A learner never does: it is waited for.</summary>
     private static bool IsGone(RaftState state, Progress follower) =>
         follower.Member.IsVoter && follower.Transfer is null && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
 
-    /// <summary>A witness that votes has no more of the log than it takes to commit; it needs no more to sleep (§11.7.2).</summary>
     private static bool IsAtRest(RaftState state, Progress follower, long round) =>
         follower.MaySleep
         && follower.AckedRound == round
         && follower.Transfer is null
-        && (follower.Match == state.Log.Last.Index || follower.Member is { IsWitness: true, IsVoter: true });
+        && LacksNothing(state, follower);
 }

@@ -246,6 +246,26 @@ public sealed class SleepRules
         Assert.Equal(group[1].Identity, group[3].Replica.Leader);
     }
 
+    /// <summary>Seed 3011733: the leader spoke of the commit index only as far as this voter had the log, and so it seemed to have all.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_that_is_behind_and_hears_only_the_last_word_before_the_sleep_catches_up(bool hasSlept)
+    {
+        var group = hasSlept ? Asleep(3) : TestGroup.Led(3, Sleepy);
+        group.Isolate(group[3]);
+        group.Propose(group[1], "a");
+        group.RunUntil(() => group[1].Replica.IsAsleep);
+        Assert.Empty(group[3].Commands);
+
+        group.Heal();
+        group.Receive(group[1].Said.Last(envelope => envelope.To == group[3].Identity));
+        group.Run(2 * Sleepy.ElectionTimeoutMax);
+
+        Assert.Equal(["a"], group[3].Commands);
+        FallAsleep(group);
+    }
+
     [Fact]
     public void A_learner_never_asks_for_votes_and_so_it_is_waited_for()
     {
