@@ -23,6 +23,7 @@ public sealed class SimulatedGroup
             replay-filter.mode = fail
             circuit-breaker { max-failures = 3, call-timeout = 3 s, reset-timeout = 1 s }
           }
+          persistence.snapshot-store-plugin-fallback.circuit-breaker.reset-timeout = 1 s
         }
         """);
 

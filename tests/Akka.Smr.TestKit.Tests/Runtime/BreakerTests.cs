@@ -1,0 +1,36 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Smr.TestKit.Tests.Runtime;
+
+/// <summary>No life of a replica begins without its snapshot store, which keeps the high-water mark. Akka's own circuit breaker shuts that for a minute (seed 301064).</summary>
+public sealed class BreakerTests
+{
+    private const int FailuresThatOpen = 5;
+
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_snapshot_store_that_is_well_again_is_used_again_after_a_second(bool isAsSimulated)
+    {
+        var world = new SimulatedWorld(1);
+        var node = world.AddNode("n1", isAsSimulated ? SimulatedGroup.NodeSettings : SmrDefaults.Config);
+        var store = Persistence.Persistence.Instance.Apply(node.Start()).SnapshotStoreFor("");
+        object Load() => world.RunUntil(store.Ask<object>(new LoadSnapshot("mark", SnapshotSelectionCriteria.Latest, long.MaxValue)), Second);
+
+        for (var i = 0; i < FailuresThatOpen; i++)
+        {
+            node.Disk.FailNextRead();
+            Assert.IsType<LoadSnapshotFailed>(Load());
+        }
+
+        // The disk is well now, and the breaker open.
+        Assert.IsType<LoadSnapshotFailed>(Load());
+        world.RunFor(1.1 * Second);
+
+        Assert.IsType<LoadSnapshotResult>(Load());
+    }
+}
