@@ -14,6 +14,9 @@ internal sealed class LeaderFinder
     private string? _lastConfirmed;
     private int _hops;
 
+    // Since the suspect was silent.
+    private int _askedInstead;
+
     /// <param name="listed">The static list.</param>
     /// <param name="own">This node's address, if it has a replica.</param>
     public LeaderFinder(IEnumerable<string> listed, string? own = null)
@@ -98,14 +101,16 @@ internal sealed class LeaderFinder
             return;
         IsConfirmed = false;
         MoveOn();
-        _suspect = Target == address ? null : address;
+        (_suspect, _askedInstead) = (Target == address ? null : address, 1);
     }
 
     private void MoveOn()
     {
         // Whoever is asked again in his turn is no longer suspected. A named one that is no candidate hands over to the first.
         Target = _candidates.Count == 0 ? Target : _candidates[(PositionOf(Target) + 1) % _candidates.Count];
-        if (Target == _suspect)
+
+        // One that is no candidate has no turn: it is believed in again when all others have had theirs.
+        if (Target == _suspect || ++_askedInstead > _candidates.Count)
             _suspect = null;
     }
 

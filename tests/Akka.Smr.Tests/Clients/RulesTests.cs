@@ -108,6 +108,20 @@ public sealed class RulesTests
     }
 
     [Fact]
+    public void A_leader_that_is_on_no_list_and_was_silent_once_is_asked_again_after_all_others()
+    {
+        var finder = new LeaderFinder(["a", "b", "c"]);
+        finder.NotLeading("a", hint: "leader");
+        finder.Silent("leader");
+
+        var asked = new List<string>();
+        for (; asked.Count < 10 && finder.Target != "leader"; finder.NotLeading(finder.Target!, hint: "leader"))
+            asked.Add(finder.Target!);
+
+        Assert.Equal(["a", "b", "c", "a"], asked);
+    }
+
+    [Fact]
     public void Candidates_are_tried_in_turn()
     {
         var finder = new LeaderFinder(["b", "a", "b"], own: "a");
