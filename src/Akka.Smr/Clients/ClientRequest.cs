@@ -14,7 +14,7 @@ internal sealed record ClientRequest(object Message, Handling Intent, Caller Cal
 /// </summary>
 internal sealed record RepeatableCommand(object Message);
 
-/// <summary>To a proxy of a group without a static list: these nodes of the cluster may know of it. Heeded while no leader is known.</summary>
+/// <summary>To a proxy of a group without a static list: these nodes of the cluster may know of it. Heeded while no leader is known, and no member is here.</summary>
 internal sealed record NodesKnown(IReadOnlyList<string> Addresses) : ILocalMessage;
 
 /// <summary>To a proxy: this node's replica has come, or is gone.</summary>

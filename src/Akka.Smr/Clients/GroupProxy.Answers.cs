@@ -168,6 +168,8 @@ internal sealed partial class GroupProxy
             return;
         if (description.Addresses.Count > 0 || description.Leader is not null)
             _finder.Learn(description.Addresses, description.Leader);
+        if (Sender.Equals(_localReplica))
+            AskNodes(description.Addresses);
         AskWhoHasMovedLater(Now);
         if (description.MaxPayloadBytes > 0)
             _maxPayloadBytes = Math.Min(_settings.MaxCommandBytes, description.MaxPayloadBytes);

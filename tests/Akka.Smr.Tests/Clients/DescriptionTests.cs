@@ -29,6 +29,25 @@ public sealed class DescriptionTests : ProxyTest
         ExpectMsg(new Total(2));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_nodes_of_the_cluster_are_asked_unless_this_one_is_a_member(bool isMember)
+    {
+        var local = Replica("local");
+        local.DescribesGroup = false;
+        local.Addresses = isMember ? [((ExtendedActorSystem)Sys).Provider.DefaultAddress.ToString()] : [];
+        var proxy = ProxyBeside(local, Group with { RetryInterval = TimeSpan.FromSeconds(1) });
+
+        proxy.Tell(new Akka.Smr.Clients.NodesKnown([_n1.Address]));
+        local.Describe(proxy);
+        proxy.Tell(new Add(1), TestActor);
+        local.Refuse(local.Commands(), RefusalReason.NotLeader);
+
+        Assert.NotEmpty((isMember ? local : _n1).Commands());
+        Assert.Equal(isMember, _n1.Descriptions == 0);
+    }
+
     [Fact]
     [Hazard(22)]
     public void What_nobody_could_describe_in_time_is_refused_with_the_reason_and_who_is_known_stays_known()
