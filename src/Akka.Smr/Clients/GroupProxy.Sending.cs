@@ -35,6 +35,8 @@ internal sealed partial class GroupProxy
             // Those who wait for a session have their own time; another opening follows while there are any.
             if (request == _opening)
                 _opening = null;
+            else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
+                request.Fault = _opening?.Fault ?? request.Fault;
             Finish(request, ReplyRule.TimedOut(request, _finder.IsConfirmed, _leaderName, _settings.RetryInterval));
         }
 
