@@ -150,14 +150,23 @@ internal sealed class SnapshotFolder
     {
         if (numbers.Count == 0 || _disk.Files(folder).Count == 0)
             return;
-        _flushed.Remove(folder);
-        foreach (var number in numbers)
-            _disk.Delete(FileOf(folder, number));
-        Flush(folder);
+        // The highest goes when the others are gone for good. Else a crash makes an older one the latest, whose events may be deleted.
+        numbers.Sort();
+        if (numbers.Count > 1)
+            DeleteForGood(folder, numbers[..^1]);
+        DeleteForGood(folder, numbers[^1..]);
         if (_disk.Files(folder).Count > 0)
             return;
         _flushed.Remove(folder);
         _disk.DeleteFolder(folder);
+    }
+
+    private void DeleteForGood(string folder, List<long> numbers)
+    {
+        _flushed.Remove(folder);
+        foreach (var number in numbers)
+            _disk.Delete(FileOf(folder, number));
+        Flush(folder);
     }
 
     private void Flush(string folder)

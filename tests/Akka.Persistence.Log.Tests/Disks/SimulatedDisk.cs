@@ -45,11 +45,11 @@ internal sealed class SimulatedDisk : IDisk
         return disk;
     }
 
-    /// <summary>The disk as the next start finds it.</summary>
+    /// <summary>The disk as the next start finds it. By chance it has some of what was not flushed, deletions included.</summary>
     public SimulatedDisk AfterPowerCut(Random? chance, int faultAt = 0, Fault fault = Fault.PowerCut)
     {
         var next = new SimulatedDisk { Folder = Folder, FaultAt = faultAt, Fault = fault };
-        foreach (var (name, file) in _flushedNames)
+        foreach (var (name, file) in _flushedNames.Where(named => _names.ContainsKey(named.Key) || chance?.Next(2) != 0))
             next._names[name] = next._flushedNames[name] = file.AfterPowerCut(chance);
         return next;
     }
