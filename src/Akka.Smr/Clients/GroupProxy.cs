@@ -285,18 +285,17 @@ internal sealed partial class GroupProxy : UntypedActor
 
         if (handling == Handling.Query)
             request.Kind = RequestKind.Query;
-        if (!TryEncode(request, addressed?.For(handling) ?? message))
+        if (!TryEncode(request, addressed?.For(handling) ?? message, type))
             return;
         if (request.Kind == RequestKind.CallersSession)
             WrapInCallersSession(request);
         LaneOf(request).Enqueue(request);
     }
 
-    private bool TryEncode(PendingRequest request, object message)
+    private bool TryEncode(PendingRequest request, object message, Type type)
     {
         // Every version that has parts of state machines reads the second form, whether the log shows it or not.
         var form = request.Message is IAddressed ? PayloadForm.Second : _form;
-        var type = ((request.Message as IAddressed)?.Message ?? message).GetType();
         byte[] bytes;
         try
         {
