@@ -150,7 +150,6 @@ internal sealed partial class PlanKeeper : StateMachineActor<PlanState>
         };
         if (state.Plan.Find(number) is not { } group || (call is BringIn ? group.Joining : group.Leaving) != node)
             return state;
-        Effects.Run(new SendOff(number, node, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Joining = null, Leaving = node }) };
+        return Part(state, group with { Joining = null }, node);
     }
 }
