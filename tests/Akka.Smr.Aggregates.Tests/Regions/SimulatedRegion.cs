@@ -223,32 +223,20 @@ internal sealed class SimulatedRegion
     private static string ListAt(int port) => $"""["n1=akka.tcp://sim@n1:{port}", "n2=akka.tcp://sim@n2:{port}", "n3=akka.tcp://sim@n3:{port}"]""";
 
     private Config ConfigurationOf(string node, string more) => ConfigurationFactory.ParseString($$"""
-        akka {
-          actor.provider = remote
-          remote {
-            retry-gate-closed-for = 500 ms
-            use-passive-connections = off
-            transport-failure-detector { heartbeat-interval = 2 s, acceptable-heartbeat-pause = 10 s }
-          }
-          persistence.journal.simulated {
-            replay-filter.mode = fail
-            circuit-breaker { max-failures = 3, call-timeout = 3 s, reset-timeout = 1 s }
-          }
-          smr {
-            node-name = {{node}}
-            random-seed = "{{_world.Seed}}"
-            regions.{{Name}} {
-              members = {{ListAt(2552)}}
-              shards = 2
-              beacon-interval = 1 s
-              away-after = 4 s
-              replace-after = 15 s
-              erase-after = 2 s
-              {{more}}
-            }
+        akka.smr {
+          node-name = {{node}}
+          random-seed = "{{_world.Seed}}"
+          regions.{{Name}} {
+            members = {{ListAt(2552)}}
+            shards = 2
+            beacon-interval = 1 s
+            away-after = 4 s
+            replace-after = 15 s
+            erase-after = 2 s
+            {{more}}
           }
         }
-        """);
+        """).WithFallback(SimulatedGroup.NodeSettings);
 
     private sealed class SlowOutside(List<EffectCall> calls) : UntypedActor
     {
