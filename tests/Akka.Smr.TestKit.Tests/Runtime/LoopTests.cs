@@ -169,6 +169,23 @@ public class LoopTests
     }
 
     [Fact]
+    public void What_a_timer_of_the_shutdown_throws_ends_the_run()
+    {
+        var world = new SimulatedWorld(1);
+        var node = world.AddNode("n1");
+        var system = node.Start();
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "throws later", () =>
+        {
+            system.Scheduler.Advanced.ScheduleOnce(Second, () => throw new InvalidDataException("of the timer"));
+            return new TaskCompletionSource<Done>().Task;
+        });
+
+        var ended = Assert.Throws<SimulationException>(() => world.RunUntil(node.Leave(), TimeSpan.FromMinutes(1)));
+
+        Assert.IsType<InvalidDataException>(ended.InnerException);
+    }
+
+    [Fact]
     public void A_node_of_the_plugin_that_is_held_up_while_it_leaves_sets_no_real_timer()
     {
         var world = new SimulatedWorld(1);
