@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Configuration;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Handovers;
 using Akka.Smr.StateMachines;
+using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
@@ -21,6 +24,22 @@ public sealed class MistakeTests(OneSystem one)
         Assert.StartsWith("Room.Guests.Names loses its comparer", lost.Message, StringComparison.Ordinal);
         Assert.Empty(new LoneShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.Pitfalls);
     }
+
+    [Fact]
+    public void A_node_warns_once_for_all_its_shards_and_starts() => SimulatedWorld.Run(
+        1,
+        world =>
+        {
+            var config = ConfigurationFactory.ParseString("""akka.smr { node-name = n1, regions.rooms { members = ["n1=akka.tcp://sim@n1:2552"], shards = 4 } }""");
+            var smr = Smr.Get(world.AddNode("n1", config.WithFallback(SimulatedGroup.NodeSettings)).Start());
+            var rooms = smr.StartAggregates("rooms", Props.Create(() => new Party(true)));
+
+            for (var room = 0; room < 20; room++)
+                Assert.Equal(1, world.RunUntil(rooms.Ask<int>(new ShardingEnvelope($"{room}", new Count(1))), TimeSpan.FromMinutes(1)));
+
+            Assert.Single(world.Trace.Lines, line => line.Contains("loses its comparer", StringComparison.Ordinal));
+        },
+        keepsText: true);
 
     [Fact]
     public void An_upgrade_from_another_type_than_the_old_state_is_named() =>
@@ -60,8 +79,13 @@ public sealed class MistakeTests(OneSystem one)
         }
     }
 
-    internal sealed class Party(bool ignoresCase) : Aggregate<Room>(new Room(
-        new Guests(ImmutableSortedSet.Create<string>(ignoresCase ? StringComparer.OrdinalIgnoreCase : null), ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1));
+    internal sealed class Party : Aggregate<Room>
+    {
+        public Party(bool ignoresCase)
+            : base(new Room(
+                new Guests(ImmutableSortedSet.Create<string>(ignoresCase ? StringComparer.OrdinalIgnoreCase : null), ImmutableDictionary.Create<string, int>(StringComparer.Ordinal)), 1)) =>
+            Query<Count>((state, _) => state.Size);
+    }
 
     [StateMachineVersion(3)]
     internal sealed class Mistaken : Aggregate<CountV2>

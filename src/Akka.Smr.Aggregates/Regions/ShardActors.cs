@@ -10,7 +10,11 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? Effects)
 {
     /// <summary>For a user's aggregate.</summary>
-    public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings) => new(
-        (number, plan) => ShardMachine.Props(aggregate, new ShardOptions { MostAwake = settings.AwakeAggregates, Number = number, FirstShards = plan.FirstShards }),
-        effects is null ? null : ShardMachine.Effects(effects));
+    public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
+    {
+        var shared = new ShardOptions { MostAwake = settings.AwakeAggregates };
+        return new ShardActors(
+            (number, plan) => ShardMachine.Props(aggregate, shared with { Number = number, FirstShards = plan.FirstShards }),
+            effects is null ? null : ShardMachine.Effects(effects));
+    }
 }

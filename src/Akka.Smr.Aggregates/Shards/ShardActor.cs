@@ -39,7 +39,7 @@ internal sealed partial class ShardActor : StateMachineBase
         aggregate.Turn.Serve(Definition, Apply, Effects);
         var codec = new LifeCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
         Pitfalls = [.. Definitions.Pitfalls.Of(_definition, FirstStateReadBack(codec))];
-        foreach (var pitfall in Pitfalls)
+        foreach (var pitfall in Pitfalls.Where(pitfall => options.WarnedOf.TryAdd(pitfall, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, pitfall);
         next.Store = _store = new AggregateStore(codec, options.MostAwake, WarnOfNotRested);
         _slices = new SliceKeeper(Definition, Apply, _store, codec, options);

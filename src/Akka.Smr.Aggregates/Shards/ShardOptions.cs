@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>What a shard's state machine is told beside its aggregate.</summary>
@@ -11,4 +13,7 @@ internal sealed record ShardOptions
 
     /// <summary>With how many shards its region was founded. That says which slices it begins with: none, if it came later.</summary>
     public int FirstShards { get; init; } = 1;
+
+    /// <summary>The <see cref="Definitions.Pitfalls"/> that were warned of. The shards of a region on one node share it, so that each is told once.</summary>
+    public ConcurrentDictionary<string, bool> WarnedOf { get; init; } = new(StringComparer.Ordinal);
 }
