@@ -13,7 +13,7 @@ namespace Akka.Smr.Replicas;
 /// Sees to what is on the state machine's agenda, while this replica leads: says when time has come for a timer, has calls made, and tells what is
 /// to be told. All replicas have the agenda, and only the leader acts on it, from the moment on that its machine has applied everything from before.
 /// </summary>
-internal sealed class AgendaKeeper(ReplicaLife life)
+internal sealed class AgendaKeeper(IReplicaIncarnation life, IActorRef machine)
 {
     private readonly ReplicaHost _host = life.Host;
     private ReadOnlyMemory<long> _due;
@@ -29,7 +29,7 @@ internal sealed class AgendaKeeper(ReplicaLife life)
     private TimeSpan Patience => 4 * _host.Settings.Raft.HeartbeatInterval;
 
     /// <summary>The leader is ready: what is on the agenda is its business now.</summary>
-    public void TakeOver() => life.Machine.Tell(DescribeAgenda.Instance, _host.Me);
+    public void TakeOver() => machine.Tell(DescribeAgenda.Instance, _host.Me);
 
     /// <summary>Another member leads, or nobody.</summary>
     public void LetGo()
@@ -48,7 +48,7 @@ internal sealed class AgendaKeeper(ReplicaLife life)
     public void Release(IActorRef asker)
     {
         _askers.Add(asker);
-        life.Step(Input.Proposed(new[] { new Proposal(life.Requests.NextNumber(), EntryKind.RestorePart, RestorePart.ReleaseAgenda) }));
+        life.Step(Input.Proposed(new[] { new Proposal(life.NextNumber(), EntryKind.RestorePart, RestorePart.ReleaseAgenda) }));
     }
 
     private void Answer(AdministrationDone answer)
@@ -106,7 +106,7 @@ internal sealed class AgendaKeeper(ReplicaLife life)
     {
         var proposals = new Proposal[timers];
         for (var i = 0; i < timers; i++)
-            proposals[i] = new Proposal(life.Requests.NextNumber(), EntryKind.TimeDue, ReadOnlyMemory<byte>.Empty);
+            proposals[i] = new Proposal(life.NextNumber(), EntryKind.TimeDue, ReadOnlyMemory<byte>.Empty);
         var before = life.Core.LastEntry;
         life.Step(Input.Proposed(proposals));
         if (life.Core.LastEntry == before)

@@ -4,12 +4,13 @@ using Akka.Smr.Backups;
 using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.Replicas;
 
 /// <summary>Gives backups of the group, part by part, from what is on this replica's disk and in its log. The group goes on meanwhile.</summary>
-internal sealed class BackupDesk(ReplicaLife life)
+internal sealed class BackupDesk(IReplicaIncarnation life, IActorRef store, ReplicaSnapshots snapshots, QueryDesk queries)
 {
     private const int MostEntries = 4096;
 
@@ -26,13 +27,13 @@ internal sealed class BackupDesk(ReplicaLife life)
         else if (BackupPlace.TryDecode(question.Place) is not { } place)
             Refuse("The place in the backup makes no sense.");
         else if (place.Piece >= 0)
-            _host.Context.ActorBeside(Piece.Props(life.Store, place, _host.Sender, _host.Me, _host.Address));
+            _host.Context.ActorBeside(Piece.Props(store, place, _host.Sender, _host.Me, _host.Address));
         else
             GiveEntries(place);
     }
 
     /// <summary>What was acknowledged to anybody before the backup was asked for belongs to it, also if this replica lags.</summary>
-    private void BeginWhenCurrent(IActorRef asker) => life.Requests.Queries.WhenCurrent(index =>
+    private void BeginWhenCurrent(IActorRef asker) => queries.WhenCurrent(index =>
     {
         if (index is { } last)
             Begin(asker, last);
@@ -42,7 +43,7 @@ internal sealed class BackupDesk(ReplicaLife life)
 
     private void Begin(IActorRef asker, LogIndex last)
     {
-        if (life.Snapshots.Present is not { } snapshot)
+        if (snapshots.Present is not { } snapshot)
         {
             asker.Tell(new AdministrationDone(false, false, "This replica is no member of the group yet.", null), _host.Me);
             return;

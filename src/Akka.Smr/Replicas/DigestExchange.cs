@@ -8,7 +8,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Members tell each other the digests of their states. Whoever differs is named everywhere; whoever is it, by the word of a majority, serves nobody any more.</summary>
-internal sealed class DigestExchange(ReplicaLife life)
+internal sealed class DigestExchange(IReplicaIncarnation life)
 {
     private readonly ReplicaHost _host = life.Host;
 

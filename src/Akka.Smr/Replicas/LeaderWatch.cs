@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas;
 /// waiting for the election timeout would be in vain; but connections also break between the living, so a moment is given for the leader
 /// to be heard again.
 /// </summary>
-internal sealed class LeaderWatch(ReplicaLife life)
+internal sealed class LeaderWatch(IReplicaIncarnation life)
 {
     private readonly ReplicaHost _host = life.Host;
     private TimeSpan _hintDueAt;

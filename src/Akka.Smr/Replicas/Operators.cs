@@ -7,7 +7,7 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Who waits for a change or a transfer of leadership, and what they are told. A node that is about to leave is one of them.</summary>
-internal sealed class Operators(ReplicaLife life)
+internal sealed class Operators(IReplicaIncarnation life)
 {
     private const int MaxLogLines = 1000;
     private const string WhereToLook = "Look at the group's status: its members, and who leads, say whether it was done.";
@@ -20,7 +20,7 @@ internal sealed class Operators(ReplicaLife life)
     /// <summary>Somebody waits for what the core is asked next; returns the number for it.</summary>
     public long Await(IActorRef asker)
     {
-        var number = life.Requests.NextNumber();
+        var number = life.NextNumber();
         _askers.Add(number, asker);
         return number;
     }
@@ -46,7 +46,9 @@ internal sealed class Operators(ReplicaLife life)
     }
 
     /// <summary>The core says how it ended.</summary>
-    public void Answer(in Effect effect)
+    /// <param name="effect">The outcome of a change or a transfer.</param>
+    /// <param name="isCorrecting">Whether the leader's own change is in progress. It ends soon, so a refused change may be retried.</param>
+    public void Answer(in Effect effect, bool isCorrecting)
     {
         if (!_askers.Remove(effect.Waiter, out var asker))
             return;
@@ -67,7 +69,7 @@ internal sealed class Operators(ReplicaLife life)
             ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
             {
                 TryAgain = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted
-                    || (effect.Reason == RefusalReason.ChangeInProgress && life.MemberChanges.IsCorrecting),
+                    || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
             ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was given up: {WhyAbandoned(effect)}", leader),
             ChangeOutcome.Unknown => new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {WhereToLook}", leader),

@@ -6,6 +6,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;
@@ -16,7 +17,7 @@ namespace Akka.Smr.Replicas;
 /// The feed of one life: between the state machine, which has it, and <see cref="FeedActor"/>, which stores and serves it and is there once the group
 /// has published something, or somebody asks. The leader has it trimmed.
 /// </summary>
-internal sealed class ReplicaFeed(ReplicaLife life, string name)
+internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, RequestDesk requests, ReplicaSnapshots snapshots)
 {
     // Schedulers take no wait of more than some weeks.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
@@ -79,7 +80,7 @@ internal sealed class ReplicaFeed(ReplicaLife life, string name)
     public void ChunksStored(ChunksStored stored)
     {
         if (stored.Failure is { } failure)
-            life.Snapshots.Failed(new Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
+            snapshots.Failed(new Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
         else
             life.Step(Input.SnapshotTaken(stored.Snapshot));
     }
@@ -126,7 +127,7 @@ internal sealed class ReplicaFeed(ReplicaLife life, string name)
     private void Propose(FeedOrder order)
     {
         var command = UserPayload.Encode(_host.Context.System.Serialization, order, PayloadUse.Request, _host.Answers.Form);
-        life.Requests.Gate.Add(new Proposal(life.Requests.NextNumber(), EntryKind.Command, command));
-        life.Requests.FlushLater();
+        requests.Gate.Add(new Proposal(life.NextNumber(), EntryKind.Command, command));
+        requests.FlushLater();
     }
 }

@@ -3,14 +3,12 @@ using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
-using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Replicas.Residents;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
@@ -27,11 +25,13 @@ namespace Akka.Smr.Replicas;
 /// <see cref="Agenda"/> what the state machine wants to happen later; <see cref="Versions"/> which version of it is in force; <see cref="Past"/>;
 /// <see cref="Feed"/> what the state machine tells others; <see cref="Backups"/>, and <see cref="Restoring"/> from them.
 /// <c>ReplicaLife.Roles.cs</c> says which message goes to which of them.
+/// The parts see this object only as an <see cref="IReplicaIncarnation"/>; the constructor passes each the other parts that it uses.
 /// </remarks>
-internal sealed partial class ReplicaLife
+internal sealed partial class ReplicaLife : IReplicaIncarnation
 {
     private readonly Action<object> _unheard;
     private readonly Action<ReplicaFault, string, bool> _end;
+    private readonly WaiterTable _waiters = new();
     private IReadOnlyList<HandledType> _handled = [];
     private Identity _lastLeader;
     private (HaltReason Reason, string Detail)? _halted;
@@ -54,8 +54,6 @@ internal sealed partial class ReplicaLife
         Core = core;
         Self = beginning.Self;
         Journal = beginning.Journal;
-        Recorder = beginning.Recorder;
-        Residents = beginning.Residents;
         OtherGroups = otherGroups;
         Store = host.Context.Watch(host.Context.ActorBeside(SnapshotsActor.Props(host.Settings, beginning.Group, Self), $"{ReplicaActor.StoreName}-{number}"));
         if (!IsWitness)
@@ -64,22 +62,22 @@ internal sealed partial class ReplicaLife
             Machine.Tell(new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
         }
 
-        Requests = new RequestDesk(this);
-        Writer = new JournalWriter(this);
-        Snapshots = new ReplicaSnapshots(this, beginning.State.Snapshot);
-        Standing = new Standing(this, beginning);
-        MemberChanges = new MemberChanges(this);
-        Operators = new Operators(this);
+        Versions = new VersionKeeper(this);
+        Requests = new RequestDesk(this, Machine, _waiters, Versions);
         LeaderWatch = new LeaderWatch(this);
+        Standing = new Standing(this, beginning, otherGroups, LeaderWatch);
+        Snapshots = new ReplicaSnapshots(this, beginning.State.Snapshot, Store, Machine, beginning.Recorder, Standing, Requests.Queries);
+        Writer = new JournalWriter(this, beginning.Recorder, Snapshots, beginning.Residents);
+        Operators = new Operators(this);
+        MemberChanges = new MemberChanges(this, Operators, Standing);
         Sleep = new SleepKeeper(this);
         Digests = new DigestExchange(this);
-        Agenda = new AgendaKeeper(this);
+        Agenda = new AgendaKeeper(this, Machine);
         host.Health.MissingEvents = 0;
-        Versions = new VersionKeeper(this);
         Restoring = new RestoreKeeper(this);
-        Backups = new BackupDesk(this);
-        Past = new PastStates(this, stateMachine);
-        Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}");
+        Backups = new BackupDesk(this, Store, Snapshots, Requests.Queries);
+        Past = new PastStates(this, stateMachine, Store, Snapshots, Requests.Queries);
+        Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);
     }
 
     public ReplicaHost Host { get; }
@@ -88,66 +86,56 @@ internal sealed partial class ReplicaLife
 
     public Identity Self { get; }
 
-    public IActorRef Journal { get; }
+    private IActorRef Journal { get; }
 
-    /// <summary>The part of the journal that writes.</summary>
-    public IActorRef Recorder { get; }
-
-    public IActorRef Store { get; }
+    private IActorRef Store { get; }
 
     /// <summary>The state machine; nobody where the replica is a witness, for whom the core asks nothing of it.</summary>
-    public IActorRef Machine { get; } = ActorRefs.Nobody;
+    private IActorRef Machine { get; } = ActorRefs.Nobody;
 
-    /// <summary>Whether it votes and has no state.</summary>
     public bool IsWitness => Core.Kind == MemberKind.Witness;
 
-    public StorageResidents Residents { get; }
+    private OtherGroups OtherGroups { get; }
 
-    public OtherGroups OtherGroups { get; }
+    private RequestDesk Requests { get; }
 
-    public RequestDesk Requests { get; }
+    private JournalWriter Writer { get; }
 
-    public JournalWriter Writer { get; }
+    private ReplicaSnapshots Snapshots { get; }
 
-    public ReplicaSnapshots Snapshots { get; }
+    private Standing Standing { get; }
 
-    public Standing Standing { get; }
+    private MemberChanges MemberChanges { get; }
 
-    public MemberChanges MemberChanges { get; }
+    private Operators Operators { get; }
 
-    public Operators Operators { get; }
+    private LeaderWatch LeaderWatch { get; }
 
-    public LeaderWatch LeaderWatch { get; }
+    private SleepKeeper Sleep { get; }
 
-    public SleepKeeper Sleep { get; }
+    private DigestExchange Digests { get; }
 
-    public DigestExchange Digests { get; }
+    private AgendaKeeper Agenda { get; }
 
-    public AgendaKeeper Agenda { get; }
+    private VersionKeeper Versions { get; }
 
-    public VersionKeeper Versions { get; }
+    private RestoreKeeper Restoring { get; }
 
-    public RestoreKeeper Restoring { get; }
+    private BackupDesk Backups { get; }
 
-    public BackupDesk Backups { get; }
+    private PastStates Past { get; }
 
-    public PastStates Past { get; }
+    private ReplicaFeed Feed { get; }
 
-    public ReplicaFeed Feed { get; }
-
-    /// <summary>What the actor behaves as.</summary>
     public RoleKind Role { get; private set; }
 
-    /// <summary>Whether it is over: the core is fed no more, and nobody is said to lead.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Who leads, if that is known.</summary>
     public LeaderKnown? Leader => HasEnded || Core.Leader == Identity.None ? null
         : Core.Leader == Self ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, Host.Address, Host.Settings.NodeName)
         : Host.Book.AddressOf(Core.Leader) is { } address ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Book.NameOf(Core.Leader.Member))
         : null;
 
-    /// <summary>The group that this replica is a member of; the default for none. Being told of a group, or removed from it, is not being a member.</summary>
     public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
 
     public void Start()
@@ -160,7 +148,6 @@ internal sealed partial class ReplicaLife
         Standing.JudgeRecovered();
     }
 
-    /// <summary>The only place where the core is fed. Nothing below may feed it again before the effects are done.</summary>
     public void Step(in Input input)
     {
         if (HasEnded)
@@ -177,10 +164,6 @@ internal sealed partial class ReplicaLife
         Halted(halted.Reason, halted.Detail);
     }
 
-    /// <summary>Ends the life, if it has not ended: everybody who waits is answered, and the replica lets go of it.</summary>
-    /// <param name="fault">Why.</param>
-    /// <param name="detail">The same in a sentence that says what to do.</param>
-    /// <param name="isForGood">Whether another life would end at the same place.</param>
     public void End(ReplicaFault fault, string detail, bool isForGood = false)
     {
         if (!HasEnded)
@@ -201,25 +184,18 @@ internal sealed partial class ReplicaLife
         SendAnswers();
     }
 
+    public long NextNumber() => _waiters.NextNumber();
+
     public void SendAnswers()
     {
         if (!Host.Answers.IsEmpty)
             Host.Answers.Send(Leader, Role == RoleKind.Leader);
     }
 
-    /// <summary>A member speaks, from wherever it is now.</summary>
     public void Heard(Identity member)
     {
         if (Host.Book.Heard(member, Host.Sender))
             MemberChanges.CorrectAddressesLater();
-    }
-
-    public static long SizeOf(ReadOnlySpan<Entry> entries)
-    {
-        var bytes = 0L;
-        foreach (var entry in entries)
-            bytes += entry.Size;
-        return bytes;
     }
 
     /// <summary>What the core asks for. Every effect stands here, or in the part that it is for; one that is not known throws.</summary>
@@ -240,7 +216,7 @@ internal sealed partial class ReplicaLife
                 Requests.Do(effect);
                 break;
             case EffectKind.ChangeDone or EffectKind.TransferDone:
-                Operators.Answer(effect);
+                Operators.Answer(effect, MemberChanges.IsCorrecting);
                 break;
             case EffectKind.SetTimer:
                 SetDeadline(effect.Deadline);
@@ -274,7 +250,7 @@ internal sealed partial class ReplicaLife
     private void Send(Envelope envelope)
     {
         if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
-            Host.Metrics.Replicated(SizeOf(append.Entries.Span));
+            Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
         if (!Sleep.Carry(envelope))
             Host.Book.Tell(envelope.To, envelope, Host.Me);
     }

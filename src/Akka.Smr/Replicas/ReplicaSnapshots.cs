@@ -5,14 +5,18 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas;
 
 /// <summary>Snapshots of one life: between machine, store and peers, whose bytes pass beside the core.</summary>
-internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
+internal sealed class ReplicaSnapshots(
+    IReplicaIncarnation life, SnapshotMeta? present, IActorRef store, IActorRef machine, IActorRef recorder, Standing standing,
+    QueryDesk queries)
 {
     private readonly ReplicaHost _host = life.Host;
     private readonly List<IActorRef> _askers = [];
@@ -35,26 +39,26 @@ internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
         {
             case EffectKind.TakeSnapshot:
                 (_taking, _takingSince) = (effect.Snapshot.Id, _host.Clock);
-                life.Store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
-                life.Machine.Tell(new TakeSnapshot(effect.Snapshot, life.Store) { Form = _host.Answers.Form }, _host.Me);
+                store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
+                machine.Tell(new TakeSnapshot(effect.Snapshot, store) { Form = _host.Answers.Form }, _host.Me);
                 break;
             case EffectKind.InstallSnapshot:
                 Install(effect.Snapshot);
                 break;
             case EffectKind.SendSnapshot:
                 if (_host.Book.ReplicaOf(effect.To) is { } peer)
-                    life.Store.Tell(new SendSnapshotTo(effect.To, peer, effect.Snapshot), _host.Me);
+                    store.Tell(new SendSnapshotTo(effect.To, peer, effect.Snapshot), _host.Me);
                 else
-                    _host.Me.Tell(new SnapshotSent(effect.To.Member, effect.Snapshot.Transfer, false), life.Store);
+                    _host.Me.Tell(new SnapshotSent(effect.To.Member, effect.Snapshot.Transfer, false), store);
                 break;
             case EffectKind.CancelSnapshot:
-                life.Store.Tell(new CancelSnapshotTo(effect.To, effect.Transfer), _host.Me);
+                store.Tell(new CancelSnapshotTo(effect.To, effect.Transfer), _host.Me);
                 break;
             case EffectKind.StageSnapshot:
-                life.Store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
+                store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
                 break;
             case EffectKind.Compact:
-                life.Recorder.Tell(new Journal.TrimJournal(effect.Index), _host.Me);
+                recorder.Tell(new Journal.TrimJournal(effect.Index), _host.Me);
                 DeleteOlder();
                 break;
             default:
@@ -67,7 +71,7 @@ internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
     {
         Kept.Forget(life.Core.LogBase.Index);
         if (_durable is { Length: > 0 } kept)
-            life.Store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Select(SnapshotName.Of)] }, _host.Me);
+            store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Select(SnapshotName.Of)] }, _host.Me);
     }
 
     /// <summary>Pieces on their way between a peer and the store.</summary>
@@ -86,7 +90,7 @@ internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
         }
 
         life.Heard(from);
-        life.Store.Tell(new FromPeer(_host.Sender, message), _host.Me);
+        store.Tell(new FromPeer(_host.Sender, message), _host.Me);
     }
 
     /// <summary>An operator wants one now.</summary>
@@ -130,7 +134,7 @@ internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
     {
         _durable = snapshot;
         Kept.Add(snapshot);
-        life.Standing.FoundingIsDurable();
+        standing.FoundingIsDurable();
         if (snapshot.Length == 0)
             return;
         _host.Health.SnapshotFault = null;
@@ -158,7 +162,7 @@ internal sealed class ReplicaSnapshots(ReplicaLife life, SnapshotMeta? present)
 
     private void Install(SnapshotMeta snapshot)
     {
-        life.Machine.Tell(new RestoreSnapshot(snapshot, life.Store), _host.Me);
-        life.Requests.Queries.HandedOut(snapshot.Id.Index);
+        machine.Tell(new RestoreSnapshot(snapshot, store), _host.Me);
+        queries.HandedOut(snapshot.Id.Index);
     }
 }

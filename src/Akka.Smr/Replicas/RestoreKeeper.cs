@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas;
 /// Fills a group that is founded from a backup. Whoever leads reads its own copy of the file and puts it into the log, one part after the other,
 /// from where the group has come to.
 /// </summary>
-internal sealed class RestoreKeeper(ReplicaLife life)
+internal sealed class RestoreKeeper(IReplicaIncarnation life)
 {
     private const int PartBytes = 256 * 1024;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -50,7 +50,7 @@ internal sealed class RestoreKeeper(ReplicaLife life)
         var again = ReplicaSignals.GoOnRestoring.Instance;
         _host.Timers.StartSingleTimer(again, again, Interval);
         if (Read(taken) is { } part)
-            life.Step(Input.Proposed(new[] { new Proposal(life.Requests.NextNumber(), EntryKind.RestorePart, part.Encode()) }));
+            life.Step(Input.Proposed(new[] { new Proposal(life.NextNumber(), EntryKind.RestorePart, part.Encode()) }));
     }
 
     private RestorePart? Read(long from)

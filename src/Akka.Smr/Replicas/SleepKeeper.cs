@@ -12,7 +12,7 @@ namespace Akka.Smr.Replicas;
 /// Tells the node's vigil what it must know while the group sleeps: who leads here, and whom this replica relies on. While the group is
 /// awake, it has the vigil carry heartbeats to those members that are known to have one.
 /// </summary>
-internal sealed class SleepKeeper(ReplicaLife life)
+internal sealed class SleepKeeper(IReplicaIncarnation life)
 {
     private readonly ReplicaHost _host = life.Host;
     private readonly IActorRef _vigil = VigilActor.At(life.Host.Context.System, ((ExtendedActorSystem)life.Host.Context.System).Provider.DefaultAddress);

@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas;
 /// Brings the group to the newest version of its state machine that all members can run. The leader asks them, and says so in the log; there is
 /// no way back. A member that is down is waited for, unless nobody could run a command in the version in force.
 /// </summary>
-internal sealed class VersionKeeper(ReplicaLife life)
+internal sealed class VersionKeeper(IReplicaIncarnation life)
 {
     // A log that is read as a whole is copied as a whole.
     private const int PortionEntries = 4096;
@@ -156,7 +156,7 @@ internal sealed class VersionKeeper(ReplicaLife life)
         }
 
         var before = life.Core.LastEntry;
-        life.Step(Input.Proposed(new[] { new Proposal(life.Requests.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
+        life.Step(Input.Proposed(new[] { new Proposal(life.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
         if (life.Core.LastEntry != before)
             _announced = version;
     }

@@ -1,16 +1,27 @@
+using Akka.Actor;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Replicas.Residents;
 
 namespace Akka.Smr.Replicas.Journal;
 
 /// <summary>Has the journal write the core's records, one at a time, and watches how long it takes.</summary>
-internal sealed class JournalWriter(ReplicaLife life)
+internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageResidents residents)
 {
     private readonly ReplicaHost _host = life.Host;
     private readonly JournalWatch _watch = new(life.Host.Settings.JournalStallTimeout, life.Host.Settings.JournalWriteTimeout);
     private SnapshotMeta? _snapshot;
     private long _bytes;
+
+    public static long SizeOf(ReadOnlySpan<Entry> entries)
+    {
+        var bytes = 0L;
+        foreach (var entry in entries)
+            bytes += entry.Size;
+        return bytes;
+    }
 
     /// <summary>What the journal has said of its end, while the core is told of it: it knows the cause, the core does not.</summary>
     public string? Failure { get; private set; }
@@ -18,9 +29,9 @@ internal sealed class JournalWriter(ReplicaLife life)
     public void Write(StorageRecord record)
     {
         _snapshot = record.Snapshot;
-        _bytes = ReplicaLife.SizeOf(record.Entries.Span);
+        _bytes = SizeOf(record.Entries.Span);
         _watch.Started(record.Number, _host.Clock);
-        life.Recorder.Tell(new WriteRecord(life.Core.Group, record), _host.Me);
+        recorder.Tell(new WriteRecord(life.Core.Group, record), _host.Me);
         LookLater();
     }
 
@@ -38,10 +49,10 @@ internal sealed class JournalWriter(ReplicaLife life)
         if (_snapshot is { } snapshot)
         {
             _snapshot = null;
-            life.Snapshots.Durable(snapshot);
+            snapshots.Durable(snapshot);
         }
 
-        life.Residents.MoveInOnce();
+        residents.MoveInOnce();
         life.Step(Input.Persisted(number));
     }
 

@@ -14,7 +14,7 @@ namespace Akka.Smr.Replicas.Members;
 /// Where a member is added, promoted and removed, and what the group has agreed on is changed: a leader makes of each the whole membership that is
 /// intended, and the core carries it out. Every change begins from what is intended already, so that none undoes another in passing.
 /// </summary>
-internal sealed class MemberChanges(ReplicaLife life)
+internal sealed class MemberChanges(IReplicaIncarnation life, Operators operators, Standing standing)
 {
     private readonly ReplicaHost _host = life.Host;
     private readonly SortedDictionary<string, ReplicaSignals.StillAdding> _adding = new(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal sealed class MemberChanges(ReplicaLife life)
     private long _correction;
 
     /// <summary>Whether what is under way is the leader's own, and soon done.</summary>
-    public bool IsCorrecting => life.Operators.IsAwaited(_correction);
+    public bool IsCorrecting => operators.IsAwaited(_correction);
 
     public void Begin(ChangeMembership change)
     {
@@ -120,7 +120,7 @@ internal sealed class MemberChanges(ReplicaLife life)
             return;
 
         // What is intended has lines of its own: they are corrected when it is in force.
-        if (configuration is { IsJoint: true } or { Intent: not null } || life.Standing.ConfiguredAt > core.CommitIndex)
+        if (configuration is { IsJoint: true } or { Intent: not null } || standing.ConfiguredAt > core.CommitIndex)
         {
             CorrectAddressesLater();
             return;
@@ -146,7 +146,7 @@ internal sealed class MemberChanges(ReplicaLife life)
     public void AgreeOnSessions()
     {
         if (life.Core is { Role: RoleKind.Leader, Configuration: { Sessions: null, IsJoint: false } configuration } core
-            && life.Standing.ConfiguredAt <= core.CommitIndex && core.CommonVersion >= EntryCodec.SessionLimitsVersion)
+            && standing.ConfiguredAt <= core.CommitIndex && core.CommonVersion >= EntryCodec.SessionLimitsVersion)
         {
             _correction = Intend(configuration.Intended with { Sessions = _host.Settings.Sessions }, ActorRefs.Nobody);
         }
@@ -188,7 +188,7 @@ internal sealed class MemberChanges(ReplicaLife life)
 
     private long Intend(MembershipIntent intent, IActorRef asker)
     {
-        var number = life.Operators.Await(asker);
+        var number = operators.Await(asker);
         life.Step(Input.ChangeRequested(number, intent));
         return number;
     }

@@ -16,7 +16,7 @@ namespace Akka.Smr.Replicas.Members;
 /// those who are out: so those who stay tell it, when it is done, and whenever it asks for their votes or, as a learner, whether it is
 /// known still.
 /// </summary>
-internal sealed class Standing(ReplicaLife life, Beginning beginning)
+internal sealed class Standing(IReplicaIncarnation life, Beginning beginning, OtherGroups otherGroups, LeaderWatch leaderWatch)
 {
     private const string Unknown = "The group exists and does not know this disk: add the member, anew if its disk was lost.";
     private const string IsRemoved = "The group's configuration does not name this member any more: it was removed. Stop its node, or add the member again.";
@@ -37,7 +37,7 @@ internal sealed class Standing(ReplicaLife life, Beginning beginning)
     public void ConfigurationInForce(Raft.Membership.Configuration configuration, LogIndex since)
     {
         _host.Book.Learn(configuration);
-        life.OtherGroups.WatchOut(configuration);
+        otherGroups.WatchOut(configuration);
         if (life.Core.Leader == life.Self)
             Part(configuration);
         else
@@ -112,7 +112,7 @@ internal sealed class Standing(ReplicaLife life, Beginning beginning)
     /// <summary>A learner never asks for votes. One that hears no leader introduces itself instead, and who does not know it any more says so.</summary>
     public void LookForLeader()
     {
-        if (IsLearner && !life.Core.IsAsleep && _host.Clock - life.LeaderWatch.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
+        if (IsLearner && !life.Core.IsAsleep && _host.Clock - leaderWatch.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
         {
             foreach (var member in life.Core.Configuration!.Members)
             {

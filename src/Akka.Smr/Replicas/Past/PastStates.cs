@@ -9,7 +9,7 @@ using Akka.Smr.Replicas.Requests;
 namespace Akka.Smr.Replicas.Past;
 
 /// <summary>Queries on past states, one at a time: each takes memory for another state, and the time of a start.</summary>
-internal sealed class PastStates(ReplicaLife life, Props stateMachine)
+internal sealed class PastStates(IReplicaIncarnation life, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryDesk queries)
 {
     private readonly ReplicaHost _host = life.Host;
     private IActorRef? _copy;
@@ -62,7 +62,7 @@ internal sealed class PastStates(ReplicaLife life, Props stateMachine)
         var last = entries.Length - 1;
         while (last >= 0 && entries[last].UtcTicks > time.UtcTicks)
             last--;
-        if (last == entries.Length - 1 && !life.Requests.Queries.IsCompleteAsOf(time.UtcTicks))
+        if (last == entries.Length - 1 && !queries.IsCompleteAsOf(time.UtcTicks))
             return null;
         return last >= 0 ? entries[last].Index : new LogIndex(Math.Max(0, life.Core.LogBase.Index.Value - 1));
     }
@@ -70,13 +70,13 @@ internal sealed class PastStates(ReplicaLife life, Props stateMachine)
     /// <summary>The leader is asked what there is, and the asker told to come again.</summary>
     private void AskAgain(Waiter asker)
     {
-        life.Requests.Queries.Refresh();
+        queries.Refresh();
         _host.Answers.Add(asker.Proxy, new Reply(asker.Request, ReplyKind.TooOld, new EntryId(life.Core.AppliedIndex, Term.Zero), RefusalReason.None, default));
     }
 
     private void Begin(Waiter asker, LogIndex index, ReadOnlyMemory<byte> query)
     {
-        var kept = life.Snapshots.Kept;
+        var kept = snapshots.Kept;
         kept.Forget(life.Core.LogBase.Index);
         if (kept.Before(index) is not { } snapshot)
         {
@@ -87,7 +87,7 @@ internal sealed class PastStates(ReplicaLife life, Props stateMachine)
 
         _asker = asker;
         var entries = life.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
-        _copy = _host.Context.ActorBeside(PastMachine.Props(_host.Settings, stateMachine, snapshot, life.Store, entries, query));
+        _copy = _host.Context.ActorBeside(PastMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, query));
 
         // A sign of life, for it may take a while.
         asker.Proxy.Tell(new ReplyBatch([], null, null, TimeSpan.Zero), _host.Me);

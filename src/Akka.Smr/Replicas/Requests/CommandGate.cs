@@ -17,7 +17,8 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class CommandGate
 {
-    private readonly ReplicaLife _life;
+    private readonly IReplicaIncarnation _life;
+    private readonly VersionKeeper _versions;
     private readonly ReplicaHost _host;
     private readonly RequestDesk _requests;
     private readonly Vocabulary _vocabulary;
@@ -30,9 +31,10 @@ internal sealed class CommandGate
     private TimeSpan _wakesAt;
     private long _turn;
 
-    public CommandGate(ReplicaLife life, RequestDesk requests)
+    public CommandGate(IReplicaIncarnation life, RequestDesk requests, VersionKeeper versions)
     {
         _life = life;
+        _versions = versions;
         _host = life.Host;
         _requests = requests;
         _vocabulary = new Vocabulary(Patience);
@@ -73,7 +75,7 @@ internal sealed class CommandGate
         }
 
         // A machine that has not started yet says so when it has.
-        if (_reader is not { } reader || _life.Versions.IsChanging)
+        if (_reader is not { } reader || _versions.IsChanging)
             return;
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));

@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>Tells those who ask when something was applied that they have not seen, so that nobody needs to ask again and again.</summary>
-internal sealed class ProgressDesk(ReplicaLife life, LogIndex reached)
+internal sealed class ProgressDesk(IReplicaIncarnation life, LogIndex reached)
 {
     private const int MostWaiting = 4096;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Actor;
 using Akka.Smr.Backups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
@@ -10,7 +11,8 @@ namespace Akka.Smr.Replicas.Requests;
 /// <summary>Queries of one life, from the proxies to the state machine: each goes there as soon as the state is as new as was asked for.</summary>
 internal sealed class QueryDesk
 {
-    private readonly ReplicaLife _life;
+    private readonly IReplicaIncarnation _life;
+    private readonly IActorRef _machine;
     private readonly ReplicaHost _host;
     private readonly RequestDesk _requests;
     private readonly AnswerDesk _answers;
@@ -29,9 +31,10 @@ internal sealed class QueryDesk
     // Up to here the state machine was given entries.
     private LogIndex _handedOut;
 
-    public QueryDesk(ReplicaLife life, RequestDesk requests)
+    public QueryDesk(IReplicaIncarnation life, RequestDesk requests, IActorRef machine)
     {
         _life = life;
+        _machine = machine;
         _host = life.Host;
         _requests = requests;
         _answers = life.Host.Answers;
@@ -99,7 +102,7 @@ internal sealed class QueryDesk
     /// <summary>What is remembered of a session's command that can't be run now is asked like any linearizable query.</summary>
     public void Recall(Waiter waiter, ReadOnlyMemory<byte> command, string refusal)
     {
-        var number = _requests.NextNumber();
+        var number = _life.NextNumber();
         _queries.Add(number, new Query(waiter, command) { Refusal = refusal });
         _reads.Add(number);
     }
@@ -110,7 +113,7 @@ internal sealed class QueryDesk
     /// <summary>Asks how far the leader is, for nobody.</summary>
     public void Refresh()
     {
-        _reads.Add(_requests.NextNumber());
+        _reads.Add(_life.NextNumber());
         _requests.FlushLater();
     }
 
@@ -120,7 +123,7 @@ internal sealed class QueryDesk
     /// </summary>
     public void WhenCurrent(Action<LogIndex?> then)
     {
-        var number = _requests.NextNumber();
+        var number = _life.NextNumber();
         _curious.Add(number, then);
         _reads.Add(number);
         _requests.FlushLater();
@@ -221,7 +224,7 @@ internal sealed class QueryDesk
 
     private long Remember(in Request request)
     {
-        var number = _requests.NextNumber();
+        var number = _life.NextNumber();
         var leastIndex = request.Bound is { Age: null } bound && bound.Index > _handedOut.Value ? bound.Index : 0;
         _queries.Add(number, new Query(new Waiter(_host.Sender, request.Id), request.Payload) { LeastIndex = leastIndex });
         if (leastIndex > 0)
@@ -269,5 +272,5 @@ internal sealed class QueryDesk
             Run(reached.ToArray());
     }
 
-    private void Run(PendingQuery[] queries) => _life.Machine.Tell(new RunQueries(queries), _host.Me);
+    private void Run(PendingQuery[] queries) => _machine.Tell(new RunQueries(queries), _host.Me);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
@@ -14,28 +15,28 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class RequestDesk
 {
-    private readonly ReplicaLife _life;
+    private readonly IReplicaIncarnation _life;
+    private readonly IActorRef _machine;
     private readonly ReplicaHost _host;
     private readonly AnswerDesk _answers;
-    private readonly WaiterTable _waiters = new();
+    private readonly WaiterTable _waiters;
     private bool _isFlushing;
 
-    public RequestDesk(ReplicaLife life)
+    public RequestDesk(IReplicaIncarnation life, IActorRef machine, WaiterTable waiters, VersionKeeper versions)
     {
         _life = life;
+        _machine = machine;
+        _waiters = waiters;
         _host = life.Host;
         _answers = life.Host.Answers;
-        Queries = new QueryDesk(life, this);
-        Gate = new CommandGate(life, this);
+        Queries = new QueryDesk(life, this, machine);
+        Gate = new CommandGate(life, this, versions);
     }
 
     /// <summary>Through which commands go to the core.</summary>
     public CommandGate Gate { get; }
 
     public QueryDesk Queries { get; }
-
-    /// <summary>The next number for whatever the core is asked.</summary>
-    public long NextNumber() => _waiters.NextNumber();
 
     public void Take(CommandBatch batch)
     {
@@ -71,7 +72,7 @@ internal sealed class RequestDesk
     public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
     {
         _answers.LearnForm(entries.Span);
-        _life.Machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { Read = Gate.TakeRead(entries.Span), Waiters = waiters }, _host.Me);
+        _machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { Read = Gate.TakeRead(entries.Span), Waiters = waiters }, _host.Me);
         Queries.HandedOut(entries.Span[^1].Index);
     }
 

@@ -1,0 +1,54 @@
+using Akka.Smr.Protocol;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Membership;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>
+/// The view that the components of a <see cref="ReplicaLife"/> have of it: the Raft core, the replica's identity and role, and the
+/// operations that all of them share. It exposes no component and no child actor; those are constructor arguments.
+/// </summary>
+internal interface IReplicaIncarnation
+{
+    /// <summary>The state and services that outlive this incarnation.</summary>
+    ReplicaHost Host { get; }
+
+    /// <summary>The Raft core, for reading only. Inputs go through <see cref="Step"/>.</summary>
+    RaftReplica Core { get; }
+
+    /// <summary>The identity of this member.</summary>
+    Identity Self { get; }
+
+    /// <summary>Whether this member is a witness, which votes but has no state machine.</summary>
+    bool IsWitness { get; }
+
+    /// <summary>The role that selects the actor's behaviour.</summary>
+    RoleKind Role { get; }
+
+    /// <summary>Whether the incarnation has ended. The core then gets no more inputs, and no leader is reported.</summary>
+    bool HasEnded { get; }
+
+    /// <summary>The current leader, or null if it is unknown.</summary>
+    LeaderKnown? Leader { get; }
+
+    /// <summary>The group of which this replica is a member. The default while it is not in the configuration, as after removal.</summary>
+    GroupId OwnGroup { get; }
+
+    /// <summary>Passes an input to the core and executes the resulting effects. Must not be called while effects are executed.</summary>
+    void Step(in Input input);
+
+    /// <summary>Returns a new number that correlates a request to the core with its result.</summary>
+    long NextNumber();
+
+    /// <summary>Sends the replies that have been collected.</summary>
+    void SendAnswers();
+
+    /// <summary>Records the sender of the current message as the address of a member.</summary>
+    void Heard(Identity member);
+
+    /// <summary>Ends the incarnation, unless it has ended already, and answers all pending requests.</summary>
+    /// <param name="fault">The cause.</param>
+    /// <param name="detail">A description of the cause and the remedy.</param>
+    /// <param name="isForGood">Whether the next incarnation would fail in the same way.</param>
+    void End(ReplicaFault fault, string detail, bool isForGood = false);
+}
