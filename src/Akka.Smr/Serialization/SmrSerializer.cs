@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -18,72 +19,91 @@ namespace Akka.Smr.Serialization;
 /// </summary>
 public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
+    // One row for each message type, all of which are sealed. The digit of a manifest is the version of its format. A change that an older
+    // reader would misread, and not merely skip, gets a new manifest, which is written only once every member can read it. A manifest is
+    // never reused.
+    private static readonly MessageCodec[] Codecs =
+    [
+        Row<Envelope>("E1", EnvelopeCodec.Write, b => EnvelopeCodec.Read(b)),
+        Row<SnapshotChunk>("SC1", SnapshotCodec.Write, b => SnapshotCodec.ReadChunk(b)),
+        Row<SnapshotChunkReceived>("SR1", SnapshotCodec.Write, b => SnapshotCodec.ReadReceived(b)),
+        Row<DigestReport>("DR1", SnapshotCodec.Write, b => SnapshotCodec.ReadDigest(b)),
+        Row<TryCommand>("VT1", VettingCodec.Write, b => VettingCodec.ReadTry(b)),
+        Row<CommandTried>("VA1", VettingCodec.Write, b => VettingCodec.ReadTried(b)),
+        Row<WhichVersion>("VQ1", VettingCodec.Write, b => VettingCodec.ReadWhichVersion(b)),
+        Row<VersionKnown>("VK1", VettingCodec.Write, b => VettingCodec.ReadVersionKnown(b)),
+
+        Row<Packet>("P1", PacketCodec.Write, b => PacketCodec.Read(b)),
+        Row<Beats>("VB1", VigilCodec.Write, b => VigilCodec.ReadBeats(b)),
+        Row<Pulse>("VP1", VigilCodec.Write, b => VigilCodec.ReadPulse(b)),
+        Row<PulseAnswer>("VO1", VigilCodec.Write, b => VigilCodec.ReadAnswer(b)),
+
+        Row<CommandBatch>("C1", RequestCodec.Write, b => RequestCodec.ReadCommands(b)),
+        Row<QueryBatch>("Q1", RequestCodec.Write, b => RequestCodec.ReadQueries(b)),
+        Row<PastQuery>("QP1", PastCodec.Write, b => PastCodec.Read(b)),
+        Row<ReplyBatch>("R1", RequestCodec.Write, b => RequestCodec.ReadReplies(b)),
+        Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
+        Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),
+        Row<LeaderKnown>("LK1", DirectoryCodec.Write, b => DirectoryCodec.ReadLeaderKnown(b)),
+
+        Row<Introduction>("FI1", FoundingCodec.Write, b => FoundingCodec.ReadIntroduction(b)),
+        Row<GroupFounded>("FG1", FoundingCodec.Write, b => FoundingCodec.ReadFounded(b)),
+        Row<GroupExists>("FE1", FoundingCodec.Write, b => FoundingCodec.ReadExists(b)),
+        Row<WhoAreYou>("FW1", FoundingCodec.Write, b => FoundingCodec.ReadWhoAreYou(b)),
+        Row<WhichGroup>("FQ1", FoundingCodec.Write, b => FoundingCodec.ReadWhichGroup(b)),
+        Row<ThisGroup>("FT1", FoundingCodec.Write, b => FoundingCodec.ReadThisGroup(b)),
+
+        Row<GetStatus>("AS1", _ => [], _ => GetStatus.Instance),
+        Row<StatusReport>("AR1", AdministrationCodec.Write, b => AdministrationCodec.ReadStatus(b)),
+        Row<GetDigest>("AD1", _ => [], _ => GetDigest.Instance),
+        Row<DigestAnswer>("AA1", AdministrationCodec.Write, b => AdministrationCodec.ReadDigest(b)),
+        Row<GetLog>("AG1", AdministrationCodec.Write, b => AdministrationCodec.ReadGetLog(b)),
+        Row<LogDescription>("AL1", AdministrationCodec.Write, b => AdministrationCodec.ReadLog(b)),
+        Row<TransferLeadership>("AT1", AdministrationCodec.Write, b => AdministrationCodec.ReadTransfer(b)),
+        Row<DemandSnapshot>("AN1", _ => [], _ => DemandSnapshot.Instance),
+        Row<ChangeMembership>("AC1", AdministrationCodec.Write, b => AdministrationCodec.ReadChange(b)),
+        Row<ChangeLease>("AE1", AdministrationCodec.Write, b => AdministrationCodec.ReadLease(b)),
+        Row<ChangeSessions>("AX1", AdministrationCodec.Write, b => AdministrationCodec.ReadSessions(b)),
+        Row<AdministrationDone>("AO1", AdministrationCodec.Write, b => AdministrationCodec.ReadDone(b)),
+        Row<ReadBackup>("AB1", BackupCodec.Write, b => BackupCodec.ReadQuestion(b)),
+        Row<BackupPart>("AP1", BackupCodec.Write, b => BackupCodec.ReadPart(b)),
+        Row<ReleaseAgenda>("AW1", _ => [], _ => ReleaseAgenda.Instance),
+
+        Row<ReadEvents>("ER1", FeedCodec.Write, b => FeedCodec.ReadRequest(b)),
+        Row<EventsPage>("EP1", FeedCodec.Write, b => FeedCodec.ReadPage(b)),
+        Row<AwaitIndex>("EI1", FeedCodec.Write, b => FeedCodec.ReadAwaitIndex(b)),
+        Row<IndexKnown>("EK1", FeedCodec.Write, b => FeedCodec.ReadIndexKnown(b)),
+
+        Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
+        Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),
+        Row<HighWaterMark>(Manifests.HighWaterMark, m => m.Bytes.ToArray(), b => new HighWaterMark(b)),
+        Row<MarkList>(Manifests.MarkList, MarkCodec.Write, b => MarkCodec.Read(b)),
+
+        Row<SnapshotPiece>(Manifests.SnapshotPiece, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadPiece)),
+        Row<SnapshotManifest>(Manifests.SnapshotManifest, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadManifest)),
+        Row<SnapshotList>(Manifests.SnapshotList, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadList)),
+    ];
+
+    private static readonly FrozenDictionary<Type, MessageCodec> ByType = Codecs.ToFrozenDictionary(codec => codec.Type);
+
+    private static readonly FrozenDictionary<string, MessageCodec> ByManifest =
+        Codecs.ToFrozenDictionary(codec => codec.Manifest, StringComparer.Ordinal);
+
     /// <inheritdoc />
     public override int Identifier => 4100;
 
     /// <inheritdoc />
-    public override string Manifest(object o) => o switch
-    {
-        Envelope => Manifests.Envelope,
-        Packet => Manifests.Packet,
-        CommandBatch => Manifests.CommandBatch,
-        ReplyBatch => Manifests.ReplyBatch,
-        QueryBatch => Manifests.QueryBatch,
-        PastQuery => Manifests.PastQuery,
-        JournalRecord => Manifests.JournalRecord,
-        SnapshotChunk => Manifests.SnapshotChunk,
-        SnapshotChunkReceived => Manifests.SnapshotChunkReceived,
-        DigestReport => Manifests.DigestReport,
-        TryCommand => Manifests.TryCommand,
-        CommandTried => Manifests.CommandTried,
-        WhichVersion => Manifests.WhichVersion,
-        VersionKnown => Manifests.VersionKnown,
-        Beats => Manifests.Beats,
-        Pulse => Manifests.Pulse,
-        PulseAnswer => Manifests.PulseAnswer,
-        DescribeGroup => Manifests.DescribeGroup,
-        GroupDescription => Manifests.GroupDescription,
-        LeaderKnown => Manifests.LeaderKnown,
-        Introduction => Manifests.Introduction,
-        GroupFounded => Manifests.GroupFounded,
-        GroupExists => Manifests.GroupExists,
-        WhoAreYou => Manifests.WhoAreYou,
-        WhichGroup => Manifests.WhichGroup,
-        ThisGroup => Manifests.ThisGroup,
-        GetStatus => Manifests.GetStatus,
-        StatusReport => Manifests.StatusReport,
-        GetDigest => Manifests.GetDigest,
-        DigestAnswer => Manifests.DigestAnswer,
-        GetLog => Manifests.GetLog,
-        LogDescription => Manifests.LogDescription,
-        TransferLeadership => Manifests.TransferLeadership,
-        DemandSnapshot => Manifests.DemandSnapshot,
-        ChangeMembership => Manifests.ChangeMembership,
-        ChangeLease => Manifests.ChangeLease,
-        ChangeSessions => Manifests.ChangeSessions,
-        AdministrationDone => Manifests.AdministrationDone,
-        ReadBackup => Manifests.ReadBackup,
-        BackupPart => Manifests.BackupPart,
-        ReleaseAgenda => Manifests.ReleaseAgenda,
-        ReadEvents => Manifests.ReadEvents,
-        EventsPage => Manifests.EventsPage,
-        AwaitIndex => Manifests.AwaitIndex,
-        IndexKnown => Manifests.IndexKnown,
-        StorageIdentity => Manifests.StorageIdentity,
-        HighWaterMark => Manifests.HighWaterMark,
-        MarkList => Manifests.MarkList,
-        SnapshotPiece => Manifests.SnapshotPiece,
-        SnapshotManifest => Manifests.SnapshotManifest,
-        SnapshotList => Manifests.SnapshotList,
-        _ => throw Unknown(o),
-    };
+    public override string Manifest(object o) => CodecOf(o).Manifest;
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj)
     {
         try
         {
-            return Write(obj);
+            return CodecOf(obj).Write(obj);
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
@@ -96,7 +116,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     {
         try
         {
-            return Read(bytes, manifest);
+            return CodecFor(manifest).Read(bytes);
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
@@ -104,115 +124,17 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         }
     }
 
-    private static byte[] Write(object message) => message switch
-    {
-        Envelope m => EnvelopeCodec.Write(m),
-        Packet m => PacketCodec.Write(m),
-        CommandBatch m => RequestCodec.Write(m),
-        ReplyBatch m => RequestCodec.Write(m),
-        QueryBatch m => RequestCodec.Write(m),
-        PastQuery m => PastCodec.Write(m),
-        JournalRecord m => m.Bytes.ToArray(),
-        SnapshotChunk m => SnapshotCodec.Write(m),
-        SnapshotChunkReceived m => SnapshotCodec.Write(m),
-        DigestReport m => SnapshotCodec.Write(m),
-        TryCommand m => VettingCodec.Write(m),
-        CommandTried m => VettingCodec.Write(m),
-        WhichVersion m => VettingCodec.Write(m),
-        VersionKnown m => VettingCodec.Write(m),
-        Beats m => VigilCodec.Write(m),
-        Pulse m => VigilCodec.Write(m),
-        PulseAnswer m => VigilCodec.Write(m),
-        DescribeGroup m => DirectoryCodec.Write(m),
-        GroupDescription m => DirectoryCodec.Write(m),
-        LeaderKnown m => DirectoryCodec.Write(m),
-        Introduction m => FoundingCodec.Write(m),
-        GroupFounded m => FoundingCodec.Write(m),
-        GroupExists m => FoundingCodec.Write(m),
-        WhoAreYou m => FoundingCodec.Write(m),
-        WhichGroup m => FoundingCodec.Write(m),
-        ThisGroup m => FoundingCodec.Write(m),
-        StatusReport m => AdministrationCodec.Write(m),
-        DigestAnswer m => AdministrationCodec.Write(m),
-        GetLog m => AdministrationCodec.Write(m),
-        LogDescription m => AdministrationCodec.Write(m),
-        TransferLeadership m => AdministrationCodec.Write(m),
-        ChangeMembership m => AdministrationCodec.Write(m),
-        ChangeLease m => AdministrationCodec.Write(m),
-        ChangeSessions m => AdministrationCodec.Write(m),
-        AdministrationDone m => AdministrationCodec.Write(m),
-        ReadBackup m => BackupCodec.Write(m),
-        BackupPart m => BackupCodec.Write(m),
-        GetStatus or GetDigest or DemandSnapshot or ReleaseAgenda => [],
-        ReadEvents m => FeedCodec.Write(m),
-        EventsPage m => FeedCodec.Write(m),
-        AwaitIndex m => FeedCodec.Write(m),
-        IndexKnown m => FeedCodec.Write(m),
-        StorageIdentity m => m.Bytes.ToArray(),
-        HighWaterMark m => m.Bytes.ToArray(),
-        MarkList m => MarkCodec.Write(m),
-        SnapshotPiece m => StoredSnapshotCodec.Write(m),
-        SnapshotManifest m => StoredSnapshotCodec.Write(m),
-        SnapshotList m => StoredSnapshotCodec.Write(m),
-        _ => throw Unknown(message),
-    };
+    private static MessageCodec Row<T>(string manifest, Func<T, byte[]> write, Func<byte[], T> read)
+        where T : class => new(typeof(T), manifest, message => write((T)message), read);
 
-    private static object Read(byte[] bytes, string manifest) => manifest switch
-    {
-        Manifests.Envelope => EnvelopeCodec.Read(bytes),
-        Manifests.Packet => PacketCodec.Read(bytes),
-        Manifests.CommandBatch => RequestCodec.ReadCommands(bytes),
-        Manifests.ReplyBatch => RequestCodec.ReadReplies(bytes),
-        Manifests.QueryBatch => RequestCodec.ReadQueries(bytes),
-        Manifests.PastQuery => PastCodec.Read(bytes),
-        Manifests.JournalRecord => new JournalRecord(bytes),
-        Manifests.SnapshotChunk => SnapshotCodec.ReadChunk(bytes),
-        Manifests.SnapshotChunkReceived => SnapshotCodec.ReadReceived(bytes),
-        Manifests.DigestReport => SnapshotCodec.ReadDigest(bytes),
-        Manifests.TryCommand => VettingCodec.ReadTry(bytes),
-        Manifests.CommandTried => VettingCodec.ReadTried(bytes),
-        Manifests.WhichVersion => VettingCodec.ReadWhichVersion(bytes),
-        Manifests.VersionKnown => VettingCodec.ReadVersionKnown(bytes),
-        Manifests.Beats => VigilCodec.ReadBeats(bytes),
-        Manifests.Pulse => VigilCodec.ReadPulse(bytes),
-        Manifests.PulseAnswer => VigilCodec.ReadAnswer(bytes),
-        Manifests.DescribeGroup => DirectoryCodec.ReadDescribe(bytes),
-        Manifests.GroupDescription => DirectoryCodec.ReadDescription(bytes),
-        Manifests.LeaderKnown => DirectoryCodec.ReadLeaderKnown(bytes),
-        Manifests.Introduction => FoundingCodec.ReadIntroduction(bytes),
-        Manifests.GroupFounded => FoundingCodec.ReadFounded(bytes),
-        Manifests.GroupExists => FoundingCodec.ReadExists(bytes),
-        Manifests.WhoAreYou => FoundingCodec.ReadWhoAreYou(bytes),
-        Manifests.WhichGroup => FoundingCodec.ReadWhichGroup(bytes),
-        Manifests.ThisGroup => FoundingCodec.ReadThisGroup(bytes),
-        Manifests.GetStatus => GetStatus.Instance,
-        Manifests.StatusReport => AdministrationCodec.ReadStatus(bytes),
-        Manifests.GetDigest => GetDigest.Instance,
-        Manifests.DigestAnswer => AdministrationCodec.ReadDigest(bytes),
-        Manifests.GetLog => AdministrationCodec.ReadGetLog(bytes),
-        Manifests.LogDescription => AdministrationCodec.ReadLog(bytes),
-        Manifests.TransferLeadership => AdministrationCodec.ReadTransfer(bytes),
-        Manifests.DemandSnapshot => DemandSnapshot.Instance,
-        Manifests.ChangeMembership => AdministrationCodec.ReadChange(bytes),
-        Manifests.ChangeLease => AdministrationCodec.ReadLease(bytes),
-        Manifests.ChangeSessions => AdministrationCodec.ReadSessions(bytes),
-        Manifests.AdministrationDone => AdministrationCodec.ReadDone(bytes),
-        Manifests.ReadBackup => BackupCodec.ReadQuestion(bytes),
-        Manifests.BackupPart => BackupCodec.ReadPart(bytes),
-        Manifests.ReleaseAgenda => ReleaseAgenda.Instance,
-        Manifests.ReadEvents => FeedCodec.ReadRequest(bytes),
-        Manifests.EventsPage => FeedCodec.ReadPage(bytes),
-        Manifests.AwaitIndex => FeedCodec.ReadAwaitIndex(bytes),
-        Manifests.IndexKnown => FeedCodec.ReadIndexKnown(bytes),
-        Manifests.StorageIdentity => new StorageIdentity(bytes),
-        Manifests.HighWaterMark => new HighWaterMark(bytes),
-        Manifests.MarkList => MarkCodec.Read(bytes),
-        Manifests.SnapshotPiece => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadPiece),
-        Manifests.SnapshotManifest => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadManifest),
-        Manifests.SnapshotList => StoredSnapshotCodec.ReadFormatOne(bytes, StoredSnapshotCodec.ReadList),
-        _ => throw new SerializationException($"No form is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
-    };
+    private static MessageCodec CodecOf(object? message) => message is not null && ByType.TryGetValue(message.GetType(), out var codec)
+        ? codec
+        : throw new SerializationException($"{message?.GetType().ToString() ?? "null"} is no message of the plugin.");
 
-    private static SerializationException Unknown(object message) =>
-        new($"{message?.GetType().ToString() ?? "null"} is no message of the plugin.");
+    private static MessageCodec CodecFor(string? manifest) => manifest is not null && ByManifest.TryGetValue(manifest, out var codec)
+        ? codec
+        : throw new SerializationException(
+            $"No form is known by the manifest '{manifest}': a newer version, or another program, may have written it.");
+
+    private sealed record MessageCodec(Type Type, string Manifest, Func<object, byte[]> Write, Func<byte[], object> Read);
 }

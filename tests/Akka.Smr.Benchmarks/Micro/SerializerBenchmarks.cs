@@ -41,11 +41,11 @@ public class SerializerBenchmarks
     public byte[] WriteCommand() => _serializer.ToBinary(_batch);
 
     [Benchmark(OperationsPerInvoke = Many)]
-    public object ReadCommand() => _serializer.FromBinary(_batchBytes, Manifests.CommandBatch);
+    public object ReadCommand() => _serializer.FromBinary(_batchBytes, "C1");
 
     [Benchmark(OperationsPerInvoke = Many)]
     public byte[] WriteEntry() => _serializer.ToBinary(_append);
 
     [Benchmark(OperationsPerInvoke = Many)]
-    public object ReadEntry() => _serializer.FromBinary(_appendBytes, Manifests.Envelope);
+    public object ReadEntry() => _serializer.FromBinary(_appendBytes, "E1");
 }

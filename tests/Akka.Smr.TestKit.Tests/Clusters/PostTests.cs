@@ -102,7 +102,7 @@ public sealed class PostTests
     {
         Listen(StartWithGroups("n2"), Replica);
         Listen(SystemOf("n2"), "stranger");
-        var sound = new Letter(new Correspondent(Replica, 0), new Correspondent(Proxy, 0), Manifests.DescribeGroup, DirectoryCodec.Write(Numbered(7, 1)));
+        var sound = new Letter(new Correspondent(Replica, 0), new Correspondent(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
         Letter[] letters = [sound with { Manifest = "X9" }, sound with { Message = [0xFF] }, sound with { To = new("stranger", 0) }, sound with { To = new("..", 0) }, sound];
 
         OnOtherNode(GroupPaths.Post).Tell(new Packet(letters), _proxy);
