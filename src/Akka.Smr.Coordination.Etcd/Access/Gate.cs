@@ -77,8 +77,13 @@ internal sealed class Gate(Front front) : Interceptor
         if (isStopped && failure is OperationCanceledException)
             return EtcdError.Stopped;
         var status = Failures.StatusOf(failure);
-        if (status.StatusCode == StatusCode.Unknown)
+        if (status.StatusCode == StatusCode.Unknown && failure is not RpcException)
+        {
+            // A client ends a stream by resetting it. The read can fail before the call's token is cancelled.
+            if (failure is IOException || context.CancellationToken.IsCancellationRequested)
+                return Failures.StatusOf(new OperationCanceledException());
             front.Log.Error(failure, "{0} failed.", context.Method);
+        }
 
         // What the generated code throws for a method that nobody wrote says nothing.
         return status is { StatusCode: StatusCode.Unimplemented, Detail: "" }

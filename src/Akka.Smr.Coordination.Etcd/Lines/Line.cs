@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.Coordination.Etcd.Stores;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Watching;
 using Google.Protobuf;
 using Change = Akka.Smr.Coordination.Protos.Event;
 
@@ -84,7 +85,8 @@ internal sealed class Line
     public async IAsyncEnumerable<Change> Follow(
         ByteString key, ByteString rangeEnd, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var page in _store.Follow(new KeySpan { Key = key, RangeEnd = rangeEnd }, after, withPrevious: false, cancellationToken).ConfigureAwait(false))
+        var watch = new Watch([new KeySpan { Key = key, RangeEnd = rangeEnd }], WithPrevious: false) { StartsAtPresent = true };
+        await foreach (var page in _store.Follow(watch, after, cancellationToken).ConfigureAwait(false))
         {
             foreach (var change in page.Events)
                 yield return change;

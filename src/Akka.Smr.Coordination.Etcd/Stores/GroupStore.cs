@@ -28,10 +28,10 @@ internal sealed class GroupStore(Coordination coordination)
     /// What changes in a span of keys after a revision, on and on, over any failure. Every answer goes on where the one before has ended; some have no
     /// changes, and say only how far it is. A revision is never cut in two: clients go on behind the last one that they have seen.
     /// </summary>
-    public async IAsyncEnumerable<Changes> Follow(KeySpan span, long after, bool withPrevious, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<Changes> Follow(Watch watch, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var begun = new List<Change>();
-        await foreach (var page in coordination.Changes.Read(new Watch([span], withPrevious), after, cancellationToken).ConfigureAwait(false))
+        await foreach (var page in coordination.Changes.Read(watch, after, cancellationToken).ConfigureAwait(false))
         {
             begun.AddRange(page.Events);
             var told = begun.TakeWhile(change => change.Kv.ModRevision <= page.UpToRevision).ToList();

@@ -15,7 +15,7 @@ internal sealed class RunningWatch : IDisposable
     private readonly WatchStream _stream;
     private readonly WatchCreateRequest _request;
     private readonly CancellationTokenSource _ended;
-    private readonly KeySpan _span;
+    private readonly Watching.Watch _watch;
     private readonly long _after;
     private long _toldUpTo;
     private bool _isQuiet;
@@ -29,8 +29,8 @@ internal sealed class RunningWatch : IDisposable
     public RunningWatch(Front front, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
     {
         (_front, _stream, Id, _request) = (front, stream, id, request);
-        _span = new KeySpan { Key = request.Key.IsEmpty ? FirstKey : request.Key, RangeEnd = request.RangeEnd };
         _after = request.StartRevision > 0 ? request.StartRevision - 1 : revision;
+        _watch = new Watching.Watch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
         _toldUpTo = Math.Min(_after, revision);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     }
@@ -42,6 +42,10 @@ internal sealed class RunningWatch : IDisposable
 
     /// <summary>Completed when it tells nothing more.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
+
+    /// <summary>The keys that a request means. An empty key stands for the smallest one.</summary>
+    public static KeySpan SpanOf(WatchCreateRequest request) =>
+        new() { Key = request.Key.IsEmpty ? FirstKey : request.Key, RangeEnd = request.RangeEnd };
 
     public void Start() => Ended = Run(_ended.Token);
 
@@ -60,7 +64,10 @@ internal sealed class RunningWatch : IDisposable
     /// <summary>Finds out how far it is where nothing has changed for it: it hears only of what has.</summary>
     public async Task LookAhead(CancellationToken cancellationToken)
     {
-        var question = new ReadChanges { AfterRevision = Math.Max(_after, ToldUpTo), Spans = { _span }, MaxBytes = 1 };
+        // The last event may be older than the history. The hub has followed the store since then.
+        Advance(_watch.IdleUpTo);
+        var after = Math.Max(_after, ToldUpTo);
+        var question = new ReadChanges { AfterRevision = after, Spans = { _watch.Spans }, MaxBytes = 1, Established = true };
         var next = await _front.Store.Query<Changes>(question, mayBeOld: true, cancellationToken).ConfigureAwait(false);
         if (next is { Events.Count: 0, CompactRevision: 0 })
             Advance(Math.Min(next.UpToRevision, next.Header.Revision));
@@ -77,7 +84,7 @@ internal sealed class RunningWatch : IDisposable
         Exception? failure = null;
         try
         {
-            await foreach (var page in _front.Store.Follow(_span, _after, _request.PrevKv, cancellationToken).ConfigureAwait(false))
+            await foreach (var page in _front.Store.Follow(_watch, _after, cancellationToken).ConfigureAwait(false))
             {
                 await Tell(page, cancellationToken).ConfigureAwait(false);
                 Advance(page.UpToRevision);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Store;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Watches;
@@ -100,6 +101,7 @@ internal sealed class WatchStream(Front front, IServerStreamWriter<WatchResponse
 
     private string? Refusal(WatchCreateRequest request) =>
         request.StartRevision < 0 ? EtcdError.Compacted.Detail
+        : KeyBounds.Of(RunningWatch.SpanOf(request)).IsEmpty ? "mvcc: watcher range is empty"
         : request.WatchId != 0 && _watches.ContainsKey(request.WatchId) ? "mvcc: duplicate watch ID provided on the WatchStream"
         : _watches.Count >= front.Settings.MaxWatches ? EtcdError.TooManyRequests.Detail
         : null;

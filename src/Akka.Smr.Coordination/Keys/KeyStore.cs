@@ -119,7 +119,8 @@ public sealed class KeyStore
         ArgumentOutOfRangeException.ThrowIfNegative(options.FromRevision, nameof(options));
         var (key, end) = KeyBytes.Of(keys);
         var after = options.FromRevision > 0 ? Task.FromResult(options.FromRevision - 1) : _changes.Present(cancellationToken);
-        return Tell(new Watch([new KeySpan { Key = key, RangeEnd = end }], options.WithPrevious), after, cancellationToken);
+        var watch = new Watch([new KeySpan { Key = key, RangeEnd = end }], options.WithPrevious) { StartsAtPresent = options.FromRevision == 0 };
+        return Tell(watch, after, cancellationToken);
     }
 
     /// <summary>Keys that this node keeps in memory, and that are never old all the same. The same keys are kept once.</summary>
@@ -172,8 +173,14 @@ public sealed class KeyStore
     {
         await foreach (var page in _changes.Read(watch, await after.ConfigureAwait(false), cancellationToken).ConfigureAwait(false))
         {
+            // A revision is delivered whole or not at all.
+            var incomplete = watch.WithPrevious ? page.Events.FirstOrDefault(Watching.Watch.LacksPrevious)?.Kv : null;
             foreach (var happened in page.Events)
+            {
+                if (happened.Kv.ModRevision == incomplete?.ModRevision)
+                    throw RevisionCompactedException.OfPreviousValue(incomplete.Key.ToStringUtf8(), incomplete.ModRevision);
                 yield return KeyChange.Of(happened);
+            }
         }
     }
 }

@@ -9,6 +9,14 @@ public sealed class RevisionCompactedException : Exception
         : base($"Revisions before {firstRevision} are compacted: read the keys as they are now, and go on from that revision.") =>
         FirstRevision = firstRevision;
 
-    /// <summary>The first revision that is left.</summary>
+    private RevisionCompactedException(long firstRevision, string message)
+        : base(message) => FirstRevision = firstRevision;
+
+    /// <summary>The first revision that is left. For a watch with previous values, the revision after the one that lacks them.</summary>
     public long FirstRevision { get; }
+
+    internal static RevisionCompactedException OfPreviousValue(string key, long revision) => new(
+        revision + 1,
+        $"The value that the key \"{key}\" had before revision {revision} is compacted. List the keys again and watch from that revision, " +
+        $"or watch without {nameof(WatchOptions.WithPrevious)}.");
 }

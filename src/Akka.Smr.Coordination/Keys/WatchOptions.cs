@@ -9,6 +9,8 @@ public sealed record WatchOptions
     /// </summary>
     public long FromRevision { get; init; }
 
-    /// <summary>Whether to tell what each key was before, as long as that is kept.</summary>
+    /// <summary>
+    /// Includes the previous entry in each change. If that entry is compacted, the watch throws <see cref="RevisionCompactedException"/>.
+    /// </summary>
     public bool WithPrevious { get; init; }
 }

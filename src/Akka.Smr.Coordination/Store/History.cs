@@ -9,7 +9,7 @@ internal sealed class History
     private const int ChunkRevisions = 32;
 
     // An event, its array and its places in trees take about so much beside its key and value.
-    private const int EventBytes = 300;
+    public const int EventBytes = 300;
 
     /// <summary>Of every so many revisions the keys are kept as they were.</summary>
     private const int LandmarkRevisions = 1024;

@@ -21,7 +21,8 @@ internal static class HistoryReader
         if (!state.Caches.Recalls.IsEmpty)
             answer.Recalled.AddRange(CacheCommands.RecalledFrom(state, request.Session, now));
 
-        if (after + 1 < state.Compacted)
+        var first = state.History.First - (request.Established ? state.Tail.Count : 0);
+        if (after + 1 < Math.Min(first, state.Compacted))
         {
             answer.CompactRevision = state.Compacted;
             answer.UpToRevision = after;
@@ -31,16 +32,16 @@ internal static class HistoryReader
         KeyBounds[] spans = [.. request.Spans.Select(KeyBounds.Of)];
         var most = request.MaxBytes > 0 ? request.MaxBytes : DefaultBytes;
         var left = most;
-        for (var revision = Math.Max(after + 1, state.History.First); revision <= state.Revision; revision++)
+        for (var revision = Math.Max(after + 1, first); revision <= state.Revision; revision++)
         {
             var begins = answer.Events.Count;
             var known = revision == after + 1 ? Math.Max(0, request.Skip) : 0;
             var skipped = 0;
-            foreach (var change in state.History[revision])
+            foreach (var change in ChangesOf(state, revision))
             {
                 if (!IsIn(spans, change) || skipped++ < known)
                     continue;
-                var told = Tell(change, withPrevious: request.WithPrevious && revision > state.Compacted, most);
+                var told = Tell(change, withPrevious: request.WithPrevious && (request.Established || revision > state.Compacted), most);
                 left -= told.CalculateSize() + BytesAround;
                 if (left < 0 && answer.Events.Count > 0)
                     return Cut(answer, revision, begins, known);
@@ -64,6 +65,9 @@ internal static class HistoryReader
             answer.Events.RemoveAt(answer.Events.Count - 1);
         return answer;
     }
+
+    private static ReadOnlySpan<Protos.Event> ChangesOf(StoreState state, long revision) =>
+        revision >= state.History.First ? state.History[revision] : state.Tail.FromEnd((int)(state.History.First - revision));
 
     private static bool IsIn(KeyBounds[] spans, Protos.Event change)
     {

@@ -64,5 +64,6 @@ internal readonly record struct KeyBounds
     /// <summary>As messages say it.</summary>
     public KeySpan ToMessage() => new() { Key = From, RangeEnd = IsOne ? ByteString.Empty : End ?? FromThereOn };
 
-    private bool IsEmpty => !IsOne && IsPast(From);
+    /// <summary>Whether the range ends at or before its first key.</summary>
+    public bool IsEmpty => !IsOne && IsPast(From);
 }

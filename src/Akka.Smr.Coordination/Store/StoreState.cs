@@ -21,7 +21,10 @@ internal sealed record StoreState
     /// <summary>What has changed, from <see cref="Compacted"/> on.</summary>
     public History History { get; init; } = History.From(2);
 
-    /// <summary>How long that may become.</summary>
+    /// <summary>The revisions just before the history, for established watches. No command may read it.</summary>
+    public CompactedTail Tail { get; init; } = CompactedTail.Empty;
+
+    /// <summary>How long the history may become.</summary>
     public HistoryLimits Limits { get; init; } = HistoryLimits.Default;
 
     /// <summary>The sessions.</summary>
@@ -56,12 +59,15 @@ internal sealed record StoreState
     }
 
     /// <summary>Without what is older than a revision.</summary>
-    public StoreState Compact(long revision) => this with { Compacted = revision, History = History.DropBefore(revision) };
+    public StoreState Compact(long revision) =>
+        this with { Compacted = revision, History = History.DropBefore(revision), Tail = Tail.Append(History, revision) };
 
     /// <summary>With its history within the limits.</summary>
     public StoreState Trim()
     {
         var history = Limits.Trim(History);
-        return ReferenceEquals(history, History) ? this : this with { Compacted = history.First, History = history };
+        return ReferenceEquals(history, History)
+            ? this
+            : this with { Compacted = history.First, History = history, Tail = Tail.Append(History, history.First) };
     }
 }

@@ -16,20 +16,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
     public static readonly ReadBound Fresh = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
 
     /// <summary>The revision of the store, as soon as somebody can say it. What this node writes after the call has a greater one.</summary>
-    public async Task<long> Present(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                return await store.Revision(cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception passing) when (passing is SmrRejectedException or SmrUnknownOutcomeException)
-            {
-                await time.Delay(LongRest, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    public Task<long> Present(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
 
     /// <summary>
     /// Gives each change once, in order, on pages that begin where the one before has ended. Some have no changes, and say only how far it is. No more than a
@@ -43,19 +30,70 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         try
         {
             // Whoever says where to begin may mean the past, or a revision that is still to come. The hub is for the present.
-            for (var isBehind = true; ;)
+            for (var (isBehind, isEstablished) = (true, watch.StartsAtPresent); ;)
             {
-                var page = await (isBehind ? ReadPage(watch, after, cancellationToken) : WaitForPage(watch, after, cancellationToken)).ConfigureAwait(false);
+                var next = isBehind ? ReadPage(watch, after, isEstablished, cancellationToken) : WaitForPage(watch, after, cancellationToken);
+                var page = await next.ConfigureAwait(false);
                 var isNews = page.UpToRevision > after;
                 (after, isBehind) = (page.UpToRevision, page.IsBehind);
-                if (isNews)
-                    yield return watch.WithPrevious ? page : page with { Events = [.. page.Events.Select(WithoutPrevious)] };
+                isEstablished |= isNews || !isBehind;
+                if (!isNews)
+                    continue;
+                yield return page with
+                {
+                    Events = watch.WithPrevious
+                        ? await WithPrevious(page.Events, cancellationToken).ConfigureAwait(false)
+                        : [.. page.Events.Select(WithoutPrevious)],
+                };
             }
         }
         finally
         {
             hub.Tell(new EndWatch(watch), ActorRefs.NoSender);
         }
+    }
+
+    private async Task<T> Retry<T>(Func<Task<T>> query, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await query().ConfigureAwait(false);
+            }
+            catch (Exception passing) when (passing is SmrRejectedException or SmrUnknownOutcomeException)
+            {
+                await time.Delay(LongRest, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Fetches the previous entries that did not fit into one reply with their event. Compacted entries stay missing.</summary>
+    private async Task<IReadOnlyList<Protos.Event>> WithPrevious(IReadOnlyList<Protos.Event> events, CancellationToken cancellationToken)
+    {
+        var complete = events.ToList();
+        var compacted = 0L;
+        for (var i = 0; i < complete.Count; i++)
+        {
+            var change = complete[i];
+            if (!Watch.LacksPrevious(change) || change.Kv.ModRevision <= compacted)
+                continue;
+            try
+            {
+                var request = new RangeRequest { Key = change.Kv.Key, Revision = change.Kv.ModRevision - 1 };
+                var read = await Retry(() => store.Query<RangeResponse>(request, cancellationToken: cancellationToken), cancellationToken)
+                    .ConfigureAwait(false);
+
+                // The event is shared with other watches, and with a replica on this node.
+                complete[i] = new Protos.Event { Type = change.Type, Kv = change.Kv, PrevKv = read.Kvs.FirstOrDefault() };
+            }
+            catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
+            {
+                compacted = change.Kv.ModRevision;
+            }
+        }
+
+        return complete;
     }
 
     // Another watch of the node may have asked for it.
@@ -69,9 +107,16 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         return page.Task;
     }
 
-    private async Task<ChangePage> ReadPage(Watch watch, long after, CancellationToken cancellationToken)
+    private async Task<ChangePage> ReadPage(Watch watch, long after, bool isEstablished, CancellationToken cancellationToken)
     {
-        var question = new ReadChanges { AfterRevision = after, Spans = { watch.Spans }, MaxBytes = store.AnswerBytes, WithPrevious = watch.WithPrevious };
+        var question = new ReadChanges
+        {
+            AfterRevision = after,
+            Spans = { watch.Spans },
+            MaxBytes = store.AnswerBytes,
+            WithPrevious = watch.WithPrevious,
+            Established = isEstablished,
+        };
         try
         {
             var (found, index) = await store.Query<Changes>(question, Fresh, cancellationToken).ConfigureAwait(false);

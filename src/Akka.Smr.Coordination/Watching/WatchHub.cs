@@ -113,6 +113,7 @@ internal sealed class WatchHub : UntypedActor
             Spans = { spans.Count <= MostSpans ? spans : [AllKeys] },
             MaxBytes = _store.AnswerBytes,
             WithPrevious = _places.Keys.Any(watch => watch.WithPrevious),
+            Established = true,
         };
         _store.Query<Changes>(question, ChangeReader.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
     }
@@ -169,6 +170,8 @@ internal sealed class WatchHub : UntypedActor
         place.After = _window.UpTo;
         if (events.Count > 0)
             place.Give(new ChangePage(events, place.After, IsBehind: false));
+        else
+            place.Watch.IdleUpTo = place.After;
     }
 
     /// <summary>Where a watch stands.</summary>
