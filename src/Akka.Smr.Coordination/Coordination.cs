@@ -26,7 +26,7 @@ public sealed partial class Coordination : IExtension
         Settings = CoordinationSettings.Create(system.Settings.Config);
         Time = new NodeTime(system);
         Host = system;
-        Store = StartGroup(system, Settings, Time);
+        Store = StartGroup(system, Settings, Time, out var isMember);
         var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnThreads(GroupThreads.Replicas), "smr-coordination-watches");
         Changes = new ChangeReader(Store, Time, hub);
         var caches = system.SystemActorOf(
@@ -36,6 +36,8 @@ public sealed partial class Coordination : IExtension
 
         // What uses sessions has stopped by then: singletons, shards, and the node's part in the cluster.
         Leaving.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
+        if (isMember)
+            _ = HistoryLimitsPublisher.Publish(this);
     }
 
     /// <summary>Keys with revisions, transactions and watches.</summary>
@@ -72,11 +74,12 @@ public sealed partial class Coordination : IExtension
         return opening.Opened.Task;
     }
 
-    private static StoreClient StartGroup(ExtendedActorSystem system, CoordinationSettings settings, NodeTime time)
+    private static StoreClient StartGroup(ExtendedActorSystem system, CoordinationSettings settings, NodeTime time, out bool isMember)
     {
         var smr = Smr.Get(system);
         var group = GroupSettings.Create(settings.Group, system.Settings.Config) with { AnswersWhileLeaving = true };
-        if (settings.Replica == ReplicaChoice.On || (settings.Replica == ReplicaChoice.Auto && Membership.IsMember(system, group)))
+        isMember = settings.Replica == ReplicaChoice.On || (settings.Replica == ReplicaChoice.Auto && Membership.IsMember(system, group));
+        if (isMember)
             smr.Start(group, Props.Create<CoordinationMachine>());
         else
             smr.StartProxy(group);

@@ -28,6 +28,12 @@ internal sealed record CoordinationSettings
 
     public required CacheLimits Cache { get; init; }
 
+    /// <summary>The limit that this member sets for the group; null keeps the group's.</summary>
+    public long? MaxHistoryRevisions { get; init; }
+
+    /// <inheritdoc cref="MaxHistoryRevisions"/>
+    public long? MaxHistoryBytes { get; init; }
+
     /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
     public static CoordinationSettings Create(Config config)
     {
@@ -43,9 +49,14 @@ internal sealed record CoordinationSettings
             Session = new SessionLimits(session.Time("time-to-live"), session.Time("lock-delay"), ReadPart(session.Text("margin"))),
             Cache = new CacheLimits(section.Time("cache.time-to-live"), section.Time("cache.keep-for")),
             WatchBufferBytes = section.LongBytes("watch-buffer-bytes"),
+            MaxHistoryRevisions = UnlessKept("history.max-revisions", section.LongCount),
+            MaxHistoryBytes = UnlessKept("history.max-bytes", section.LongBytes),
         };
         settings.Check();
         return settings;
+
+        long? UnlessKept(string key, Func<string, long> read) =>
+            section.Text(key).Equals("keep", StringComparison.OrdinalIgnoreCase) ? null : read(key);
     }
 
     private static ReplicaChoice ReadReplica(string text) => text switch
@@ -72,6 +83,10 @@ internal sealed record CoordinationSettings
         complaints.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
         complaints.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
         complaints.Between("watch-buffer-bytes", WatchBufferBytes, 64 << 10, 1 << 30);
+        if (MaxHistoryRevisions is { } revisions)
+            complaints.Between("history.max-revisions", revisions, 100, 100_000_000);
+        if (MaxHistoryBytes is { } bytes)
+            complaints.Between("history.max-bytes", bytes, 1 << 20, 64L << 30);
         complaints.Throw();
     }
 }
