@@ -63,11 +63,13 @@ public sealed class ClusterBarrier
             var view = await Read(2 * Parties, [KeyOperation.Get(place.Key)], cancellationToken).ConfigureAwait(false);
             var here = view.Read[0].Entries;
             var open = view.Read[1].Entries is [var entry] ? entry : null;
-            var last = open is null ? 0 : long.Parse(open.Text, CultureInfo.InvariantCulture);
+            var last = open is null ? 0 : long.TryParse(open.Text, CultureInfo.InvariantCulture, out var upTo) ? upTo : throw Foreign(open);
             if (!view.Read[2].Entries.Any(place.IsAt))
                 return 0;
             if (place.Token <= last)
                 return last;
+            if (here.FirstOrDefault(party => party.CreateRevision < place.Token && !Participant.Is(party)) is { } foreign)
+                throw Foreign(foreign);
             if (here[0].CreateRevision < place.Token)
                 _agreement.Verify(here[0]);
 
@@ -90,8 +92,16 @@ public sealed class ClusterBarrier
     private async Task WaitUntilEmpty(long last, CancellationToken cancellationToken)
     {
         while (await Read(1, [], cancellationToken).ConfigureAwait(false) is var view && view.Read[0].Entries is [var first] && first.CreateRevision <= last)
-            await _coordination.PatientKeys.NextChange(_all, view.Revision, change => change.IsDeletion, cancellationToken).ConfigureAwait(false);
+        {
+            if (!Participant.Is(first))
+                throw Foreign(first);
+            await _coordination.PatientKeys.NextChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
+        }
     }
+
+    private InvalidOperationException Foreign(KeyEntry entry) => new(
+        $"The barrier {Name} cannot be used: the key \"{entry.Key}\" is under its prefix \"{_all.Key}\" but was not written by it. " +
+        "Delete the key, or give the barrier another name.");
 
     /// <summary>Reads at one revision who came first, up to where they were let in, and what else is asked for.</summary>
     private Task<TransactionResult> Read(int limit, KeyOperation[] others, CancellationToken cancellationToken)

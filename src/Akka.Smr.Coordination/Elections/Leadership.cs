@@ -17,7 +17,10 @@ public sealed class Leadership : IAsyncDisposable
     /// <summary>Greater than that of every leader before, so that a storage can refuse what an earlier one still sends.</summary>
     public long Token => _place.Token;
 
-    /// <summary>Cancelled when it resigns, and, as long as this process runs, before anybody else can lead because this node was not heard of.</summary>
+    /// <summary>
+    /// Cancelled when it resigns, and, as long as this process runs, before anybody else can lead because this node was not heard of.
+    /// Also cancelled shortly after another writer deletes or overwrites the leader's key.
+    /// </summary>
     public CancellationToken Lost => _place.Lost;
 
     /// <summary>Whether it leads, by the clock of this moment: after a pause of the whole process this knows at once what <see cref="Lost"/> is about to say.</summary>
@@ -35,7 +38,7 @@ public sealed class Leadership : IAsyncDisposable
         await _oneAtATime.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!await _place.Change(Encoding.UTF8.GetBytes(value), cancellationToken).ConfigureAwait(false))
+            if (!await _place.Change(Encoding.UTF8.GetBytes(value), recreates: false, cancellationToken).ConfigureAwait(false))
                 throw new NoLongerHeldException($"The leadership of {_election}");
         }
         finally

@@ -8,9 +8,10 @@ namespace Akka.Smr.Coordination.Keys;
 /// <summary>What must hold for a transaction to do its first list.</summary>
 public sealed class KeyCondition
 {
-    private KeyCondition(Protos.Compare compare) => Compare = compare;
+    private KeyCondition(params Protos.Compare[] compares) => Compares = compares;
 
-    internal Protos.Compare Compare { get; }
+    /// <summary>The comparisons, all of which must hold.</summary>
+    internal IReadOnlyList<Protos.Compare> Compares { get; }
 
     /// <summary>The key is there.</summary>
     /// <param name="key">The key.</param>
@@ -43,4 +44,9 @@ public sealed class KeyCondition
     /// <param name="revision">The revision.</param>
     public static KeyCondition CreatedAt(string key, long revision) =>
         new(new Protos.Compare { Key = KeyBytes.Of(key), Target = Target.Create, Result = Result.Equal, CreateRevision = revision });
+
+    /// <summary>The key was created by this revision and still belongs to this session.</summary>
+    internal static KeyCondition OwnedBy(string key, long revision, long session) => new(
+        CreatedAt(key, revision).Compares[0],
+        new Protos.Compare { Key = KeyBytes.Of(key), Target = Target.Lease, Result = Result.Equal, Lease = session });
 }

@@ -95,7 +95,7 @@ public sealed class KeyStore
         ArgumentNullException.ThrowIfNull(then);
         var transaction = new TxnRequest
         {
-            Compare = { conditions.Select(condition => condition.Compare) },
+            Compare = { conditions.SelectMany(condition => condition.Compares) },
             Success = { then.Select(operation => operation.Request) },
             Failure = { (otherwise ?? []).Select(operation => operation.Request) },
         };

@@ -38,21 +38,7 @@ internal sealed class CoordinationDoor(ActorSystem system) : ILeaseDoor
     public async Task Overtaken(string lease, long token, CancellationToken patience)
     {
         var service = await Service().WaitAsync(patience).ConfigureAwait(false);
-        for (var next = token + 1; ;)
-        {
-            try
-            {
-                // The claim itself is not among them, so the first one is the end of it.
-                await foreach (var change in service.Keys.Watch(Prefix + lease, new WatchOptions { FromRevision = next }, patience).ConfigureAwait(false))
-                    return;
-            }
-            catch (RevisionCompactedException gone)
-            {
-                if ((await Read(lease, patience).ConfigureAwait(false))?.Revision != token)
-                    return;
-                next = gone.FirstRevision;
-            }
-        }
+        await service.PatientKeys.WaitWhile(KeyBytes.Of(Prefix + lease), token, entry => entry.ModRevision == token, patience).ConfigureAwait(false);
     }
 
     /// <summary>

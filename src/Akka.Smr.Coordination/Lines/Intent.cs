@@ -17,6 +17,9 @@ internal sealed record Intent
     /// <summary>Is shown one of them, and may throw, which ends the waiting.</summary>
     public Action<KeyEntry>? Verify { get; init; }
 
+    /// <summary>Lets a try run its <see cref="Purpose"/> despite predecessors. The purpose must leave enough for all of them.</summary>
+    public bool MayOvertake { get; init; }
+
     /// <summary>What is done when it is its turn; null for nothing. False if that can't be had now, or if the place is lost.</summary>
     public Func<Place, CancellationToken, Task<bool>>? Purpose { get; init; }
 }

@@ -1,5 +1,4 @@
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Lines;
@@ -13,8 +12,7 @@ namespace Akka.Smr.Coordination.Lines;
 /// <param name="options">How long who stands there lives.</param>
 internal sealed class Line(Coordination coordination, string prefix, SessionOptions? options)
 {
-    // Others may have to be skipped.
-    private const int PageSize = 8;
+    private WaitQueue Queue => new(coordination, KeyBytes.Of(prefix), includesNested: false);
 
     /// <summary>
     /// Stands in the line until it is its turn. What fails before it stands there is thrown; from then on it goes on over any failure, and begins
@@ -31,82 +29,43 @@ internal sealed class Line(Coordination coordination, string prefix, SessionOpti
     /// <summary>Takes its turn if nobody has to go first; else gives null, and has mostly written nothing.</summary>
     public async Task<Place?> TryEnter(Intent intent, CancellationToken cancellationToken)
     {
-        var (last, _) = await Nearest(intent, long.MaxValue, cancellationToken).ConfigureAwait(false);
-        if (last is not null)
-        {
-            intent.Verify?.Invoke(last);
+        if (!await MayProceed(long.MaxValue, cancellationToken).ConfigureAwait(false))
             return null;
-        }
-
         var place = await Join(intent, cancellationToken).ConfigureAwait(false);
         return await place.Pursue(Try, cancellationToken).ConfigureAwait(false) ? place : null;
 
         async Task<bool> Try(CancellationToken ended) =>
-            await Nearest(intent, place.Token, ended).ConfigureAwait(false) is (null, _) &&
+            await MayProceed(place.Token, ended).ConfigureAwait(false) &&
             (intent.Purpose is null || await intent.Purpose(place, ended).ConfigureAwait(false));
+
+        async Task<bool> MayProceed(long before, CancellationToken ended)
+        {
+            if ((await Queue.Predecessor(intent.Rivals!, before, ended).ConfigureAwait(false)).Kvs is not [var predecessor])
+                return true;
+            intent.Verify?.Invoke(KeyEntry.Of(predecessor));
+            return intent.MayOvertake;
+        }
     }
 
     /// <summary>Who came first of those who are there: one entry, or none.</summary>
     public async Task<KeyList> First(CancellationToken cancellationToken)
     {
-        for (var from = 0L; ;)
-        {
-            var span = Span(string.Empty);
-            (span.SortOrder, span.MinCreateRevision) = (RangeRequest.Types.SortOrder.Ascend, from);
-            var page = await Read(span, cancellationToken).ConfigureAwait(false);
-            var first = page.Entries.FirstOrDefault(IsHere);
-            if (first is not null || page.Entries.Count < PageSize)
-                return page with { Entries = first is null ? [] : [first] };
-            from = page.Entries[^1].CreateRevision + 1;
-        }
+        var first = await Queue.First(cancellationToken).ConfigureAwait(false);
+        return KeyList.Of(first, first.Header.Revision);
     }
+
+    /// <summary>Counts the participants that precede a place. Retries transient failures.</summary>
+    public Task<int> CountPredecessors(Place place, CancellationToken cancellationToken) =>
+        coordination.PatientKeys.Insist(() => Queue.CountPredecessors(place.Token, cancellationToken), cancellationToken);
 
     private Task<Place> Join(Intent intent, CancellationToken cancellationToken) =>
         Place.Join(coordination, prefix + intent.Kind, intent.Value, options, cancellationToken);
 
     /// <returns>False if the place is lost.</returns>
-    private async Task<bool> Wait(Place place, Intent intent, CancellationToken cancellationToken)
+    private async Task<bool> Wait(Place place, Intent intent, CancellationToken ended)
     {
-        var keys = coordination.PatientKeys;
-        while (intent.Rivals is not null)
-        {
-            var (before, revision) = await keys.Insist(() => Nearest(intent, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
-            if (before is null)
-                break;
-            intent.Verify?.Invoke(before);
-            await keys.NextChange(before.Key, revision, change => change.IsDeletion, cancellationToken).ConfigureAwait(false);
-
-            // Somebody may have deleted its key meanwhile, too. While it is there nobody has passed.
-            if (!await keys.Insist(() => place.IsThere(cancellationToken), cancellationToken).ConfigureAwait(false))
-                return false;
-        }
-
-        return intent.Purpose is null || await intent.Purpose(place, cancellationToken).ConfigureAwait(false);
+        var isTurn = intent.Rivals is null ||
+            await Queue.WaitForPredecessors(intent.Rivals, place.Token, intent.Verify, () => place.IsThere(ended), ended).ConfigureAwait(false);
+        return isTurn && (intent.Purpose is null || await intent.Purpose(place, ended).ConfigureAwait(false));
     }
-
-    /// <summary>The last who came before a revision and has to go first, and the revision at which that was so.</summary>
-    private async Task<(KeyEntry? Before, long Revision)> Nearest(Intent intent, long before, CancellationToken cancellationToken)
-    {
-        for (; ; )
-        {
-            var span = Span(intent.Rivals!);
-            (span.SortOrder, span.MaxCreateRevision) = (RangeRequest.Types.SortOrder.Descend, before - 1);
-            var page = await Read(span, cancellationToken).ConfigureAwait(false);
-            var found = page.Entries.FirstOrDefault(IsHere);
-            if (found is not null || page.Entries.Count < PageSize)
-                return (found, page.Revision);
-            before = page.Entries[^1].CreateRevision;
-        }
-    }
-
-    private Task<KeyList> Read(RangeRequest span, CancellationToken cancellationToken) =>
-        coordination.Store.Query<RangeResponse, KeyList>(span, static read => KeyList.Of(read, read.Header.Revision), cancellationToken: cancellationToken);
-
-    private RangeRequest Span(string kind)
-    {
-        var (key, end) = KeyBytes.Of(KeyRange.Prefix(prefix + kind));
-        return new RangeRequest { Key = key, RangeEnd = end, Limit = PageSize, SortTarget = RangeRequest.Types.SortTarget.Create };
-    }
-
-    private bool IsHere(KeyEntry entry) => !entry.Key.AsSpan(prefix.Length).Contains('/');
 }

@@ -1,5 +1,8 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Watching;
+using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Lines;
 
@@ -28,6 +31,37 @@ internal sealed class PatientKeys(Coordination coordination)
         }
         catch (RevisionCompactedException)
         {
+        }
+    }
+
+    /// <summary>Waits until a key is deleted or fails a condition. Retries transient failures and survives compaction.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="afterRevision">A revision at which the condition held.</param>
+    /// <param name="holds">The condition. It must not depend on the value.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task WaitWhile(ByteString key, long afterRevision, Func<KeyValue, bool> holds, CancellationToken cancellationToken)
+    {
+        for (; ; )
+        {
+            try
+            {
+                var watch = new Watch([new KeySpan { Key = key }], WithPrevious: false) { StartsAtPresent = true };
+                await foreach (var page in coordination.Changes.Read(watch, afterRevision, cancellationToken).ConfigureAwait(false))
+                {
+                    if (page.Events.Any(change => change.Type == Protos.Event.Types.EventType.Delete || !holds(change.Kv)))
+                        return;
+                }
+            }
+            catch (RevisionCompactedException)
+            {
+                var request = new RangeRequest { Key = key, KeysOnly = true };
+                var now = await Insist(
+                    () => coordination.Store.Query<RangeResponse>(request, cancellationToken: cancellationToken),
+                    cancellationToken).ConfigureAwait(false);
+                if (now.Kvs is not [var entry] || !holds(entry))
+                    return;
+                afterRevision = now.Header.Revision;
+            }
         }
     }
 

@@ -9,7 +9,7 @@ namespace Akka.Smr.Coordination.Lines;
 /// Somebody's place in a line, and later what it has got there: one key, with a session that holds nothing else. It may be given up at any time,
 /// and leaves nothing behind.
 /// </summary>
-internal sealed class Place : IAsyncDisposable
+internal sealed partial class Place : IAsyncDisposable
 {
     // A group that can't be reached takes the session for dead in the end. Nobody waits for that who only wants to go.
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(2);
@@ -17,7 +17,8 @@ internal sealed class Place : IAsyncDisposable
     private readonly Coordination _coordination;
     private readonly SessionOptions? _options;
     private readonly Session _session;
-    private readonly CancellationTokenSource _lost;
+    private readonly CancellationTokenSource _lost = new();
+    private readonly CancellationTokenRegistration _sessionEnded;
     private int _isLeft;
     private long _changedAt;
 
@@ -27,8 +28,8 @@ internal sealed class Place : IAsyncDisposable
     private Place(Coordination coordination, SessionOptions? options, Session session)
     {
         (_coordination, _options, _session) = (coordination, options, session);
-        _lost = CancellationTokenSource.CreateLinkedTokenSource(session.Ended);
         Lost = _lost.Token;
+        _sessionEnded = session.Ended.UnsafeRegister(_ => _lost.Cancel(), null);
     }
 
     /// <summary>Its key.</summary>
@@ -37,14 +38,14 @@ internal sealed class Place : IAsyncDisposable
     /// <summary>The revision that created the key: who comes later has a greater one.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Cancelled when it is given up, and before its key can go with its session.</summary>
+    /// <summary>Cancelled when it is given up, before its key can go with its session, and when <see cref="MonitorKey"/> finds it lost.</summary>
     public CancellationToken Lost { get; }
 
     /// <summary>Whether nobody else can have it, by the clock of this moment.</summary>
     public bool IsAlive => _session.IsAlive && !Lost.IsCancellationRequested;
 
-    /// <summary>Holds as long as its key is there.</summary>
-    public KeyCondition StillHeld => KeyCondition.CreatedAt(Key, Token);
+    /// <summary>Holds as long as its key exists and belongs to its session.</summary>
+    public KeyCondition StillHeld => KeyCondition.OwnedBy(Key, Token, _session.Id);
 
     /// <summary>Puts a key of its own behind a prefix, as etcd's clients name theirs.</summary>
     public static Task<Place> Join(
@@ -69,7 +70,7 @@ internal sealed class Place : IAsyncDisposable
     /// <summary>Does something that comes to nothing if the place is lost.</summary>
     /// <param name="what">It is given a token that ends with the place, too.</param>
     /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>What that returned, or false if the place was lost. Unless it is true, the place is left.</returns>
+    /// <returns>What that returned, or false if the place was lost. If true, the key is monitored; otherwise the place is left.</returns>
     public async Task<bool> Pursue(Func<CancellationToken, Task<bool>> what, CancellationToken cancellationToken)
     {
         var isReached = false;
@@ -91,6 +92,8 @@ internal sealed class Place : IAsyncDisposable
                 await DisposeAsync().ConfigureAwait(false);
         }
 
+        if (isReached)
+            MonitorKey();
         return isReached;
     }
 
@@ -107,17 +110,25 @@ internal sealed class Place : IAsyncDisposable
         // It has gone already if that was sent before, and nobody knew what had become of it.
         var token = result.Succeeded ? result.Revision : result.Read[0].Entries.FirstOrDefault(entry => entry.Session == _session.Id)?.CreateRevision;
         if (token is null)
+        {
+            // The target may be an ordinary key that has the name of this session, which must then not be reused.
+            _isInDoubt |= result.Read[0].Count > 0;
             return false;
+        }
+
         Stand(key, token.Value);
         return true;
     }
 
     /// <summary>Puts another value, one call at a time. False if its key is gone, or will go.</summary>
-    public async Task<bool> Change(ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    /// <param name="value">The value.</param>
+    /// <param name="recreates">Creates the key again if it was deleted. A key that another writer has taken over is never touched.</param>
+    /// <param name="cancellationToken">Cancels the wait, not the write.</param>
+    public async Task<bool> Change(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
     {
         try
         {
-            return await TryChange(value, cancellationToken).ConfigureAwait(false);
+            return await TryChange(value, recreates, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreRefusedException refused) when (IsOfSession(refused))
         {
@@ -171,7 +182,7 @@ internal sealed class Place : IAsyncDisposable
         }
         finally
         {
-            _lost.Dispose();
+            _sessionEnded.Unregister();
             if (!_isInDoubt && (isKeyGone || await Delete().ConfigureAwait(false)))
                 await _coordination.SpareSessions.GiveBack(_options, _session).ConfigureAwait(false);
             else
@@ -179,15 +190,19 @@ internal sealed class Place : IAsyncDisposable
         }
     }
 
-    private static async Task<Place> Begin(Coordination coordination, SessionOptions? options, Func<Place, Task> begin, CancellationToken cancellationToken)
+    // If begin returns false, it is repeated with another session.
+    private static async Task<Place> Begin(
+        Coordination coordination, SessionOptions? options, Func<Place, Task<bool>> begin, CancellationToken cancellationToken)
     {
         for (; ; )
         {
             var place = new Place(coordination, options, await coordination.SpareSessions.Take(options, cancellationToken).ConfigureAwait(false));
             try
             {
-                await begin(place).ConfigureAwait(false);
-                return place;
+                if (await begin(place).ConfigureAwait(false))
+                    return place;
+                place._isInDoubt = true;
+                await place.DisposeAsync().ConfigureAwait(false);
             }
             catch (StoreRefusedException refused) when (IsOfSession(refused))
             {
@@ -204,17 +219,22 @@ internal sealed class Place : IAsyncDisposable
 
     private static bool IsOfSession(StoreRefusedException refused) => refused.Code == StoreError.SessionNotFound;
 
-    private async Task Join(string prefix, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    private async Task<bool> Join(string prefix, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
         var key = KeyIn(prefix);
 
         // Sent again after an unknown outcome, it finds the key of the first time.
         var result = await Transact(
             [KeyCondition.Missing(key)], [KeyOperation.Put(key, value, _session)], [KeyOperation.Get(key)], cancellationToken).ConfigureAwait(false);
+
+        // An ordinary key may have the name of this session.
+        if (!result.Succeeded && result.Read[0].Entries[0].Session != _session.Id)
+            return false;
         Stand(key, result.Succeeded ? result.Revision : result.Read[0].Entries[0].CreateRevision);
+        return true;
     }
 
-    private async Task<bool> TryChange(ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    private async Task<bool> TryChange(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
     {
         while (IsAlive)
         {
@@ -223,13 +243,19 @@ internal sealed class Place : IAsyncDisposable
                 [KeyCondition.ModifiedAt(Key, _changedAt)], [KeyOperation.Put(Key, value, _session)], [KeyOperation.Get(Key)], cancellationToken).ConfigureAwait(false);
             if (result.Succeeded)
             {
-                _changedAt = result.Revision;
+                (Token, _changedAt) = (_changedAt == 0 ? result.Revision : Token, result.Revision);
                 return true;
             }
 
-            if (result.Read[0].Entries.FirstOrDefault(IsAt) is not { } entry)
+            if (recreates && result.Read[0].Count == 0)
+            {
+                _changedAt = 0;
+                continue;
+            }
+
+            if (result.Read[0].Entries is not [var entry] || !(recreates ? entry.Session == _session.Id : IsAt(entry)))
                 return false;
-            _changedAt = entry.ModRevision;
+            (Token, _changedAt) = (entry.CreateRevision, entry.ModRevision);
             if (entry.Value.Span.SequenceEqual(value.Span))
                 return true;
         }
@@ -237,7 +263,7 @@ internal sealed class Place : IAsyncDisposable
         return false;
     }
 
-    private async Task Claim(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
+    private async Task<bool> Claim(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
         var get = KeyOperation.Get(key);
         for (var last = 0L; ;)
@@ -252,7 +278,7 @@ internal sealed class Place : IAsyncDisposable
 
             // To delete the key could hit another one's. With the session goes what is still its own.
             _isInDoubt = true;
-            return;
+            return true;
         }
     }
 

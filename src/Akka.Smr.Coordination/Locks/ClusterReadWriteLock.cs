@@ -9,8 +9,8 @@ namespace Akka.Smr.Coordination.Locks;
 /// </remarks>
 public sealed class ClusterReadWriteLock
 {
-    private static readonly Intent Reading = new() { Kind = "read-", Rivals = "write-" };
-    private static readonly Intent Writing = new() { Kind = "write-" };
+    private static readonly Intent Reading = new() { Kind = Participant.Reader, Rivals = Participant.Writer };
+    private static readonly Intent Writing = new() { Kind = Participant.Writer };
 
     private readonly Line _line;
 

@@ -14,15 +14,17 @@ public sealed class ClusterSemaphore
     private readonly Agreement _agreement;
     private readonly Line _line;
     private readonly Intent _intent;
+    private readonly string _all;
     private readonly string _held;
 
-    // Only who stands first in the line counts the holders and becomes one, so that there are never too many, and only one is woken by who goes.
+    // A caller in the line takes a permit only if holders and predecessors together leave one free. So there are never too many holders:
+    // the one that joined last has counted all the others. Acquire first waits for its predecessors, so that a release wakes one waiter.
     internal ClusterSemaphore(Coordination coordination, string name, int permits, Line line)
     {
         (_coordination, Name, Permits, _line) = (coordination, name, permits, line);
         _agreement = new Agreement($"The semaphore {name}", permits);
         _intent = new Intent { Value = _agreement.Value, Verify = _agreement.Verify };
-        _held = $"{name}.permits/held/";
+        (_all, _held) = ($"{name}.permits/", $"{name}.permits/held/");
     }
 
     /// <summary>Its name.</summary>
@@ -35,33 +37,60 @@ public sealed class ClusterSemaphore
     /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="InvalidOperationException">Others use it with another number of permits.</exception>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(_intent with { Purpose = (place, ended) => Take(place, waits: true, ended) }, cancellationToken).ConfigureAwait(false));
+        new(await _line.Enter(_intent with { Purpose = (place, ended) => Take(place, ended) }, cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Takes a permit if one is free, and nobody waits for it; else gives null at once.</summary>
+    /// <summary>Takes a permit if more are free than earlier callers need; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>. Nothing stays behind.</param>
     /// <exception cref="InvalidOperationException">Others use it with another number of permits.</exception>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default)
     {
-        var intent = _intent with { Purpose = (place, ended) => Take(place, waits: false, ended) };
+        if (!(await HasRoom(_all, long.MaxValue, cancellationToken).ConfigureAwait(false)).IsFree)
+            return null;
+        var intent = _intent with { MayOvertake = true, Purpose = TryTake };
         return await _line.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
     }
 
     /// <returns>Whether the first in the line has become a holder.</returns>
-    private async Task<bool> Take(Place place, bool waits, CancellationToken cancellationToken)
+    private async Task<bool> Take(Place place, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
-        var range = KeyRange.Prefix(_held);
         for (; ; )
         {
-            // All of them have the same number, and one is enough to know it.
-            var holders = await keys.List(range, new ReadOptions { Limit = 1 }, cancellationToken).ConfigureAwait(false);
-            if (holders.Entries is [var holder])
-                _agreement.Verify(holder);
-            if (holders.Count < Permits)
-                return await keys.Insist(() => place.Move(place.KeyIn(_held), _agreement.Value, [], cancellationToken), cancellationToken).ConfigureAwait(false);
-            if (!waits)
-                return false;
-            await keys.NextChange(range, holders.Revision, change => change.IsDeletion, cancellationToken).ConfigureAwait(false);
+            var room = await keys.Insist(() => HasRoom(_held, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+            if (room.IsFree)
+                return await Hold(place, cancellationToken).ConfigureAwait(false);
+            await keys.NextChange(KeyRange.Prefix(_held), room.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private async Task<bool> TryTake(Place place, CancellationToken cancellationToken)
+    {
+        var keys = _coordination.PatientKeys;
+        var room = await keys.Insist(() => HasRoom(_all, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+        return room.IsFree && await Hold(place, cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task<bool> Hold(Place place, CancellationToken cancellationToken) =>
+        _coordination.PatientKeys.Insist(() => place.Move(place.KeyIn(_held), _agreement.Value, [], cancellationToken), cancellationToken);
+
+    /// <summary>Checks at one revision that the holders, and the waiters under a prefix that precede a token, leave a permit free.</summary>
+    private async Task<(bool IsFree, long Revision)> HasRoom(string prefix, long token, CancellationToken cancellationToken)
+    {
+        // The number of keys is an upper bound, and usually decides. Holders sort first.
+        var range = KeyRange.Prefix(prefix);
+        var list = await _coordination.Keys.List(range, new ReadOptions { Limit = 1 }, cancellationToken).ConfigureAwait(false);
+        if (list.Count > 1 && (list.Count >= Permits || !IsParticipant(list.Entries[0])))
+            list = await _coordination.Keys.List(range, cancellationToken: cancellationToken).ConfigureAwait(false);
+        var counted = list.Entries.Where(entry => IsParticipant(entry) && (IsHolder(entry) || entry.CreateRevision < token)).ToList();
+
+        // All of them have the same number, and one is enough to know it.
+        if (counted.Count > 0)
+            _agreement.Verify(counted[0]);
+        return (counted.Count < Permits, list.Revision);
+    }
+
+    private bool IsHolder(KeyEntry entry) => entry.Key.StartsWith(_held, StringComparison.Ordinal);
+
+    // Keys are NAME.permits/held/SESSION and NAME.permits/line/SESSION.
+    private bool IsParticipant(KeyEntry entry) => Participant.Is(entry) && entry.Key.LastIndexOf('/') == _held.Length - 1;
 }

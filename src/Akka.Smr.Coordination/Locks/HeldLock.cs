@@ -18,7 +18,7 @@ public sealed class HeldLock : IAsyncDisposable
 
     /// <summary>
     /// Cancelled when it is released, and, as long as this process runs, before anybody else can get it because this node was not heard of.
-    /// Whoever deletes the lock's key by hand gives it away at once, and without this.
+    /// Also cancelled when another writer deletes or overwrites the lock's key. The next holder may have started by then.
     /// </summary>
     public CancellationToken Lost => _place.Lost;
 

@@ -21,6 +21,7 @@ public sealed class ClusterQueue
     private readonly string _taken;
 
     // Takers stand in a line, and only the first takes: a new item wakes only that one, and nobody fights for it.
+    // TryTake may overtake if it leaves an item for each predecessor. The key under taken/ makes the claim exclusive.
     internal ClusterQueue(Coordination coordination, string name, Line takers)
     {
         (_coordination, Name, _takers) = (coordination, name, takers);
@@ -64,12 +65,16 @@ public sealed class ClusterQueue
         return new QueueItem(Name, item!, place);
     }
 
-    /// <summary>Takes the first item that nobody has; null if there is none, or others wait for one.</summary>
+    /// <summary>Takes a free item without waiting. Returns null if there is none, or if earlier callers need all free items.</summary>
     /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>: nothing is taken then.</param>
     public async Task<QueueItem?> TryTake(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var intent = new Intent { Purpose = async (place, ended) => (item = await Take(place, waits: false, ended).ConfigureAwait(false)) is not null };
+        var intent = new Intent
+        {
+            MayOvertake = true,
+            Purpose = async (place, ended) => (item = await Take(place, waits: false, ended).ConfigureAwait(false)) is not null,
+        };
         return await _takers.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new QueueItem(Name, item!, place) : null;
     }
 
@@ -78,22 +83,35 @@ public sealed class ClusterQueue
     public async Task<long> Count(CancellationToken cancellationToken = default) =>
         (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false)).Count;
 
-    /// <returns>The item that the first in the line has taken; null if there is none, or the place is lost.</returns>
+    /// <returns>The item that was taken; null if there is none, or the place is lost.</returns>
     private async Task<KeyEntry?> Take(Place place, bool waits, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
-        for (; ; )
+        for (var hasCollided = false; ;)
         {
-            // Nobody else takes meanwhile, so that behind as many as are taken there is a free one, if there is any.
             var taken = await keys.List(KeyRange.Prefix(_taken), new ReadOptions { KeysOnly = true }, cancellationToken).ConfigureAwait(false);
-            var waiting = await keys.List(
-                KeyRange.Prefix(_waiting), new ReadOptions { Limit = taken.Entries.Count + 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false);
+            var predecessors = waits ? 0 : await _takers.CountPredecessors(place, cancellationToken).ConfigureAwait(false);
+            var enough = new ReadOptions { Limit = taken.Entries.Count + predecessors + 1, KeysOnly = true };
+            var waiting = await keys.List(KeyRange.Prefix(_waiting), enough, cancellationToken).ConfigureAwait(false);
             var hidden = taken.Entries.Select(entry => entry.Key[_taken.Length..]).ToHashSet();
-            if (waiting.Entries.FirstOrDefault(entry => !hidden.Contains(entry.Key[_waiting.Length..])) is { } free)
-                return await Take(place, free.Key, cancellationToken).ConfigureAwait(false);
-            if (!waits)
+            var free = waiting.Entries.Where(entry => !hidden.Contains(entry.Key[_waiting.Length..])).ToList();
+            if (free.Count > predecessors)
+            {
+                // After a collision, concurrent takers spread over the items by their position in the line.
+                if (await Take(place, free[hasCollided ? predecessors : 0].Key, cancellationToken).ConfigureAwait(false) is { } item)
+                    return item;
+                if (!await keys.Insist(() => place.IsThere(cancellationToken), cancellationToken).ConfigureAwait(false))
+                    return null;
+                hasCollided = true;
+            }
+            else if (waits)
+            {
+                await keys.NextChange(KeyRange.Prefix($"{Name}.queue/"), taken.Revision, null, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
                 return null;
-            await keys.NextChange(KeyRange.Prefix($"{Name}.queue/"), taken.Revision, null, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 

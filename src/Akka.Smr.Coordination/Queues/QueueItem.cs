@@ -38,6 +38,26 @@ public sealed class QueueItem : IAsyncDisposable
     /// <exception cref="SmrUnknownOutcomeException">It was lost before anybody here knew whether it was completed.</exception>
     public async Task Complete(CancellationToken cancellationToken = default)
     {
+        // The completion deletes the taker's own key. That must not cancel Lost, which the caller may have passed as the token.
+        _place.StopMonitoringKey();
+        try
+        {
+            await Delete(cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            _place.MonitorKey();
+            throw;
+        }
+
+        await _place.Leave(isKeyGone: true).ConfigureAwait(false);
+    }
+
+    /// <summary>Gives it back, after <see cref="Lost"/> is cancelled, unless it is completed.</summary>
+    public ValueTask DisposeAsync() => _place.DisposeAsync();
+
+    private async Task Delete(CancellationToken cancellationToken)
+    {
         var result = await _place.Transact(
             [_place.StillHeld], [KeyOperation.Delete(_item.Key), KeyOperation.Delete(_place.Key)], [KeyOperation.Get(_item.Key)], cancellationToken).ConfigureAwait(false);
 
@@ -47,9 +67,5 @@ public sealed class QueueItem : IAsyncDisposable
             throw new SmrUnknownOutcomeException(UnknownReason.TimedOut, $"An item of {_queue} was completed by this taker, or by another after this one had lost it.");
         if (!isGone)
             throw new NoLongerHeldException($"An item of {_queue}");
-        await _place.Leave(isKeyGone: true).ConfigureAwait(false);
     }
-
-    /// <summary>Gives it back, after <see cref="Lost"/> is cancelled, unless it is completed.</summary>
-    public ValueTask DisposeAsync() => _place.DisposeAsync();
 }

@@ -86,6 +86,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private async Task Keep(Place place, ServiceInstance known)
     {
         var turn = new Turn(known, null, TimeSpan.Zero, _news.Token);
+        using var watch = new EntryWatch(place, _coordination.Time);
         try
         {
             for (; ; )
@@ -94,8 +95,11 @@ public sealed class ServiceRegistration : IAsyncDisposable
                 var rest = turn.Rest;
                 try
                 {
-                    if (await Tell(place, turn.Instance, isNew: turn.Instance != known).ConfigureAwait(false) is not { } now)
+                    var isEntryLost = watch.EntryLost.IsCancellationRequested;
+                    if (await Tell(place, turn.Instance, isNew: isEntryLost || turn.Instance != known).ConfigureAwait(false) is not { } now)
                         break;
+                    if (isEntryLost || now != place)
+                        watch.Restart(now);
                     (place, known) = (now, turn.Instance);
                     turn.Told?.TrySetResult(true);
                 }
@@ -106,30 +110,33 @@ public sealed class ServiceRegistration : IAsyncDisposable
                     rest = AfterRefusal;
                 }
 
-                using var awake = CancellationTokenSource.CreateLinkedTokenSource(turn.News, rest == AfterRefusal ? default : place.Lost, _left.Token);
+                using var awake = rest == AfterRefusal
+                    ? CancellationTokenSource.CreateLinkedTokenSource(turn.News, _left.Token)
+                    : CancellationTokenSource.CreateLinkedTokenSource(turn.News, _left.Token, place.Lost, watch.EntryLost);
                 await _coordination.Time.Delay(rest, awake.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-
-            lock (_gate)
-                _isReplaced = true;
         }
         catch (Exception) when (_left.IsCancellationRequested || _coordination.Host.WhenTerminated.IsCompleted)
         {
             // It has left, or its actor system has ended, and the instance goes with that.
         }
 
+        TaskCompletionSource<bool>? pending;
+        lock (_gate)
+            (_isReplaced, pending) = (true, _told);
         turn.Told?.TrySetException(Replaced());
+        pending?.TrySetException(Replaced());
         await place.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Registers the instance anew if its session has died, and else tells what is new.</summary>
+    /// <summary>Registers the instance anew if its session has died or its entry was deleted, and else tells what is new.</summary>
     /// <returns>Where it stands now; null if somebody else has taken its place.</returns>
     private async Task<Place?> Tell(Place place, ServiceInstance instance, bool isNew)
     {
         var keys = _coordination.PatientKeys;
         while (place.IsAlive)
         {
-            if (!isNew || await keys.Insist(() => place.Change(ServiceRecord.Write(instance), _left.Token), _left.Token).ConfigureAwait(false))
+            if (!isNew || await keys.Insist(Write, _left.Token).ConfigureAwait(false))
                 return place;
             if (place.IsAlive)
                 return null;
@@ -137,6 +144,8 @@ public sealed class ServiceRegistration : IAsyncDisposable
 
         await place.DisposeAsync().ConfigureAwait(false);
         return await keys.Insist(() => Claim(_coordination, instance, _options, _left.Token), _left.Token).ConfigureAwait(false);
+
+        Task<bool> Write() => place.Change(ServiceRecord.Write(instance), recreates: true, _left.Token);
     }
 
     private Turn NextTurn()

@@ -1,0 +1,43 @@
+using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Lines;
+
+namespace Akka.Smr.Coordination.Services;
+
+/// <summary>Signals that another writer has deleted or taken over the entry of a registration. Used by one task at a time.</summary>
+internal sealed class EntryWatch : IDisposable
+{
+    private readonly NodeTime _time;
+    private CancellationTokenSource _ended = new();
+
+    public EntryWatch(Place place, NodeTime time)
+    {
+        _time = time;
+        _ = Watch(place, _ended);
+    }
+
+    /// <summary>Cancelled when the entry is lost.</summary>
+    public CancellationToken EntryLost => _ended.Token;
+
+    /// <summary>Watches the entry as it is now, with a new <see cref="EntryLost"/>.</summary>
+    public void Restart(Place place)
+    {
+        _time.Cancel(_ended);
+        _ended = new CancellationTokenSource();
+        _ = Watch(place, _ended);
+    }
+
+    public void Dispose() => _time.Cancel(_ended);
+
+    private async Task Watch(Place place, CancellationTokenSource ended)
+    {
+        try
+        {
+            await place.WaitForKeyLoss(ended.Token).ConfigureAwait(false);
+            _time.Cancel(ended);
+        }
+        catch (Exception stopped) when (stopped is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            // The watch was restarted or disposed, or the node is stopping.
+        }
+    }
+}
