@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.Coordination.Etcd.Stores;
+using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Watching;
 using Google.Protobuf;
+using Grpc.Core;
 using Change = Akka.Smr.Coordination.Protos.Event;
 
 namespace Akka.Smr.Coordination.Etcd.Lines;
@@ -18,12 +20,14 @@ internal sealed class Line
     private const byte Separator = (byte)'/';
 
     private readonly GroupStore _store;
+    private readonly WaitQueue _queue;
 
     public Line(GroupStore store, ByteString name)
     {
         _store = store;
         Prefix = ByteString.CopyFrom([.. name.Span, Separator]);
         End = ByteString.CopyFrom([.. name.Span, Separator + 1]);
+        _queue = store.QueueAt(Prefix);
     }
 
     /// <summary>What all its keys begin with.</summary>
@@ -47,6 +51,14 @@ internal sealed class Line
         if (joined.Succeeded)
             return (new Place(key, joined.Header.Revision, lease), false);
         var before = joined.Responses[0].ResponseRange.Kvs[0];
+        if (!Participant.Is(before))
+        {
+            // The other waiters would ignore this key, and two clients would hold the lock.
+            throw new RpcException(new Status(
+                StatusCode.FailedPrecondition,
+                $"The key \"{key.ToStringUtf8()}\" exists and is not attached to lease {lease}. Delete the key, or use another lease."));
+        }
+
         return (new Place(key, before.CreateRevision, lease), before.Value != value);
     }
 
@@ -54,22 +66,15 @@ internal sealed class Line
     /// <returns>False if the place itself is gone by then: its lease has ended.</returns>
     public async Task<bool> WaitForTurn(Place place, CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            var earlier = new RangeRequest { Key = Prefix, RangeEnd = End, MaxCreateRevision = place.Revision - 1 };
-            var before = await Read(earlier, isLast: true, cancellationToken).ConfigureAwait(false);
-            if (before.Kvs.Count == 0)
-                return (await Read(new RangeRequest { Key = place.Key }, isLast: false, cancellationToken).ConfigureAwait(false)).Kvs.Any(place.IsAt);
-            await foreach (var change in Follow(before.Kvs[0].Key, ByteString.Empty, before.Header.Revision, cancellationToken).ConfigureAwait(false))
-            {
-                if (change.Type == Change.Types.EventType.Delete)
-                    break;
-            }
-        }
+        var isFirst = await _queue.WaitForPredecessors(string.Empty, place.Revision, null, IsQueued, cancellationToken).ConfigureAwait(false);
+        return isFirst && await IsQueued().ConfigureAwait(false);
+
+        async Task<bool> IsQueued() =>
+            (await _store.Range(new RangeRequest { Key = place.Key }, cancellationToken).ConfigureAwait(false)).Kvs.Any(place.IsAt);
     }
 
     /// <summary>Who has been there the longest; without a key if nobody is there.</summary>
-    public Task<RangeResponse> First(CancellationToken cancellationToken) => Read(new RangeRequest { Key = Prefix, RangeEnd = End }, isLast: false, cancellationToken);
+    public Task<RangeResponse> First(CancellationToken cancellationToken) => _queue.First(cancellationToken);
 
     /// <summary>Ends when somebody has come after a revision.</summary>
     public async Task WaitForAnybody(long after, CancellationToken cancellationToken)
@@ -106,11 +111,4 @@ internal sealed class Line
     /// <summary>Gives the place up. It is no failure if it is gone already.</summary>
     public Task<TxnResponse> Leave(Place place, CancellationToken cancellationToken) =>
         Do(place, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = place.Key } }, cancellationToken);
-
-    private Task<RangeResponse> Read(RangeRequest request, bool isLast, CancellationToken cancellationToken)
-    {
-        (request.SortTarget, request.Limit) = (RangeRequest.Types.SortTarget.Create, 1);
-        request.SortOrder = isLast ? RangeRequest.Types.SortOrder.Descend : RangeRequest.Types.SortOrder.Ascend;
-        return _store.Range(request, cancellationToken);
-    }
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
 
@@ -10,5 +11,5 @@ namespace Akka.Smr.Coordination.Etcd.Lines;
 internal sealed record Place(ByteString Key, long Revision, long Lease)
 {
     /// <summary>Whether a key is this place, and not another one under the same name.</summary>
-    public bool IsAt(KeyValue key) => key.Key == Key && key.CreateRevision == Revision;
+    public bool IsAt(KeyValue key) => key.Key == Key && key.CreateRevision == Revision && Participant.Is(key);
 }

@@ -35,5 +35,5 @@ internal static class Standing
 
     /// <summary>Puts another value where somebody stands.</summary>
     public static RequestOp PutOf(Place place, ByteString value) =>
-        new() { RequestPut = new PutRequest { Key = place.Key, Value = value, Lease = place.Lease } };
+        new() { RequestPut = new PutRequest { Key = place.Key, Value = value, Lease = place.Lease, IgnoreLease = place.Lease == 0 } };
 }

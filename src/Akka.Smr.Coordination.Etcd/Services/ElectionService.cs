@@ -1,9 +1,11 @@
 using Akka.Smr.Coordination.Etcd.Lines;
 using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
 using Grpc.Core;
 using Change = Akka.Smr.Coordination.Protos.Event;
+using Participant = Akka.Smr.Coordination.Lines.Participant;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
@@ -44,23 +46,42 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, front.Stopping);
         var line = new Line(front.Store, request.Name);
+        var toldRevision = 0L;
         while (true)
         {
+            try
+            {
+                await FollowLeader().ConfigureAwait(false);
+            }
+            catch (RevisionCompactedException)
+            {
+                // Continue with the current leader.
+            }
+        }
+
+        async Task FollowLeader()
+        {
             var first = await line.First(ended.Token).ConfigureAwait(false);
-            if (first.Kvs.Count == 0)
+            if (first.Kvs is not [var leader])
             {
                 await line.WaitForAnybody(first.Header.Revision, ended.Token).ConfigureAwait(false);
-                continue;
+                return;
             }
 
-            await responseStream.WriteAsync(await Told(first.Header, first.Kvs[0]).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
-            await foreach (var change in line.Follow(first.Kvs[0].Key, ByteString.Empty, first.Header.Revision, ended.Token).ConfigureAwait(false))
+            if (leader.ModRevision != toldRevision)
+                await Send(first.Header, leader).ConfigureAwait(false);
+            await foreach (var change in line.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token).ConfigureAwait(false))
             {
-                if (change.Type == Change.Types.EventType.Delete)
-                    break;
-                var header = new ResponseHeader { Revision = change.Kv.ModRevision };
-                await responseStream.WriteAsync(await Told(header, change.Kv).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
+                if (change.Type == Change.Types.EventType.Delete || !Participant.Is(change.Kv))
+                    return;
+                await Send(new ResponseHeader { Revision = change.Kv.ModRevision }, change.Kv).ConfigureAwait(false);
             }
+        }
+
+        async Task Send(ResponseHeader header, KeyValue leader)
+        {
+            toldRevision = leader.ModRevision;
+            await responseStream.WriteAsync(await Told(header, leader).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Watching;
 using Google.Protobuf;
@@ -20,6 +21,9 @@ internal sealed class GroupStore(Coordination coordination)
     /// <summary>Reads keys, however many there are.</summary>
     public Task<RangeResponse> Range(RangeRequest request, CancellationToken cancellationToken) =>
         coordination.Store.Range(request, ConsistencyOf(request.Serializable), cancellationToken);
+
+    /// <summary>The holders and waiters under a prefix. As in etcd, those of nested names count too.</summary>
+    public WaitQueue QueueAt(ByteString prefix) => new(coordination, prefix, includesNested: true);
 
     /// <summary>The revision that is newest now. What this node writes after the call has a greater one.</summary>
     public Task<long> Revision(CancellationToken cancellationToken) => coordination.Store.Revision(cancellationToken);
