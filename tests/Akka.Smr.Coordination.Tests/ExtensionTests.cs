@@ -59,6 +59,9 @@ public sealed class ExtensionTests
     [InlineData("cache.time-to-live = 1 h", "akka.smr.coordination.cache.time-to-live")]
     [InlineData("cache.keep-for = 0 s", "akka.smr.coordination.cache.keep-for")]
     [InlineData("watch-buffer-bytes = 1", "akka.smr.coordination.watch-buffer-bytes")]
+    [InlineData("history.max-revisions = 0", "akka.smr.coordination.history.max-revisions")]
+    [InlineData("history.max-revisions = all", "akka.smr.coordination.history.max-revisions")]
+    [InlineData("history.max-bytes = 64", "akka.smr.coordination.history.max-bytes")]
     public void Nonsense_is_refused_by_its_key(string line, string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => CoordinationSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination {{ {line} }}")));

@@ -14,7 +14,7 @@ internal static class Participant
     public const string Writer = "write-";
 
     /// <summary>Whether a key belongs to a session, and its last segment is the id of that session.</summary>
-    public static bool Is(KeyEntry entry) => Is(entry.Key, entry.Session, entry.Version);
+    public static bool Is(KeyEntry entry) => entry.Session != 0 && Is(entry.Key, entry.Session, entry.Version);
 
     /// <inheritdoc cref="Is(KeyEntry)"/>
     public static bool Is(KeyValue entry) => entry.Lease != 0 && Is(entry.Key.ToStringUtf8(), entry.Lease, entry.Version);
@@ -27,8 +27,6 @@ internal static class Participant
         // Most etcd clients write the id in hexadecimal, some in decimal. The Go client writes a negative id with a sign.
         var isNegative = name.StartsWith('-');
         var digits = isNegative ? name[1..] : name;
-        if (session == 0)
-            return false;
         if (long.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var id) && id == session)
             return true;
 

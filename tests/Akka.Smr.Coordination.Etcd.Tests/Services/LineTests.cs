@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
+using Akka.Smr.Coordination.Etcd.Tests.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -77,6 +78,36 @@ public class LineTests(Rivals rivals)
         using var channel = rivals.ChannelTo(server);
         var refused = await Assert.ThrowsAsync<RpcException>(async () => await new Etcd.Protos.Lock.LockClient(channel).LockAsync(new LockRequest { Name = Bytes("ln"), Lease = 4711 }));
         Assert.Equal("etcdserver: requested lease not found", refused.Status.Detail);
+    }
+
+    [Fact]
+    public async Task Lock_and_election_ignore_ordinary_keys()
+    {
+        await using var node = new EtcdNode();
+        var (locks, elections) = (new Etcd.Protos.Lock.LockClient(node.Channel), new Election.ElectionClient(node.Channel));
+        var (lease, deadline) = (await Grant(node.Channel), DateTime.UtcNow + Patience.Long);
+        await node.Coordination.Keys.Put("stock/apples", "12");
+        await node.Coordination.Keys.Put($"taken/{lease:x}", "data");
+
+        var none = await Assert.ThrowsAsync<RpcException>(async () => await elections.LeaderAsync(new LeaderRequest { Name = Bytes("stock") }));
+        Assert.Equal("election: no leader", none.Status.Detail);
+        await locks.LockAsync(new LockRequest { Name = Bytes("stock"), Lease = lease }, deadline: deadline);
+        Assert.Null(await node.Coordination.Lock("stock").TryAcquire());
+        var refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await locks.LockAsync(new LockRequest { Name = Bytes("taken"), Lease = lease }, deadline: deadline));
+        Assert.Contains($"taken/{lease:x}", refused.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Proclaiming_without_a_lease_keeps_the_leadership()
+    {
+        await using var node = new EtcdNode();
+        var elections = new Election.ElectionClient(node.Channel);
+        var lease = await Grant(node.Channel);
+        var leader = (await elections.CampaignAsync(new CampaignRequest { Name = Bytes("el"), Lease = lease })).Leader;
+        leader.Lease = 0;
+        await elections.ProclaimAsync(new ProclaimRequest { Leader = leader, Value = Bytes("ann") });
+        Assert.Equal(lease, (await elections.LeaderAsync(new LeaderRequest { Name = Bytes("el") })).Kv.Lease);
     }
 
     private static async Task<string> Next(AsyncServerStreamingCall<LeaderResponse> observed)

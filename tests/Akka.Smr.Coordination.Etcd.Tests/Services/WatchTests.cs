@@ -119,6 +119,58 @@ public class WatchTests(Rivals rivals)
         Assert.Equal(told.Select(static change => change.Kv.ModRevision).Order(), told.Select(static change => change.Kv.ModRevision));
     }
 
+    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    public async Task Large_previous_value_is_included(string server)
+    {
+        using var talk = new Conversation(rivals.ChannelTo(server));
+        await talk.Put("large/a", new string('a', 100_000));
+        await talk.Create(new WatchCreateRequest { Key = Bytes("large/a"), PrevKv = true });
+        await talk.Put("large/a", new string('b', 100_001));
+        var change = (await talk.Next()).Events.Single();
+        Assert.Equal((100_000, 100_001), (change.PrevKv?.Value.Length, change.Kv.Value.Length));
+    }
+
+    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    public async Task Empty_range_is_refused(string server)
+    {
+        using var talk = new Conversation(rivals.ChannelTo(server));
+        foreach (var end in new[] { "a", "b" })
+        {
+            await talk.Say(new WatchRequest { Create = new WatchCreateRequest { Key = Bytes("b"), RangeEnd = Bytes(end) } });
+            var refused = await talk.Next();
+            Assert.Equal((-1, true, true), (refused.WatchId, refused.Created, refused.Canceled));
+            Assert.Equal("mvcc: watcher range is empty", refused.CancelReason);
+        }
+
+        Assert.Equal((0, true), await talk.Create(new WatchCreateRequest { Key = Bytes("b"), RangeEnd = Bytes("\0") }));
+    }
+
+    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    public async Task Progress_of_an_idle_watch_advances_after_a_compaction(string server)
+    {
+        using var talk = new Conversation(rivals.ChannelTo(server));
+        await talk.Create(new WatchCreateRequest { Key = Bytes("idle/a") });
+        await talk.Create(new WatchCreateRequest { Key = Bytes("idle/done") });
+
+        // More than a replica keeps of compacted revisions. The second watch shows that the server has seen them all.
+        for (var i = 0; i < 50; i++)
+            await talk.Put("idle/other", new string('x', 100_000));
+        var revision = await talk.Put("idle/done", "");
+        Assert.Equal(1, (await talk.Next()).WatchId);
+        await talk.Store.CompactAsync(new CompactionRequest { Revision = revision });
+
+        await Patience.Until(
+            "the progress has passed the compaction",
+            async () =>
+            {
+                await talk.Say(new WatchRequest { Progress = new WatchProgressRequest() });
+                var progress = await talk.Next();
+                Assert.False(progress.Canceled);
+                return progress.Header.Revision;
+            },
+            progress => progress >= revision);
+    }
+
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
     /// <summary>A client with one stream of watches.</summary>

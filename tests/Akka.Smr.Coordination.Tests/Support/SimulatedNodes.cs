@@ -13,7 +13,7 @@ internal sealed class SimulatedNodes
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly SimulatedWorld _world;
-    private readonly Config _config;
+    private readonly Func<string, Config> _config;
 
     /// <summary>Starts them all.</summary>
     /// <param name="world">The world.</param>
@@ -25,6 +25,12 @@ internal sealed class SimulatedNodes
 
     /// <summary>Starts them all, with a configuration that has precedence.</summary>
     public SimulatedNodes(SimulatedWorld world, Config config, params string[] outside)
+        : this(world, _ => config, outside)
+    {
+    }
+
+    /// <summary>Starts them all, each with its own configuration.</summary>
+    public SimulatedNodes(SimulatedWorld world, Func<string, Config> config, params string[] outside)
     {
         (_world, _config) = (world, config);
         foreach (var name in Members.Concat(outside))
@@ -45,7 +51,7 @@ internal sealed class SimulatedNodes
     /// <summary>Lets the world run until a task has ended.</summary>
     public void Await(Task task) => _world.RunUntil(task, Patience);
 
-    private Config ConfigurationOf(string name) => _config.WithFallback(ConfigurationFactory.ParseString($$"""
+    private Config ConfigurationOf(string name) => _config(name).WithFallback(ConfigurationFactory.ParseString($$"""
         akka.smr {
           node-name = "{{name}}"
           random-seed = "{{_world.Seed}}"
