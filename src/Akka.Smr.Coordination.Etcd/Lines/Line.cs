@@ -66,7 +66,8 @@ internal sealed class Line
     /// <returns>False if the place itself is gone by then: its lease has ended.</returns>
     public async Task<bool> WaitForTurn(Place place, CancellationToken cancellationToken)
     {
-        var isFirst = await _queue.WaitForPredecessors(string.Empty, place.Revision, null, IsQueued, cancellationToken).ConfigureAwait(false);
+        var isFirst = await _queue.WaitForPredecessors(string.Empty, place.Revision, null, IsQueued, cancellationToken)
+            .ConfigureAwait(false);
         return isFirst && await IsQueued().ConfigureAwait(false);
 
         async Task<bool> IsQueued() =>

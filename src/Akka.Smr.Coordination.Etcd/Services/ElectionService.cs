@@ -70,7 +70,8 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
 
             if (leader.ModRevision != toldRevision)
                 await Send(first.Header, leader).ConfigureAwait(false);
-            await foreach (var change in line.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token).ConfigureAwait(false))
+            var changes = line.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token);
+            await foreach (var change in changes.ConfigureAwait(false))
             {
                 if (change.Type == Change.Types.EventType.Delete || !Participant.Is(change.Kv))
                     return;

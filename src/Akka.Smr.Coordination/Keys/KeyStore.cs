@@ -119,7 +119,8 @@ public sealed class KeyStore
         ArgumentOutOfRangeException.ThrowIfNegative(options.FromRevision, nameof(options));
         var (key, end) = KeyBytes.Of(keys);
         var after = options.FromRevision > 0 ? Task.FromResult(options.FromRevision - 1) : _changes.Present(cancellationToken);
-        var watch = new Watch([new KeySpan { Key = key, RangeEnd = end }], options.WithPrevious) { StartsAtPresent = options.FromRevision == 0 };
+        var span = new KeySpan { Key = key, RangeEnd = end };
+        var watch = new Watch([span], options.WithPrevious) { StartsAtPresent = options.FromRevision == 0 };
         return Tell(watch, after, cancellationToken);
     }
 

@@ -17,6 +17,6 @@ public sealed class RevisionCompactedException : Exception
 
     internal static RevisionCompactedException OfPreviousValue(string key, long revision) => new(
         revision + 1,
-        $"The value that the key \"{key}\" had before revision {revision} is compacted. List the keys again and watch from that revision, " +
-        $"or watch without {nameof(WatchOptions.WithPrevious)}.");
+        $"The value that the key \"{key}\" had before revision {revision} is compacted. " +
+        $"List the keys again and watch from the list's revision, or watch without {nameof(WatchOptions.WithPrevious)}.");
 }

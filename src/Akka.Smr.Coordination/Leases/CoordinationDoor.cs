@@ -38,7 +38,8 @@ internal sealed class CoordinationDoor(ActorSystem system) : ILeaseDoor
     public async Task Overtaken(string lease, long token, CancellationToken patience)
     {
         var service = await Service().WaitAsync(patience).ConfigureAwait(false);
-        await service.PatientKeys.WaitWhile(KeyBytes.Of(Prefix + lease), token, entry => entry.ModRevision == token, patience).ConfigureAwait(false);
+        var key = KeyBytes.Of(Prefix + lease);
+        await service.PatientKeys.WaitWhile(key, token, entry => entry.ModRevision == token, patience).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -65,7 +65,8 @@ internal sealed class Line(Coordination coordination, string prefix, SessionOpti
     private async Task<bool> Wait(Place place, Intent intent, CancellationToken ended)
     {
         var isTurn = intent.Rivals is null ||
-            await Queue.WaitForPredecessors(intent.Rivals, place.Token, intent.Verify, () => place.IsThere(ended), ended).ConfigureAwait(false);
+            await Queue.WaitForPredecessors(intent.Rivals, place.Token, intent.Verify, () => place.IsThere(ended), ended)
+                .ConfigureAwait(false);
         return isTurn && (intent.Purpose is null || await intent.Purpose(place, ended).ConfigureAwait(false));
     }
 }

@@ -38,7 +38,7 @@ internal sealed partial class Place : IAsyncDisposable
     /// <summary>The revision that created the key: who comes later has a greater one.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Cancelled when it is given up, before its key can go with its session, and when <see cref="MonitorKey"/> finds it lost.</summary>
+    /// <summary>Cancelled when it is given up, before its key can go with its session, and when its key is found to be lost.</summary>
     public CancellationToken Lost { get; }
 
     /// <summary>Whether nobody else can have it, by the clock of this moment.</summary>

@@ -73,7 +73,7 @@ public sealed class ClusterSemaphore
     private Task<bool> Hold(Place place, CancellationToken cancellationToken) =>
         _coordination.PatientKeys.Insist(() => place.Move(place.KeyIn(_held), _agreement.Value, [], cancellationToken), cancellationToken);
 
-    /// <summary>Checks at one revision that the holders, and the waiters under a prefix that precede a token, leave a permit free.</summary>
+    /// <summary>Checks at one revision that the holders and the earlier waiters under a prefix leave a permit free.</summary>
     private async Task<(bool IsFree, long Revision)> HasRoom(string prefix, long token, CancellationToken cancellationToken)
     {
         // The number of keys is an upper bound, and usually decides. Holders sort first.

@@ -32,7 +32,9 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             // Whoever says where to begin may mean the past, or a revision that is still to come. The hub is for the present.
             for (var (isBehind, isEstablished) = (true, watch.StartsAtPresent); ;)
             {
-                var next = isBehind ? ReadPage(watch, after, isEstablished, cancellationToken) : WaitForPage(watch, after, cancellationToken);
+                var next = isBehind
+                    ? ReadPage(watch, after, isEstablished, cancellationToken)
+                    : WaitForPage(watch, after, cancellationToken);
                 var page = await next.ConfigureAwait(false);
                 var isNews = page.UpToRevision > after;
                 (after, isBehind) = (page.UpToRevision, page.IsBehind);

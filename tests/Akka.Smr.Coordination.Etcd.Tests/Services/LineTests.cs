@@ -89,7 +89,8 @@ public class LineTests(Rivals rivals)
         await node.Coordination.Keys.Put("stock/apples", "12");
         await node.Coordination.Keys.Put($"taken/{lease:x}", "data");
 
-        var none = await Assert.ThrowsAsync<RpcException>(async () => await elections.LeaderAsync(new LeaderRequest { Name = Bytes("stock") }));
+        var none = await Assert.ThrowsAsync<RpcException>(
+            async () => await elections.LeaderAsync(new LeaderRequest { Name = Bytes("stock") }));
         Assert.Equal("election: no leader", none.Status.Detail);
         await locks.LockAsync(new LockRequest { Name = Bytes("stock"), Lease = lease }, deadline: deadline);
         Assert.Null(await node.Coordination.Lock("stock").TryAcquire());

@@ -123,11 +123,13 @@ public class WatchTests(Rivals rivals)
     public async Task Large_previous_value_is_included(string server)
     {
         using var talk = new Conversation(rivals.ChannelTo(server));
-        await talk.Put("large/a", new string('a', 100_000));
+
+        // Together the values exceed the largest reply of this node, 1 MiB.
+        await talk.Put("large/a", new string('a', 600_000));
         await talk.Create(new WatchCreateRequest { Key = Bytes("large/a"), PrevKv = true });
-        await talk.Put("large/a", new string('b', 100_001));
+        await talk.Put("large/a", new string('b', 600_001));
         var change = (await talk.Next()).Events.Single();
-        Assert.Equal((100_000, 100_001), (change.PrevKv?.Value.Length, change.Kv.Value.Length));
+        Assert.Equal((600_000, 600_001), (change.PrevKv?.Value.Length, change.Kv.Value.Length));
     }
 
     [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]

@@ -28,7 +28,8 @@ public sealed class CancellationTests
             Assert.True(await call.ResponseStream.MoveNext(CancellationToken.None));
         }
 
-        await Assert.ThrowsAsync<RpcException>(async () => await new Election.ElectionClient(node.Channel).LeaderAsync(new() { Name = key }));
+        await Assert.ThrowsAsync<RpcException>(
+            async () => await new Election.ElectionClient(node.Channel).LeaderAsync(new() { Name = key }));
         node.System.EventStream.Publish(new Error(null, nameof(CancellationTests), typeof(CancellationTests), "end of the test"));
         using var timeout = new CancellationTokenSource(Patience.Long);
         Assert.Contains("end of the test", (await errors.Reader.ReadAsync(timeout.Token)).ToString(), StringComparison.Ordinal);

@@ -45,5 +45,6 @@ public sealed class CompactedTailTests
 
     private void Compact(long revision) => _store.Do<CompactionResponse>(new CompactionRequest { Revision = revision });
 
-    private Changes Read(long after) => _store.Do<Changes>(new ReadChanges { AfterRevision = after, Spans = { Span("a") }, Established = true });
+    private Changes Read(long after) =>
+        _store.Do<Changes>(new ReadChanges { AfterRevision = after, Spans = { Span("a") }, Established = true });
 }

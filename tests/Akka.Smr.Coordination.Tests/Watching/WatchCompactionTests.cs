@@ -69,7 +69,8 @@ public sealed class WatchCompactionTests
         world.Await(keys.Put("a", new byte[100_002]));
 
         var past = Take(keys.Watch("a", WithPrevious with { FromRevision = first + 1 }), 2);
-        Assert.All([live, past], watch => Assert.Equal([100_000, 100_001], world.Await(watch).Select(change => change.Previous?.Value.Length)));
+        foreach (var watch in new[] { live, past })
+            Assert.Equal([100_000, 100_001], world.Await(watch).Select(change => change.Previous?.Value.Length));
     });
 
     private static async Task<List<KeyChange>> Take(IAsyncEnumerable<KeyChange> watch, int count)
