@@ -48,15 +48,24 @@ public sealed class ContentTests(Feed feed)
         }
     }
 
-    /// <summary>An exact version would shut out every later one of Akka.NET.</summary>
+    /// <summary>The packages use each other's internals and Akka.NET's extension points.</summary>
     [Theory]
     [MemberData(nameof(Libraries))]
-    public void Later_versions_of_what_it_needs_will_do(string package)
+    public void Own_packages_are_needed_exactly_and_Akka_up_to_its_next_minor_version(string package)
     {
         var needs = NeedsOf(package);
         Assert.Contains("Akka", needs.Keys);
         Assert.DoesNotContain("Akka.Smr.Raft", needs.Keys);
-        Assert.All(needs.Values, need => Assert.DoesNotContain('[', need.Attribute("version")!.Value));
+        foreach (var (name, need) in needs)
+        {
+            var version = need.Attribute("version")!.Value;
+            if (NamesOfLibraries.Contains(name))
+                Assert.Equal($"[{feed.Version}]", version);
+            else if (name.Split('.')[0] == "Akka")
+                Assert.Matches(@"^\[1\.5\.\d+, 1\.6\.0\)$", version);
+            else
+                Assert.DoesNotContain('[', version);
+        }
     }
 
     [Fact]
