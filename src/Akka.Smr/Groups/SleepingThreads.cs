@@ -11,14 +11,40 @@ namespace Akka.Smr.Groups;
 /// </summary>
 internal sealed class SleepingThreads : MessageDispatcherConfigurator
 {
+    /// <summary>The name of this type in HOCON.</summary>
+    public const string TypeName = "Akka.Smr.Groups.SleepingThreads, Akka.Smr";
+
     private readonly SleepingDispatcher _dispatcher;
+    private readonly DispatcherConfigurator? _chosen;
 
     /// <summary>Called by Akka.NET with the dispatcher's section.</summary>
     public SleepingThreads(Config config, IDispatcherPrerequisites prerequisites)
-        : base(config, prerequisites) => _dispatcher = new SleepingDispatcher(this);
+        : base(config, prerequisites)
+    {
+        _dispatcher = new SleepingDispatcher(this);
+
+        // An executor in the dispatcher's own section is the application's choice. The given config also has the default dispatcher's.
+        if (prerequisites.Settings.Config.GetString($"{_dispatcher.Id}.executor", "") is { Length: > 0 })
+            _chosen = new DispatcherConfigurator(config, prerequisites);
+    }
+
+    /// <summary>The configured number of threads. Without one it scales with the cores, by <c>fork-join-executor</c>.</summary>
+    public static int ThreadCount(Config config, int cores)
+    {
+        var scaled = (int)Math.Ceiling(cores * config.GetDouble("fork-join-executor.parallelism-factor", 1));
+        var bounded = Math.Min(
+            Math.Max(scaled, config.GetInt("fork-join-executor.parallelism-min", 2)),
+            config.GetInt("fork-join-executor.parallelism-max", 64));
+        var count = config.GetInt("dedicated-thread-pool.thread-count", bounded);
+        return count > 0
+            ? count
+            : throw new ConfigurationException(
+                $"The dispatcher {config.GetString("id")} would have {count} threads. " +
+                "Set its dedicated-thread-pool.thread-count to at least 1.");
+    }
 
     /// <inheritdoc />
-    public override MessageDispatcher Dispatcher() => _dispatcher;
+    public override MessageDispatcher Dispatcher() => _chosen?.Dispatcher() ?? _dispatcher;
 
     /// <summary>Has the threads run the work of another dispatcher.</summary>
     public void Run(IRunnable run) => _dispatcher.Run(run);
@@ -42,7 +68,7 @@ internal sealed class SleepingThreads : MessageDispatcherConfigurator
             var deadline = config.GetTimeSpan("throughput-deadline-time", TimeSpan.Zero);
             ThroughputDeadlineTime = deadline > TimeSpan.Zero ? deadline.Ticks : null;
             ShutdownTimeout = config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
-            _threads = config.GetInt("dedicated-thread-pool.thread-count", 2);
+            _threads = ThreadCount(config, Environment.ProcessorCount);
             _watch = config.GetBoolean("pass-turns", false) ? Crew.Watch : null;
         }
 
