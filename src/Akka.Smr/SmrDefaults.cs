@@ -6,7 +6,7 @@ namespace Akka.Smr;
 public static class SmrDefaults
 {
     /// <summary>
-    /// Settings of Akka.Remote and Akka.Persistence under which a group fails over and comes back quickly. Lay it under your own:
+    /// Settings of Akka.Remote and of dispatchers under which a group fails over and comes back quickly. Lay it under your own:
     /// <c>ActorSystem.Create("bank", mine.WithFallback(SmrDefaults.Config))</c>. Whatever yours say counts. A replica on a node without
     /// them works, and warns of each that matters.
     /// </summary>

@@ -9,7 +9,6 @@ namespace Akka.Smr.Settings;
 internal static class JournalGuard
 {
     private const string Journal = "akka.persistence.journal.plugin";
-    private const string JournalFallback = "akka.persistence.journal-plugin-fallback";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
 
     /// <summary>Throws <see cref="ConfigurationException"/>, naming the key and what would be right.</summary>
@@ -19,6 +18,18 @@ internal static class JournalGuard
     {
         CheckJournal(config, settings);
         CheckSnapshotStore(config, settings);
+    }
+
+    /// <summary>Throws <see cref="ConfigurationException"/> unless the replay filter of a group's journal instance is fail.</summary>
+    public static void CheckReplayFilter(Config config, string id)
+    {
+        var mode = config.GetString($"{id}.replay-filter.mode", "");
+        if (mode != "fail")
+        {
+            throw new ConfigurationException(
+                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or passes on what two writers have mixed up, " +
+                "and a replica would go on with a journal that is damaged.");
+        }
     }
 
     private static void CheckJournal(Config config, GroupSettings settings)
@@ -31,14 +42,6 @@ internal static class JournalGuard
             throw new ConfigurationException(
                 $"The journal of group '{settings.Name}', {id}, forgets everything when the process ends, and with it what this replica has promised. " +
                 $"Set {KeyOf(settings, "journal-plugin-id")} to a journal on disk, or, for tests only, {KeyOf(settings, "allow-volatile-journal")} = on.");
-        }
-
-        var mode = plugin.WithFallback(config.GetConfig(JournalFallback)).GetString("replay-filter.mode", "");
-        if (mode != "fail")
-        {
-            throw new ConfigurationException(
-                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or passes on what two writers have mixed up, and a replica " +
-                "would go on with a journal that is damaged.");
         }
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Smr.Replicas.Journal;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
@@ -18,7 +19,9 @@ public sealed class BreakerTests
     {
         var world = new SimulatedWorld(1);
         var node = world.AddNode("n1", isAsSimulated ? SimulatedGroup.NodeSettings : SmrDefaults.Config);
-        var store = Persistence.Persistence.Instance.Apply(node.Start()).SnapshotStoreFor("");
+        var system = (ExtendedActorSystem)node.Start();
+        var persistence = Persistence.Persistence.Instance.Apply(system);
+        var store = persistence.SnapshotStoreFor(PluginInstances.Declare(system, new GroupSettings { Name = "bank" }).SnapshotPluginId);
         object Load() => world.RunUntil(store.Ask<object>(new LoadSnapshot("mark", SnapshotSelectionCriteria.Latest, long.MaxValue)), Second);
 
         for (var i = 0; i < FailuresThatOpen; i++)

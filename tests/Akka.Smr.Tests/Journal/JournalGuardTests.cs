@@ -29,15 +29,13 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void A_journal_and_a_store_in_databases_are_accepted() => Check("", Settings);
 
-    [Fact]
-    public void The_replay_filter_may_be_set_for_all_journals() =>
-        Check("akka.persistence.journal.other.class = \"X.Y, X\"\nakka.persistence.journal-plugin-fallback.replay-filter.mode = fail", Settings with { JournalPluginId = "akka.persistence.journal.other" });
-
     [Theory]
-    [InlineData("akka.persistence.journal.sql.replay-filter.mode = repair-by-discard-old", "akka.persistence.journal.sql.replay-filter.mode")]
-    [InlineData("akka.persistence.journal.sql.replay-filter.mode = off", "akka.persistence.journal.sql.replay-filter.mode")]
+    [InlineData("repair-by-discard-old")]
+    [InlineData("off")]
     [Hazard(50)]
-    public void A_journal_that_repairs_by_dropping_is_refused(string config, string named) => Refused(config, Settings, named);
+    public void A_journal_that_repairs_by_dropping_is_refused(string mode) => Assert.StartsWith(
+        $"own.replay-filter.mode is '{mode}'",
+        Assert.Throws<ConfigurationException>(() => JournalGuard.CheckReplayFilter($"own.replay-filter.mode = {mode}", "own")).Message);
 
     [Theory]
     [InlineData("akka.persistence.journal.inmem")]
@@ -46,11 +44,10 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     [Hazard(56)]
     public void A_journal_that_forgets_is_refused_unless_allowed(string id)
     {
-        const string FailMode = "akka.persistence.journal-plugin-fallback.replay-filter.mode = fail";
         var settings = Settings with { JournalPluginId = id };
-        Refused(FailMode, settings, "akka.smr.groups.bank.allow-volatile-journal");
-        Refused(FailMode + $"\nakka.persistence.journal.plugin = {id}", Settings, "akka.smr.groups.bank.journal-plugin-id");
-        Check(FailMode, settings with { AllowVolatileJournal = true });
+        Refused("", settings, "akka.smr.groups.bank.allow-volatile-journal");
+        Refused($"akka.persistence.journal.plugin = {id}", Settings, "akka.smr.groups.bank.journal-plugin-id");
+        Check("", settings with { AllowVolatileJournal = true });
     }
 
     [Fact]

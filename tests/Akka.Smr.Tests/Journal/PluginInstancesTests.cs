@@ -14,7 +14,7 @@ public sealed class PluginInstancesTests
 {
     private const string Storage = """
         akka.loglevel = OFF
-        akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = fail }
+        akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = warn }
         akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
         akka.smr.group { allow-volatile-journal = on, request-timeout = 20 s }
         """;
@@ -57,7 +57,7 @@ public sealed class PluginInstancesTests
     public async Task A_proxy_of_a_journal_elsewhere_goes_by_its_own_name() => await InSystem("""
         akka.persistence.journal {
           plugin = "akka.persistence.journal.proxy"
-          proxy { replay-filter.mode = fail, start-target-journal = on, target-journal-plugin = "akka.persistence.journal.inmem" }
+          proxy { start-target-journal = on, target-journal-plugin = "akka.persistence.journal.inmem" }
         }
         """, system =>
         {

@@ -26,6 +26,7 @@ internal static class PluginInstances
         // What the user has written under the instance's own id goes over the plugin's: it is judged like that.
         var own = Declare(system, settings);
         JournalGuard.Check(system.Settings.Config, own);
+        JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
         StoredBytes.Check(system, own.JournalPluginId);
         return own;
     }
@@ -40,8 +41,12 @@ internal static class PluginInstances
         var (snapshotsId, snapshots) = InstanceOf(config, settings.SnapshotPluginId, SnapshotStore, $"akka.persistence.smr.{name}.snapshot-store");
 
         // Each layer of a configuration makes it slower to read, and a thousand groups may share one instance.
+        var sections = InstanceDefaults.ReplayFilter(config, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
-            system.Settings.InjectTopLevelFallback(BesideReplicas(system, journalId, journal).WithFallback(snapshots));
+            sections = sections.SafeWithFallback(BesideReplicas(system, journalId, journal)).WithFallback(snapshots);
+        sections = sections.SafeWithFallback(InstanceDefaults.CircuitBreakers(config, journalId, snapshotsId));
+        if (!sections.IsEmpty)
+            system.Settings.InjectTopLevelFallback(sections);
         return settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
     }
 
