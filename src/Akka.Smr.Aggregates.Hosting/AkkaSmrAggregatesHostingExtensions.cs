@@ -9,7 +9,7 @@ using Akka.Smr.Hosting.Starting;
 namespace Akka.Smr.Aggregates.Hosting;
 
 /// <summary>
-/// Regions of aggregates in Akka.Hosting. Besides starting them, each call tells Akka.Remote and Akka.Persistence what such nodes need, as defaults: whatever
+/// Regions of aggregates in Akka.Hosting. Besides starting them, each call tells Akka.NET what such nodes need, as defaults: whatever
 /// the application sets itself counts, before or after the call.
 /// </summary>
 public static class AkkaSmrAggregatesHostingExtensions
@@ -38,6 +38,10 @@ public static class AkkaSmrAggregatesHostingExtensions
         {
             var smr = Smr.Get(system);
             var settings = RegionSettings.Create(region, system.Settings.Config);
+            var hasRole = settings.Role.Length == 0
+                || system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(settings.Role);
+            if (hasRole && !options.InMemory)
+                Storage.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
             SharedStorage.Place((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
             registry.Register<TAggregate>(smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
         });

@@ -24,6 +24,7 @@ public sealed partial class Coordination : IExtension
     {
         system.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
         Settings = CoordinationSettings.Create(system.Settings.Config);
+        CoordinationSettings.LogWarnings(system);
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);

@@ -37,7 +37,7 @@ internal sealed record CoordinationSettings
     /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
     public static CoordinationSettings Create(Config config)
     {
-        var whole = config.SafeWithFallback(Reference);
+        var whole = ByteOrderMark.Over(config, Reference);
         KnownKeys.Check(whole, Reference, Path);
         var section = new SettingsReader(whole.GetConfig(Path), Path);
         var session = section.Section("session");
@@ -59,11 +59,18 @@ internal sealed record CoordinationSettings
             section.Text(key).Equals("keep", StringComparison.OrdinalIgnoreCase) ? null : read(key);
     }
 
-    private static ReplicaChoice ReadReplica(string text) => text switch
+    /// <summary>Logs the warnings about this section and the lease's.</summary>
+    public static void LogWarnings(Actor.ActorSystem system)
     {
-        "auto" => ReplicaChoice.Auto,
-        "on" or "true" or "yes" => ReplicaChoice.On,
-        "off" or "false" or "no" => ReplicaChoice.Off,
+        SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
+        SettingsWarnings.Log(system, Leases.SmrLease.ConfigPath, Leases.SmrLease.DefaultConfiguration.GetValue(Leases.SmrLease.ConfigPath));
+    }
+
+    private static ReplicaChoice ReadReplica(string text) => ValueText.Switch(text) switch
+    {
+        true => ReplicaChoice.On,
+        false => ReplicaChoice.Off,
+        _ when ValueText.Trim(text).Equals("auto", StringComparison.OrdinalIgnoreCase) => ReplicaChoice.Auto,
         _ => throw new ConfigurationException($"{Path}.replica = \"{text}\": it must be auto, on or off."),
     };
 

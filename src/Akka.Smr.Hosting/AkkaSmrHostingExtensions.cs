@@ -11,7 +11,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Hosting;
 
 /// <summary>
-/// Replicated actors in Akka.Hosting. Besides starting them, each call tells Akka.Remote and Akka.Persistence what such nodes need
+/// Replicated actors in Akka.Hosting. Besides starting them, each call tells Akka.NET what such nodes need
 /// (<see cref="SmrDefaults.Config"/>), as defaults: whatever the application sets itself counts, before or after the call.
 /// </summary>
 public static class AkkaSmrHostingExtensions

@@ -174,7 +174,8 @@ public sealed record GroupSettings
     /// of it is validated then. Throws <see cref="ConfigurationException"/>, naming the key, for a value of the wrong form and for a
     /// key that does not exist.
     /// </summary>
-    public static GroupSettings Create(string name, Config config) => GroupSection.Read(name, config.SafeWithFallback(SmrSettings.Reference));
+    public static GroupSettings Create(string name, Config config) =>
+        GroupSection.Read(name, ByteOrderMark.Over(config, SmrSettings.Reference));
 
     /// <summary>
     /// Whether the group's ref goes on while its node leaves, until the actor system ends. Others begin to refuse before singletons and shards stop, and what those

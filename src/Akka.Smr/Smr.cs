@@ -26,6 +26,7 @@ public sealed class Smr : IExtension
         system.Settings.InjectTopLevelFallback(SmrSettings.Reference);
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrRules.Check(Settings);
+        SettingsWarnings.Log(system);
         _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnThreads(GroupThreads.Replicas), GroupPaths.Guardian);
         var longTurns = LongTurns.On(system, GroupThreads.Replicas);
         _post = system.SystemActorOf(PostActor.Props().OnThreads(longTurns), GroupPaths.Post);

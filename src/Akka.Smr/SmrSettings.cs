@@ -36,7 +36,7 @@ public sealed record SmrSettings
     /// <summary>Reads <c>akka.smr</c> of a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key, for a value of the wrong form and for a key that does not exist.</summary>
     public static SmrSettings Create(Config config)
     {
-        var whole = config.SafeWithFallback(Reference);
+        var whole = ByteOrderMark.Over(config, Reference);
         KnownKeys.Check(whole);
         var reader = new SettingsReader(whole.GetConfig("akka.smr"), "akka.smr");
         return new SmrSettings

@@ -33,7 +33,7 @@ public sealed class ExtensionTests
     [InlineData(true, "", true)]
     [InlineData(false, "", false)]
     [InlineData(false, "akka.smr.groups.coordination.bootstrap = join", true)]
-    [InlineData(true, "akka.smr.coordination.replica = off", false)]
+    [InlineData(true, "akka.smr.coordination.replica = Off", false)]
     public async Task A_node_keeps_a_copy_if_it_is_a_member(bool isListed, string config, bool hasReplica)
     {
         var ports = FreePorts.Take(4);

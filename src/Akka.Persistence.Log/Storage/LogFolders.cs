@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log.Disks;
+using Akka.Smr.Settings;
 
 namespace Akka.Persistence.Log.Storage;
 
@@ -13,8 +14,12 @@ internal sealed class LogFolders : IExtension
     private readonly Dictionary<string, LogFolder> _open = new(StringComparer.Ordinal);
     private readonly bool _isChecked;
 
-    private LogFolders(ExtendedActorSystem system) =>
-        _isChecked = system.Settings.Config.GetBoolean($"{Section}.check-at-start", true);
+    private LogFolders(ExtendedActorSystem system)
+    {
+        var text = system.Settings.Config.GetString($"{Section}.check-at-start", "on") ?? "";
+        _isChecked = ValueText.Switch(text)
+            ?? throw new ConfigurationException($"{Section}.check-at-start = \"{text}\" must be on or off.");
+    }
 
     /// <summary>Those of an actor system.</summary>
     public static LogFolders Of(ActorSystem system) => system.WithExtension<LogFolders, Provider>();
@@ -26,7 +31,7 @@ internal sealed class LogFolders : IExtension
         var path = string.IsNullOrWhiteSpace(own) ? system.Settings.Config.GetString($"{Section}.folder", "") : own;
         return string.IsNullOrWhiteSpace(path)
             ? throw new ConfigurationException($"{Section}.folder is missing: the folder in which this node keeps its events and snapshots, as in: {Section}.folder = \"data\".")
-            : Path.GetFullPath(path);
+            : Path.GetFullPath(ValueText.ExpandHome(path));
     }
 
     /// <summary>Gives the folder to one more plugin.</summary>

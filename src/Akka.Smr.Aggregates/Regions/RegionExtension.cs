@@ -55,6 +55,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         AggregateSerializer.Bind(system);
         var smr = Smr.Get(system);
         var settings = RegionPlace.Complete(system, asked);
+        RegionMistakes.Check(system, settings, isProxy: actors is null);
         RegionRules.Check(settings, FoundingRules.IsInCluster(system));
         var isProxy = actors is null;
         if (!RegionPlace.MayHaveAggregates(system, settings))
@@ -76,6 +77,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>
     {
-        public override RegionExtension CreateExtension(ExtendedActorSystem system) => new(system);
+        public override RegionExtension CreateExtension(ExtendedActorSystem system)
+        {
+            RegionMistakes.WarnOfDefaults(system);
+            return new(system);
+        }
     }
 }

@@ -17,7 +17,7 @@ internal static class RegionSection
     public static RegionSettings Read(string name, Config config)
     {
         RegionRules.CheckName(name);
-        var whole = config.SafeWithFallback(RegionSettings.Reference).SafeWithFallback(SmrSettings.Reference);
+        var whole = ByteOrderMark.Over(ByteOrderMark.Over(config, RegionSettings.Reference), SmrSettings.Reference);
         CheckKeys(whole);
 
         // A section of the user's own lies over the defaults for all regions; without one there are only these.
@@ -30,7 +30,7 @@ internal static class RegionSection
         return new RegionSettings
         {
             Name = name,
-            Members = [.. reader.Texts("members").Select(text => MemberList.Parse(text, $"{where}.members"))],
+            Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),

@@ -14,6 +14,7 @@ internal static class Fronts
     public static Front Open(ActorSystem system, CancellationToken stopping)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);
+        EtcdSettings.LogWarnings(system);
         var coordination = Coordination.Get(system);
         var group = coordination.Settings.Group;
         return new Front(

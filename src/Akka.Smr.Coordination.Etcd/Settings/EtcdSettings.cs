@@ -33,7 +33,7 @@ internal sealed record EtcdSettings
     /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
     public static EtcdSettings Create(Config config)
     {
-        var whole = config.SafeWithFallback(Reference);
+        var whole = ByteOrderMark.Over(config, Reference);
         KnownKeys.Check(whole, Reference, Path);
         var section = whole.GetConfig(Path);
         var reader = new SettingsReader(section, Path);
@@ -52,6 +52,9 @@ internal sealed record EtcdSettings
         settings.Check();
         return settings;
     }
+
+    /// <summary>Logs the warnings about this section.</summary>
+    public static void LogWarnings(Actor.ActorSystem system) => SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
 
     private void Check()
     {

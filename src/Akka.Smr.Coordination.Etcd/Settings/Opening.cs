@@ -12,7 +12,7 @@ internal static class Opening
     /// </summary>
     public static IPAddress AddressOf(EtcdSettings settings)
     {
-        if (settings.Hostname == "localhost")
+        if (settings.Hostname.Equals("localhost", StringComparison.OrdinalIgnoreCase))
             return IPAddress.Loopback;
         if (!IPAddress.TryParse(settings.Hostname, out var address))
             throw Refuse(settings, "it must be an IP address of this node, or localhost.");

@@ -10,7 +10,7 @@ internal sealed record TlsSettings(string Certificate, string Key, string Passwo
     public bool AsksClients => ClientAuthorities.Length > 0;
 
     public static TlsSettings Read(SettingsReader section) =>
-        new(section.Text("certificate"), section.Text("key"), section.Text("password"), section.Text("client-authorities"));
+        new(section.FilePath("certificate"), section.FilePath("key"), section.Text("password"), section.FilePath("client-authorities"));
 
     /// <summary>What is there without a certificate would look as if it protected something.</summary>
     public void Check(Complaints complaints)

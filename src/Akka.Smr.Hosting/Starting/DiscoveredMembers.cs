@@ -17,7 +17,8 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
 
     private readonly Address _own = system.Provider.DefaultAddress;
     private readonly TimeSpan _patience = options.DiscoveryTimeout ?? TimeSpan.FromSeconds(10);
-    private readonly string[] _names = options.Members ?? [];
+    private readonly string[] _names =
+        [.. string.Join(',', options.Members ?? []).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>
     /// The members with their addresses. Whoever is not found in time stands at its name: it finds the others when it comes, for they are

@@ -11,7 +11,10 @@ internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtensi
         _ = Smr.Get(system);
         var config = system.Settings.Config;
         var dataFolder = config.GetString($"akka.persistence.smr.{SmrLeaseExtensions.Group}.journal.folder");
-        SharedStorage.Place(system, GroupSettings.Create(SmrLeaseExtensions.Group, config), dataFolder);
+        var settings = GroupSettings.Create(SmrLeaseExtensions.Group, config);
+        if (!settings.AllowVolatileJournal && Coordination.Membership.IsMember(system, settings))
+            Storage.CheckFolder(system, "The lease", dataFolder);
+        SharedStorage.Place(system, settings, dataFolder);
         return this;
     }
 }

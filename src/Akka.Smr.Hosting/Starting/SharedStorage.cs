@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Settings;
 
 namespace Akka.Smr.Hosting.Starting;
 
@@ -46,5 +47,6 @@ internal static class SharedStorage
         bool Has(string id, string key) => system.Settings.Config.HasPath($"{id}.{key}");
     }
 
-    private static string Spell(string folder) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
+    private static string Spell(string folder) =>
+        string.IsNullOrWhiteSpace(folder) ? "" : Path.TrimEndingDirectorySeparator(Path.GetFullPath(ValueText.ExpandHome(folder)));
 }

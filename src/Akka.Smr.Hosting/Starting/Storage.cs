@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Settings;
 
 namespace Akka.Smr.Hosting.Starting;
 
@@ -18,16 +19,29 @@ internal static class Storage
                 $"or a journal, by {Journal} or options.JournalPluginId; in tests, options.InMemory = true will do.");
         }
 
-        if (options.DataFolder is not { } folder)
-            return;
+        if (options.DataFolder is { } folder)
+            Create($"The replicated actor \"{settings.Name}\"", folder);
+    }
+
+    /// <summary>Checks the <c>DataFolder</c> of a region or of the leases. An empty one is valid if the common folder is set.</summary>
+    public static void CheckFolder(ActorSystem system, string owner, string? folder)
+    {
+        var common = system.Settings.Config.GetString("akka.persistence.log.folder", "");
+        if (folder is not null && (!string.IsNullOrWhiteSpace(folder) || string.IsNullOrWhiteSpace(common)))
+            Create(owner, folder);
+    }
+
+    private static void Create(string owner, string folder)
+    {
         try
         {
-            Directory.CreateDirectory(folder);
+            Directory.CreateDirectory(ValueText.ExpandHome(folder.Trim()));
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
+            var cause = string.IsNullOrWhiteSpace(folder) ? "It is empty." : refused.Message;
             throw new ConfigurationException(
-                $"The replicated actor \"{settings.Name}\" can't use its DataFolder, \"{folder}\": {refused.Message} Name a folder that this process may write to.", refused);
+                $"{owner} can't use its DataFolder, \"{folder}\": {cause} Name a folder that this process may write to.", refused);
         }
     }
 }

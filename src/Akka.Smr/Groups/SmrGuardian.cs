@@ -31,6 +31,10 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     /// <summary>After this time a journal has made its file, if it has one.</summary>
     private static readonly TimeSpan StorageIsThere = TimeSpan.FromSeconds(10);
 
+    /// <summary>A configured group or region that has not started after this time gets a warning.</summary>
+    private static readonly TimeSpan StartExpectedWithin = TimeSpan.FromMinutes(1);
+
+    private readonly SortedDictionary<string, string> _notStarted = SettingsWarnings.ExpectedGroups(Context.System.Settings.Config);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, GroupStarted> _groups = new(StringComparer.Ordinal);
     private readonly HashSet<IActorRef> _handingOver = [];
@@ -44,6 +48,12 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
 
     public static Props Props(SmrSettings settings) => Actor.Props.Create(() => new SmrGuardian(settings));
 
+    protected override void PreStart()
+    {
+        if (_notStarted.Count > 0)
+            Timers.StartSingleTimer(StartOverdue.Instance, StartOverdue.Instance, StartExpectedWithin);
+    }
+
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -54,6 +64,10 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             case LookAtStorage look:
                 foreach (var warning in SqliteHeader.Warnings(Context.System.Settings.Config, look.Settings))
                     _log.Warning(warning);
+                break;
+            case StartOverdue:
+                foreach (var section in _notStarted.Values)
+                    _log.Warning("{0}", SettingsWarnings.NeverStarted(section, StartExpectedWithin));
                 break;
             case HandOver:
                 _waiting.Add(Sender);
@@ -83,6 +97,8 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private void Add(GroupStarted started)
     {
         _groups[started.Settings.Name] = started;
+        if (_notStarted.Remove(started.Settings.Name) && _notStarted.Count == 0)
+            Timers.Cancel(StartOverdue.Instance);
         if (_isLeaving)
         {
             started.Proxy.Tell(PrepareToLeave.Instance);
@@ -180,6 +196,11 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
 
     /// <summary>A group's files are there by now, and may be looked at.</summary>
     internal sealed record LookAtStorage(GroupSettings Settings) : ILocalMessage;
+
+    private sealed record StartOverdue : ILocalMessage
+    {
+        public static StartOverdue Instance { get; } = new();
+    }
 
     private sealed record HandOverTimedOut : ILocalMessage
     {

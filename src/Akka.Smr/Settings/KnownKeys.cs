@@ -48,6 +48,8 @@ internal static class KnownKeys
         {
             if (key == except || SectionsOfOthers.Contains($"{path}.{key}"))
                 continue;
+            if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word))
+                throw new ConfigurationException($"{path} has the unit \"{word}\" in place of a key. {SettingsReader.NoBreakSpaceHint}");
             if (!keys.TryGetValue(key, out var reference))
                 throw new ConfigurationException($"{path}.{key} is no setting. {Advise(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
             if (reference.IsObject() && !OpenSections.Contains($"{path}.{key}"))
@@ -56,7 +58,8 @@ internal static class KnownKeys
     }
 
     private static string Advise(string key, string[] known) =>
-        known.MinBy(other => Slips(key, other)) is { } nearest && Slips(key, nearest) <= Math.Max(1, key.Length / 3)
+        known.MinBy(other => Slips(key.ToLowerInvariant(), other)) is { } nearest
+        && Slips(key.ToLowerInvariant(), nearest) <= Math.Max(1, key.Length / 3)
             ? $"Did you mean {nearest}?"
             : $"The settings there are: {string.Join(", ", known)}.";
 

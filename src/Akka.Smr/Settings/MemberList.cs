@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Raft.Membership;
@@ -8,10 +9,45 @@ namespace Akka.Smr.Settings;
 /// The static list of members as it is written: "n1=akka.tcp://store@10.0.0.1:4051", or the address alone, whose host and port are the
 /// name then. Behind the address may stand "witness" or "priority=2".
 /// </summary>
-internal static class MemberList
+internal static partial class MemberList
 {
     private const string Example = "\"n1=akka.tcp://store@10.0.0.1:4051\"";
     private const string PriorityWord = "priority=";
+
+    /// <summary>
+    /// Reads any number of members from one text, such as an environment variable. Commas, semicolons or line breaks separate them, and
+    /// the text may have the brackets and quotes of a list. Throws <see cref="ConfigurationException"/>, naming the key.
+    /// </summary>
+    public static IReadOnlyList<MemberAddress> ParseAll(string? text, string key)
+    {
+        if (text is null)
+            return [Parse(text, key)];
+        var list = ValueText.Trim(text);
+        if (list is ['[', .., ']'])
+            list = list[1..^1];
+        var lines = Line().Matches(list).Select(static line => line.Value.Trim().Trim('"')).Where(static line => line.Length > 0);
+        return [.. lines.Select(line => Parse(line, key))];
+    }
+
+    /// <summary>
+    /// Explains why a node is not in the list if a line differs from it only in spelling; otherwise null. Names are case-sensitive, and
+    /// Akka.Remote drops messages for any other spelling of its address.
+    /// </summary>
+    public static string? Misspelling(IReadOnlyList<MemberAddress> members, string nodeName, Address own)
+    {
+        if (members.Any(member => member.Name == nodeName))
+            return null;
+        if (members.FirstOrDefault(member => member.Name.Equals(nodeName, StringComparison.OrdinalIgnoreCase)) is { } named)
+        {
+            return $"this node is named {nodeName}, but the list has {named.Name}, and names are case-sensitive: " +
+                "correct the list or akka.smr.node-name";
+        }
+
+        return members.FirstOrDefault(member => NodeAddress.IsOtherSpelling(member.Address, own)) is { } listed
+            ? $"this node is at {own}, but the list has {listed.Address} for {listed.Name}, and Akka.NET treats these as different " +
+              "nodes: use the same system name and host in the list and for this node"
+            : null;
+    }
 
     /// <summary>Reads one line of the list. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
     public static MemberAddress Parse(string? text, string key)
@@ -36,10 +72,14 @@ internal static class MemberList
 
     private static MemberAddress With(MemberAddress line, string word, string key)
     {
-        if (word == "witness")
+        if (word.Equals("witness", StringComparison.OrdinalIgnoreCase))
             return line with { IsWitness = true };
-        if (word.StartsWith(PriorityWord, StringComparison.Ordinal) && byte.TryParse(word[PriorityWord.Length..], out var priority) && priority <= Member.MaxPriority)
+        if (word.StartsWith(PriorityWord, StringComparison.OrdinalIgnoreCase)
+            && byte.TryParse(word[PriorityWord.Length..], out var priority) && priority <= Member.MaxPriority)
+        {
             return line with { Priority = priority };
+        }
+
         throw new ConfigurationException($"{key}: \"{word}\" can't stand behind the address of {line.Name}; witness can, and priority=0 to priority={Member.MaxPriority}.");
     }
 
@@ -48,4 +88,8 @@ internal static class MemberList
 
     /// <summary>Whether a line says only where somebody is, and not who: then it means whoever is there.</summary>
     public static bool IsNameless(MemberAddress line) => Address.TryParse(line.Address, out var address) && NameOf(address) == line.Name;
+
+    // A name may contain a comma or a semicolon, but an address may not. So a line ends at the first separator after its address.
+    [GeneratedRegex(@"[^,;\s][^\n]*?://[^,;\n]*|[^,;\s][^\n]*")]
+    private static partial Regex Line();
 }

@@ -21,4 +21,11 @@ internal static class NodeAddress
 
     /// <summary>The same for a text; one that is no address stays as it is, for whoever complains of it.</summary>
     public static string Spell(string text) => Address.TryParse(text, out var address) ? Spell(address).ToString() : text;
+
+    /// <summary>Whether an address differs from a node's own only by the system name's case, or by localhost for its IP.</summary>
+    public static bool IsOtherSpelling(string text, Address own) =>
+        Address.TryParse(text, out var listed) && listed != own && listed.Port == own.Port
+        && listed.System.Equals(own.System, StringComparison.OrdinalIgnoreCase)
+        && (listed.Host == own.Host
+            || (listed.Host, own.Host) is ("localhost", "127.0.0.1" or "[::1]") or ("127.0.0.1" or "[::1]", "localhost"));
 }

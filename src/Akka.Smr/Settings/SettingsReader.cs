@@ -6,46 +6,78 @@ namespace Akka.Smr.Settings;
 /// <summary>Reads the keys of one section. A value of the wrong form throws, naming the key, the value and what would be right.</summary>
 internal sealed class SettingsReader(Config section, string path)
 {
-    public string Text(string key) => section.GetString(key, "");
+    /// <summary>Explains the usual reason why a unit that the user wrote is missing.</summary>
+    public const string NoBreakSpaceHint =
+        "Akka.NET's parser ends an unquoted value at a no-break space, which pasted text often contains: retype the space, " +
+        "quote the value, or parse the text with SmrConfig.Parse.";
+
+    // Data is deleted when one of these durations has passed.
+    private static readonly string[] RetentionKeys = ["max-age", "erase-after", "expire-after"];
+
+    public string Text(string key) => section.GetValue(key) is { Values.Count: > 0 } value && !value.IsString()
+        ? throw Refuse(key, "a text", "\"name\"")
+        : section.GetString(key, "") ?? "";
+
+    /// <summary>The path of a file or directory, with a leading "~" expanded.</summary>
+    public string FilePath(string key) => ValueText.ExpandHome(Text(key));
 
     public IList<string> Texts(string key)
     {
         // HOCON would read anything else as an empty list.
-        const string example = "[\"n1=akka.tcp://store@10.0.0.1:4051\"]";
         if (section.GetValue(key) is { } value && (value.IsString() || value.IsObject()))
-            throw Refuse(key, "a list of texts", example, null);
-        return Read(key, "a list of texts", example, () => section.GetStringList(key, []));
+            throw Refuse(key, "a list of texts", "[\"first\", \"second\"]");
+        return section.GetStringList(key, []);
     }
 
-    public bool Switch(string key) => Read(key, "a switch", "on or off", () => section.GetBoolean(key));
+    /// <summary>A list of members, or one text with commas between them.</summary>
+    public IReadOnlyList<MemberAddress> Members(string key)
+    {
+        var texts = section.GetValue(key) is { } value && value.IsString() ? [Text(key)] : Texts(key);
+        return [.. texts.SelectMany(text => MemberList.ParseAll(text, $"{path}.{key}"))];
+    }
 
-    public int Count(string key) => Read(key, "a whole number", "1000", () => section.GetInt(key));
+    public bool Switch(string key) => Read(key, "a switch", "on or off", ValueText.Switch);
 
-    public long LongCount(string key) => Read(key, "a whole number", "1000", () => section.GetLong(key));
+    public int Count(string key) => LongCount(key) is >= int.MinValue and <= int.MaxValue and var count
+        ? (int)count
+        : throw Refuse(key, $"a whole number up to {int.MaxValue}", "1000");
 
-    public long LongBytes(string key) => Read(key, "a size in bytes", "65536 or 64 KiB", () => section.GetByteSize(key, null) ?? 0);
+    public long LongCount(string key) => Read(key, "a whole number", "1000", ValueText.Count);
+
+    public long LongBytes(string key) =>
+        Read(key, "a size in bytes", "65536, 500 KB or 1.5 GiB", static text => text.Length == 0 ? 0 : ValueText.Bytes(text));
 
     /// <summary>A size that may be left to the node, by writing zero.</summary>
     public long LongBytes(string key, long whereZero) => LongBytes(key) is var bytes && bytes != 0 ? bytes : whereZero;
 
-    public int Bytes(string key)
-    {
-        var bytes = LongBytes(key);
-        return bytes <= int.MaxValue ? (int)bytes : throw Refuse(key, "a size below 2 GiB", "64 KiB", null);
-    }
+    public int Bytes(string key) => LongBytes(key) is >= int.MinValue and <= int.MaxValue and var bytes
+        ? (int)bytes
+        : throw Refuse(key, "a size below 2 GiB", "64 KiB");
 
-    public TimeSpan Time(string key) => Read(key, "a duration", "250 ms or 2 s", () => section.GetTimeSpan(key, null, allowInfinite: false));
+    /// <summary>A duration. <see cref="SettingsWarnings"/> reports the durations without a unit that this method accepts.</summary>
+    public TimeSpan Time(string key)
+    {
+        var time = Read(key, "a duration", "250 ms or 2 s", ValueText.Duration);
+        if (time < TimeSpan.FromMinutes(1) && RetentionKeys.Contains(key.Split('.')[^1]) && ValueText.LacksUnit(Text(key)))
+        {
+            throw new ConfigurationException(
+                $"{path}.{key} = {Written(key)} has no unit, so it means {Complaints.Show(time)}, and data is deleted after that time. " +
+                $"Without a unit this key must be at least one minute. Add a unit, as in: {Text(key)} d. {NoBreakSpaceHint}");
+        }
+
+        return time;
+    }
 
     public T Choice<T>(string key)
         where T : struct, Enum
     {
         foreach (var value in Enum.GetValues<T>())
         {
-            if (KeyOf(value) == Text(key))
+            if (KeyOf(value).Equals(ValueText.Trim(Text(key)), StringComparison.OrdinalIgnoreCase))
                 return value;
         }
 
-        throw Refuse(key, "one of the values there are", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)), null);
+        throw Refuse(key, "one of the values there are", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
     }
 
     public SettingsReader Section(string key) => new(section.GetConfig(key), $"{path}.{key}");
@@ -54,21 +86,16 @@ internal sealed class SettingsReader(Config section, string path)
     public static string KeyOf<T>(T value)
         where T : struct, Enum => value.ToString().ToLower(CultureInfo.InvariantCulture);
 
-    private T Read<T>(string key, string form, string example, Func<T> read)
+    private T Read<T>(string key, string form, string example, Func<string, T?> parse)
+        where T : struct
     {
-        try
-        {
-            return read();
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // What a value of the wrong form throws is Akka's own business and differs by type: any of it means the same here.
-            throw Refuse(key, form, example, error);
-        }
+        if (section.GetValue(key) is not { } value)
+            return default;
+        return value.GetString() is { } text && parse(text) is { } read ? read : throw Refuse(key, form, example);
     }
 
-    private ConfigurationException Refuse(string key, string form, string example, Exception? cause) =>
-        new($"{path}.{key} = {Written(key)} is not {form}, as in: {example}.", cause);
+    private ConfigurationException Refuse(string key, string form, string example) =>
+        new($"{path}.{key} = {Written(key)} is not {form}, as in: {example}.");
 
     private string Written(string key)
     {

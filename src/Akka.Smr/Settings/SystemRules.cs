@@ -21,6 +21,7 @@ internal static class SystemRules
         CheckFrame(system, settings, complaints);
         CheckDispatcher(system, settings, complaints);
         CheckMembers(system, settings, complaints);
+        CheckSpelling(system, settings, hostsReplica, complaints);
         if (hostsReplica)
         {
             CheckScheduler(system, settings, complaints);
@@ -54,7 +55,7 @@ internal static class SystemRules
         if (isOnTheWire && gate > settings.Raft.ElectionTimeoutMin)
             yield return $"akka.remote.retry-gate-closed-for = {Complaints.Show(gate)} exceeds akka.smr.groups.{settings.Name}.raft.election-timeout-min, {Complaints.Show(settings.Raft.ElectionTimeoutMin)}: one reset connection between healthy nodes costs an election. 500 ms would be right.";
         if (isOnTheWire && config.GetBoolean("akka.remote.use-passive-connections", false))
-            yield return "akka.remote.use-passive-connections = on: a node that is killed and started again at once may hear nothing of another one until one of them is restarted, since both connect at the same time and one goes on writing where the other has stopped reading. off would be right.";
+            yield return "akka.remote.use-passive-connections = on: a node that is killed and started again at once may hear nothing of another one until one of them is restarted, since both connect at the same time and one goes on writing where the other has stopped reading. off would be right, unless clients behind NAT or a firewall connect to this node: they get replies only with on.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (isOnTheWire && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
@@ -82,8 +83,24 @@ internal static class SystemRules
     }
 
     private static bool IsOnTheSharedPool(Config config, string dispatcher) =>
-        config.GetString($"{dispatcher}.type", "Dispatcher") is "Dispatcher" or "TaskDispatcher"
-        && config.GetString($"{dispatcher}.executor", "default-executor") is not "fork-join-executor";
+        (config.GetString($"{dispatcher}.type", "Dispatcher"), config.GetString($"{dispatcher}.executor", ""))
+            is ("Dispatcher" or "TaskDispatcher", not "fork-join-executor") or (SleepingThreads.TypeName, not ("" or "fork-join-executor"));
+
+    private static void CheckSpelling(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica, Complaints complaints)
+    {
+        var founds = hostsReplica && settings.Bootstrap == BootstrapMode.New;
+        if (settings is { Members.Count: 0, BootstrapExpect: 0 } && (founds || !hostsReplica)
+            && SettingsWarnings.SectionInOtherCase(system.Settings.Config, "akka.smr.groups", settings.Name) is { } other)
+        {
+            complaints.Require(false, "members", "[]", other);
+        }
+
+        if (MemberList.Misspelling(settings.Members, settings.NodeName, system.Provider.DefaultAddress) is not { } cause)
+            return;
+        complaints.Require(!founds, "members", Names(settings), cause);
+        if (!hostsReplica)
+            system.Log.Warning("This node has only a proxy of the group {0}. If it should be a member: {1}.", settings.Name, cause);
+    }
 
     private static void CheckFrame(ExtendedActorSystem system, GroupSettings settings, Complaints complaints)
     {

@@ -12,6 +12,7 @@ public sealed class MemberListTests
     [InlineData(" n1 = akka.tcp://s@h:1 ", "n1", false, 0)]
     [InlineData("akka.tcp://s@h:1", "h:1", false, 0)]
     [InlineData("n1=akka.tcp://s@h:1 witness", "n1", true, 0)]
+    [InlineData("n1=akka.tcp://s@h:1 Witness Priority=1", "n1", true, 1)]
     [InlineData("n1=akka.tcp://s@h:1  priority=3", "n1", false, 3)]
     [InlineData("akka.tcp://s@h:1 priority=2 witness", "h:1", true, 2)]
     public void A_line_says_who_where_and_what(string line, string name, bool isWitness, int priority) =>
@@ -21,7 +22,7 @@ public sealed class MemberListTests
     [InlineData("priority=4")]
     [InlineData("priority=-1")]
     [InlineData("priority")]
-    [InlineData("Witness")]
+    [InlineData("witnes")]
     [InlineData("n2=akka.tcp://s@h:2")]
     public void What_makes_no_sense_behind_an_address_is_refused_by_its_word(string word) =>
         Assert.Contains($"\"{word}\" can't stand behind the address of n1", Assert.Throws<ConfigurationException>(() => MemberList.Parse($"n1=akka.tcp://s@h:1 {word}", "members")).Message);

@@ -141,7 +141,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("bootstrap", "old", "new, join")]
     [InlineData("members", "[\"n1\"]", "not a member")]
     [InlineData("members", "[{ name = n1, address = \"akka.tcp://s@h:1\" }]", "a member is one text")]
-    [InlineData("members", "n1", "a list of texts")]
+    [InlineData("members", "n1", "not a member")]
+    [InlineData("members", "{ n1 = h }", "a list of texts")]
     public void A_value_of_the_wrong_form_is_refused_by_name(string key, string value, string right)
     {
         var error = Refused(key, $"{key} = {value}");
@@ -222,6 +223,11 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         var members = string.Join(", ", Enumerable.Range(2, 7).Select(i => $"\"n{i}=akka.tcp://s@h:{i}\""));
         Assert.Contains("at most 7", Refused("members", $"members = [\"{OwnMember}\", {members}]"));
     }
+
+    [Fact]
+    public void A_node_that_is_listed_as_localhost_is_told_both_spellings() => Assert.Contains(
+        "Akka.NET treats these as different nodes",
+        Refused("members", $"members = \"{OwnMember.Replace("127.0.0.1", "localhost", StringComparison.Ordinal)}\""));
 
     [Fact]
     public void A_node_that_joins_needs_no_list() => Check("members = [], bootstrap = join");
