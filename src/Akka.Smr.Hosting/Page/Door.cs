@@ -27,7 +27,8 @@ internal sealed class Door(IAntiforgery? antiforgery, string header, string call
             return Json.Failed(
                 StatusCodes.Status403Forbidden,
                 "closed",
-                $"Nobody has said yet who may use this. Write {call}(...).RequireAuthorization() in the application, or .AllowAnonymous() where everybody who reaches it may operate its groups.");
+                $"Nobody has said yet who may use this. Write {call}(...).RequireAuthorization() in the application, or .AllowAnonymous() where everybody who reaches it may operate its groups."
+                + " AllowAnonymous on an outer route group does not count.");
         }
 
         var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);

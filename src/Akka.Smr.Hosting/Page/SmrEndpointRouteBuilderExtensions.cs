@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Hosting.Page;
 using Microsoft.AspNetCore.Antiforgery;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,7 +17,7 @@ public static class SmrEndpointRouteBuilderExtensions
     /// <c>PATTERN/groups</c>, and <c>PATTERN/GROUP/…</c> as <see cref="MapSmrGroup"/> has it.
     /// <para>
     /// Say who may use it, by <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on what is returned; until then every request is
-    /// answered with 403.
+    /// answered with 403. <c>AllowAnonymous</c> on an outer route group has no effect on these routes.
     /// </para>
     /// </summary>
     /// <param name="endpoints">The application. Its services must have the <see cref="ActorSystem"/>, as with <c>AddAkka</c>.</param>
@@ -60,6 +61,18 @@ public static class SmrEndpointRouteBuilderExtensions
         var antiforgery = services.GetService<IAntiforgery>();
         var header = antiforgery is null ? Door.OwnHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
             ?? throw new InvalidOperationException($"{call} needs a header for the antiforgery token, and AntiforgeryOptions.HeaderName is null: give it a name.");
-        return (endpoints.MapGroup(pattern), new Desk(new Door(antiforgery, header, call), NodeWatch.In(services)));
+        var routes = endpoints.MapGroup(pattern);
+        ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
+        return (routes, new Desk(new Door(antiforgery, header, call), NodeWatch.In(services)));
+    }
+
+    /// <summary>
+    /// ASP.NET skips authorization for an endpoint with any <see cref="IAllowAnonymous"/>, even an inherited one. This convention runs after
+    /// those of outer groups and before those that the application adds to the returned builder.
+    /// </summary>
+    private static void RemoveInheritedAllowAnonymous(EndpointBuilder endpoint)
+    {
+        foreach (var inherited in endpoint.Metadata.OfType<IAllowAnonymous>().ToArray())
+            endpoint.Metadata.Remove(inherited);
     }
 }

@@ -31,6 +31,30 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Fact]
+    public async Task AllowAnonymous_on_an_outer_group_does_not_open_the_routes()
+    {
+        await using var site = await Site.Start(
+            group.System,
+            static app =>
+            {
+                var outer = app.MapGroup("/public").AllowAnonymous();
+                outer.MapGet("/hello", static () => "hello");
+                outer.MapSmr("/undecided");
+                outer.MapSmrGroup("/guarded", "store").RequireAuthorization();
+                outer.MapSmrGroup("/open", "store").AllowAnonymous();
+                app.MapGroup("/private").RequireAuthorization().MapSmrGroup("/store", "store");
+            },
+            static services => services.AddAuthorization().AddAuthentication("Cookies").AddCookie());
+        site.Http.DefaultRequestHeaders.Add("X-Requested-With", "XMLHttpRequest");
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Http.GetAsync("public/undecided/store/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("public/guarded/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("private/store/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/open/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/hello")).StatusCode);
+    }
+
+    [Fact]
     public async Task Authorization_is_the_applications()
     {
         await using var site = await Site.Start(
