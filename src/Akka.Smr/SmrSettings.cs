@@ -27,6 +27,15 @@ public sealed record SmrSettings
     /// <summary>After this time without an answer the other node is held for lost.</summary>
     public TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// Whether the JSON of commands and queries may name only types that the state machine declares, and <see cref="AllowedPayloadTypes"/>.
+    /// A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
+    /// </summary>
+    public bool RestrictPayloadTypes { get; init; }
+
+    /// <summary>Further types that commands and queries may contain: full type names, or namespaces followed by <c>.*</c>.</summary>
+    public IReadOnlyList<string> AllowedPayloadTypes { get; init; } = [];
+
     /// <summary>The names of all groups that <c>akka.smr.groups</c> mentions, sorted.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
@@ -39,8 +48,11 @@ public sealed record SmrSettings
         var whole = ByteOrderMark.Over(config, Reference);
         KnownKeys.Check(whole);
         var reader = new SettingsReader(whole.GetConfig("akka.smr"), "akka.smr");
+        var (restrictTypes, allowedTypes) = ReadPayloadTypes(whole);
         return new SmrSettings
         {
+            RestrictPayloadTypes = restrictTypes,
+            AllowedPayloadTypes = allowedTypes,
             NodeName = reader.Text("node-name"),
             RandomSeed = reader.Text("random-seed"),
             AutoStart = reader.Switch("auto-start"),
@@ -50,5 +62,24 @@ public sealed record SmrSettings
             PulseTimeout = reader.Time("pulse-timeout"),
             Groups = [.. whole.GetConfig("akka.smr.groups").AsEnumerable().Select(group => group.Key).Order(StringComparer.Ordinal)],
         };
+    }
+
+    /// <summary>Reads the two settings of payload types, which also apply in actor systems without the extension.</summary>
+    internal static (bool Restrict, IReadOnlyList<string> Allowed) ReadPayloadTypes(Config config)
+    {
+        var reader = new SettingsReader(config.SafeWithFallback(Reference).GetConfig("akka.smr"), "akka.smr");
+        var names = reader.Texts("allowed-payload-types", example: "[\"Shop.Coupon\", \"Shop.Messages.*\"]");
+        foreach (var name in names)
+        {
+            var stem = name.EndsWith(".*", StringComparison.Ordinal) ? name[..^2] : name;
+            if (stem.Length == 0 || stem.AsSpan().ContainsAny("*,[ "))
+            {
+                throw new ConfigurationException(
+                    $"akka.smr.allowed-payload-types contains \"{name}\". Write a full type name without its assembly, as in "
+                    + "\"Shop.Coupon\", or a namespace followed by .*, as in \"Shop.Messages.*\".");
+            }
+        }
+
+        return (reader.Switch("restrict-payload-types"), names.Count == 0 ? [] : names.ToArray());
     }
 }

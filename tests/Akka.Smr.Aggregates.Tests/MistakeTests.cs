@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Handovers;
+using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -57,13 +58,33 @@ public sealed class MistakeTests(OneSystem one)
     }
 
     [Fact]
-    public void A_timer_that_can_not_be_read_back_fails_the_test_and_is_named_by_a_replica()
+    [Hazard(85)]
+    public void Command_that_sets_an_unreadable_timer_is_refused_and_leaves_no_timer()
     {
-        var early = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Retrier>(system: one.System).When(new Count(1)));
+        var shard = new LoneShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+
+        var (_, refusal) = shard.Run(new AggregateCommand("a", new Count(1)));
+
+        Assert.StartsWith($"The timer message {typeof(Retry)} cannot be deserialized", refusal, StringComparison.Ordinal);
+        Assert.Equal((0, 0), (shard.Agenda.Timers.Count, shard.Machine.Count.All));
+    }
+
+    [Fact]
+    [Hazard(83)]
+    public void Payload_with_too_many_nested_payloads_is_refused()
+    {
+        var shard = new LoneShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+        var nested = Enumerable.Range(0, 17).Aggregate((object)new Count(1), (inner, _) => new AggregateQuery("a", inner));
+
+        Assert.Contains("more than 16 levels deep", shard.Ask(nested).WhyNot, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Unreadable_timer_from_a_log_of_version_1_0_is_named_by_the_replica()
+    {
         var shard = new LoggedShard(one.System, Props.Create<Retrier>(), 1);
         shard.Run("a", new Count(1));
 
-        Assert.StartsWith("The message of a timer can't be read back", early.Message, StringComparison.Ordinal);
         Assert.Contains("the timer \"1:aretry\"", Assert.Throws<UnknownCommandException>(() => shard.Pass(seconds: 6)).Message, StringComparison.Ordinal);
     }
 

@@ -10,6 +10,8 @@ namespace Akka.Smr.Aggregates.Shards;
 internal sealed class CarrierHandler<T>(HandlerTable carried, Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
     where T : Carrier
 {
+    public override IEnumerable<Type> MessageTypes => carried.MessageTypes;
+
     public override object? Run(object message) => run((T)message);
 
     public override string? ObjectionTo(object message)

@@ -110,6 +110,5 @@ public sealed class AggregateTest
     {
         if (_shard.Machine.NotRested is { } thrown)
             throw new InvalidOperationException($"The state can't become bytes and be read again: {thrown.Message}", thrown);
-        _shard.ReadTimers();
     }
 }

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Serialization;
@@ -98,22 +97,6 @@ internal sealed class LoneShard
         return Run(Agenda.TakeDue(ClusterTime.Ticks)!.Command);
     }
 
-    /// <summary>Throws for a timer that would stop the replicas when it goes off.</summary>
-    public void ReadTimers()
-    {
-        foreach (var timer in Agenda.Timers)
-        {
-            try
-            {
-                UserPayload.Decode(_system.Serialization, timer.Command);
-            }
-            catch (SerializationException unreadable)
-            {
-                throw new InvalidOperationException($"The message of a timer can't be read back, which would stop its shard when it goes off: {unreadable.Message}", unreadable);
-            }
-        }
-    }
-
     /// <summary>What aggregates want to have done outside, in order.</summary>
     public IReadOnlyList<AggregateCall> OpenCalls() => [.. Agenda.Describe().Opened.Select(call => (AggregateCall)UserPayload.Decode(_system.Serialization, call.Message)!)];
 
@@ -149,7 +132,8 @@ internal sealed class LoneShard
     }
 
     private Entry NextEntry(ReadOnlyMemory<byte> payload) =>
-        new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand, ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks, payload);
+        new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Checked,
+            ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks, payload);
 
     private (object? Reply, string? WhyNot) Read(in Outcome outcome) => outcome.Kind == ReplyKind.Done
         ? (UserPayload.Decode(_system.Serialization, outcome.Payload), null)

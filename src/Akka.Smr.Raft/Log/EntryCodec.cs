@@ -4,14 +4,14 @@ namespace Akka.Smr.Raft.Log;
 
 /// <summary>
 /// The one binary form of an entry, for journal and wire alike: version, flags, kind, index, term, cluster time, UTC, hash,
-/// length, payload, all little-endian. A reader refuses versions it does not know. All versions have this one layout: the second
-/// and the fourth say that an entry is of a kind which an older reader would pass over as if it were nothing, the third that it is a
+/// length, payload, all little-endian. A reader refuses versions it does not know. All versions have this one layout: the second,
+/// fourth and fifth say that an entry is of a kind which an older reader would pass over as if it were nothing, the third that it is a
 /// configuration in a form which older readers can't read.
 /// </summary>
 public static class EntryCodec
 {
     /// <summary>The newest version that is read. It is written only once every member reads it.</summary>
-    public const byte Version = 4;
+    public const byte Version = 5;
 
     /// <summary>The version of vetted commands.</summary>
     public const byte VettedVersion = 2;
@@ -22,6 +22,9 @@ public static class EntryCodec
     /// <summary>The version of timers, of answers to calls to the outside, and of changes of the state machine's version.</summary>
     public const byte WorldVersion = 4;
 
+    /// <summary>The version of checked commands; see <see cref="EntryKind.IsChecked"/>.</summary>
+    public const byte CheckedVersion = 5;
+
     /// <summary>What precedes the payload.</summary>
     public const int HeaderBytes = 3 + (5 * sizeof(long)) + sizeof(int);
 
@@ -29,7 +32,8 @@ public static class EntryCodec
 
     /// <summary>The version in which entries of a kind are written; of configurations, the first ones.</summary>
     public static byte VersionOf(EntryKind kind) =>
-        kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart ? WorldVersion
+        kind.IsChecked ? CheckedVersion
+        : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart ? WorldVersion
         : kind.IsVetted ? VettedVersion
         : (byte)1;
 

@@ -7,6 +7,8 @@ namespace Akka.Smr.Raft.Log;
 /// <param name="Value">The number that is written to disk and wire; never reused.</param>
 public readonly record struct EntryKind(byte Value)
 {
+    private const byte CheckedOffset = 16;
+
     /// <summary>The empty entry with which every leader starts its term (§6.4, §3.6.2).</summary>
     public static EntryKind Noop => new(0);
 
@@ -50,13 +52,26 @@ public readonly record struct EntryKind(byte Value)
     public static EntryKind RestorePart => new(12);
 
     /// <summary>Whether it is a command that every member has said it can run.</summary>
-    public bool IsVetted => this == VettedCommand || this == VettedSessionCommand;
+    public bool IsVetted => Unchecked == VettedCommand || Unchecked == VettedSessionCommand;
+
+    /// <summary>
+    /// True for the checked variants, 22 to 25, of the kinds that run a command, 6 to 9. A checked command fails if it produces a timer,
+    /// event or effect that cannot be deserialized, or a reply that is nested too deeply. Version 1.0 accepts such commands, so the log
+    /// records which rule applies.
+    /// </summary>
+    public bool IsChecked => Value is >= 6 + CheckedOffset and <= 9 + CheckedOffset;
+
+    /// <summary>The checked variant of this kind, or the kind itself if it has none.</summary>
+    public EntryKind Checked => Value is >= 6 and <= 9 ? new((byte)(Value + CheckedOffset)) : this;
+
+    /// <summary>The kind of which this is the checked variant, or the kind itself.</summary>
+    public EntryKind Unchecked => IsChecked ? new((byte)(Value - CheckedOffset)) : this;
 
     /// <summary>The first number that is free for hosts.</summary>
     public const byte FirstOfHost = 32;
 
     /// <inheritdoc />
-    public override string ToString() => Value switch
+    public override string ToString() => Unchecked.Value switch
     {
         0 => "noop",
         1 => "configuration",

@@ -37,7 +37,8 @@ internal sealed class Copy(LoneMachine machine, Treatment treatment)
 
         // Every copy has the same log, and with it the same time and chance.
         var time = TimeSpan.FromMilliseconds(number).Ticks;
-        var entry = new Entry(new EntryId(new LogIndex(number), new Term(1)), EntryKind.Command, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
+        var id = new EntryId(new LogIndex(number), new Term(1));
+        var entry = new Entry(id, EntryKind.VettedCommand.Checked, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
         if (treatment == Treatment.Rollbacks)
         {
             var before = machine.Save();

@@ -78,12 +78,12 @@ internal sealed class LoneMachine
     /// <exception cref="SimulationException">A timer has gone off early or too often, or a call was answered twice.</exception>
     public Answer Run(Entry entry, ReadOnlyMemory<byte> body)
     {
-        if (entry.Kind == EntryKind.TimeDue)
+        if (entry.Kind.Unchecked == EntryKind.TimeDue)
         {
             body = Versions.Agenda.TakeDue(entry.ClusterTimeTicks)?.Command
                 ?? throw new SimulationException($"a timer of {Name} has gone off at index {entry.Index} of the log, and none was due.");
         }
-        else if (entry.Kind == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer))
+        else if (entry.Kind.Unchecked == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer))
         {
             body = Versions.Agenda.TakeAnswer(answer)
                 ?? throw new SimulationException($"{Name} was given an answer to call {answer.Call} at index {entry.Index} of the log, and had one, or had not asked.");

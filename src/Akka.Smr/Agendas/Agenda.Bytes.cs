@@ -1,4 +1,6 @@
 using Akka.Smr.Serialization;
+using Akka.Smr.Serialization.Json;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Agendas;
 
@@ -32,5 +34,20 @@ internal sealed partial class Agenda
         var call = new OpenCall(NextOrigin(), message);
         _calls.Add(call.Origin, call);
         _callsAsked.Add(call);
+    }
+
+    /// <summary>
+    /// Serializes a timer message, effect or event. These are first read long after their command was acknowledged, so a checked command
+    /// reads them back now, and throws if that fails.
+    /// </summary>
+    private byte[] Encode(object message, string purpose, bool isCommand = false)
+    {
+        var bytes = UserPayload.Encode(_serialization!, message, PayloadUse.Request, _form, limitDepth: _checker is not null);
+        if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
+            return bytes;
+        var type = ((message as ICarrier)?.Message ?? message).GetType();
+        throw new InvalidOperationException(
+            $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Give the type a single public constructor, "
+            + "mark one with [JsonConstructor], or bind a serializer that can read it.");
     }
 }

@@ -2,7 +2,6 @@ using System.Buffers;
 using Akka.Smr.Feeds;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Agendas;
@@ -45,6 +44,9 @@ internal sealed partial class Agenda
     private bool _isWholeNews;
 
     private Akka.Serialization.Serialization? _serialization;
+
+    // Reads back what the current command produces; null if its entry is not checked.
+    private CommandReader? _checker;
     private Turn _turn;
     private PayloadForm _form;
     private long _index;
@@ -85,9 +87,9 @@ internal sealed partial class Agenda
     public void Rest(bool isResting) => (_isResting, _hasNews, _isWholeNews) = (isResting, true, true);
 
     /// <summary>A command is run.</summary>
-    public void Enter(Entry entry, PayloadForm form, Akka.Serialization.Serialization serialization)
+    public void Enter(Entry entry, PayloadForm form, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
-        (_turn, _form, _serialization) = (Turn.Command, form, serialization);
+        (_turn, _form, _serialization, _checker) = (Turn.Command, form, serialization, checker);
         (_index, _nowTicks, _ordinal) = (entry.Index.Value, entry.ClusterTimeTicks, 0);
         _answers = null;
         Feed.Enter(entry);
@@ -166,7 +168,7 @@ internal sealed partial class Agenda
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         MustBeCommand(message);
         if (!MayNotChange("started"))
-            AddTimer(key, Encode(message), delay.Ticks, interval.Ticks);
+            AddTimer(key, Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
     }
 
     public bool IsTimerActive(string key)
@@ -206,7 +208,7 @@ internal sealed partial class Agenda
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType()}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!MayNotChange("asked for"))
-            AddCall(Encode(message));
+            AddCall(Encode(message, "effect"));
     }
 
     public void Tell(ToldMessage message)
@@ -221,7 +223,7 @@ internal sealed partial class Agenda
     {
         ArgumentNullException.ThrowIfNull(happened);
         if (!MayNotChange("published"))
-            Feed.Publish(Encode(happened));
+            Feed.Publish(Encode(happened, "event"));
     }
 
     /// <summary>Handles a command that is about the feed alone. What it answers when it is run again, nobody hears.</summary>
@@ -277,8 +279,6 @@ internal sealed partial class Agenda
     }
 
     private Origin NextOrigin() => new(_index, ++_ordinal);
-
-    private byte[] Encode(object message) => UserPayload.Encode(_serialization!, message, PayloadUse.Request, _form);
 
     private ReadOnlyMemory<byte> Encode()
     {

@@ -58,7 +58,7 @@ internal sealed class PastCall : UntypedActor
 
         try
         {
-            _query = UserPayload.Encode(Context.System.Serialization, _request.Message, PayloadUse.Request, _form);
+            _query = UserPayload.EncodeBehind(0, Context.System.Serialization, _request.Message, PayloadUse.Request, _form);
         }
         catch (Exception unfit)
         {

@@ -104,9 +104,10 @@ internal sealed class AgendaKeeper(IReplicaIncarnation life, IActorRef machine)
 
     private void LetPass(int timers)
     {
+        var kind = life.Core.CommonVersion >= EntryCodec.CheckedVersion ? EntryKind.TimeDue.Checked : EntryKind.TimeDue;
         var proposals = new Proposal[timers];
         for (var i = 0; i < timers; i++)
-            proposals[i] = new Proposal(life.NextNumber(), EntryKind.TimeDue, ReadOnlyMemory<byte>.Empty);
+            proposals[i] = new Proposal(life.NextNumber(), kind, ReadOnlyMemory<byte>.Empty);
         var before = life.Core.LastEntry;
         life.Step(Input.Proposed(proposals));
         if (life.Core.LastEntry == before)

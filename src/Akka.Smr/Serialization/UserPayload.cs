@@ -30,6 +30,12 @@ internal static class UserPayload
     private const byte AkkasJson = 1;
     private const int HeaderBytes = 1 + sizeof(int) + sizeof(ushort);
 
+    // A serializer may read a payload inside its own, as that of aggregates does. The product nests three at most.
+    private const int MaxNestedPayloads = 16;
+
+    [ThreadStatic]
+    private static int _nestedPayloads;
+
     /// <summary>Null as bytes; nobody changes them.</summary>
     public static byte[] NullPayload { get; } = [Null];
 
@@ -37,17 +43,23 @@ internal static class UserPayload
     public static byte[] Encode(Akka.Serialization.Serialization serialization, object? message) =>
         Encode(serialization, message, PayloadUse.State, PayloadForm.First);
 
-    /// <summary>Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.</summary>
-    public static byte[] Encode(Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadForm form) =>
-        message is null ? NullPayload : EncodeBehind(0, serialization, message, use, form);
+    /// <summary>
+    /// Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.
+    /// <c>limitDepth</c> is false for entries that are not checked: version 1.0 writes the first form at any depth, and all replicas must agree.
+    /// </summary>
+    public static byte[] Encode(
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadForm form, bool limitDepth = true) =>
+        message is null ? NullPayload : Encode(0, serialization, message, use, form, limitDepth);
 
-    /// <summary>The same behind so many free bytes, for whoever would copy it only to put a head before it.</summary>
-    public static byte[] EncodeBehind(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form) =>
-        message is FeedOrder order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
-
-            // Refs are written with this node's address, whoever writes them, and whether their actors live or not.
-            : Akka.Serialization.Serialization.WithTransport(
-                serialization.System, (room, serialization, message, use, form), static to => Write(to.room, to.serialization, to.message, to.use, to.form));
+    /// <summary>
+    /// Serializes a client's request after <paramref name="room"/> free bytes. Without type names no member can read the first form, so the
+    /// second is used from the start.
+    /// </summary>
+    public static byte[] EncodeBehind(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
+    {
+        var readable = form == PayloadForm.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadForm.Second : form;
+        return Encode(room, serialization, message, use, readable, limitDepth: true);
+    }
 
     /// <summary>The form in which a request came, and its reply is to go.</summary>
     public static PayloadForm FormOf(ReadOnlyMemory<byte> payload) =>
@@ -96,7 +108,7 @@ internal static class UserPayload
 
         var id = BinaryPrimitives.ReadInt32LittleEndian(bytes[1..]);
         var manifest = Encoding.UTF8.GetString(bytes.Slice(HeaderBytes, manifestBytes));
-        return serialization.Deserialize(bytes[(HeaderBytes + manifestBytes)..].ToArray(), id, manifest);
+        return Deserialize(serialization, bytes[(HeaderBytes + manifestBytes)..].ToArray(), id, manifest);
     }
 
     /// <summary>
@@ -111,14 +123,44 @@ internal static class UserPayload
             : reply;
     }
 
-    private static byte[] Write(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
+    private static object? Deserialize(Akka.Serialization.Serialization serialization, byte[] body, int id, string manifest)
+    {
+        if (id == AkkasJson && AllowedTypes.IsEnforced)
+            return UserJson.Of(serialization).ReadFirstFormRestricted(body);
+        if (_nestedPayloads >= MaxNestedPayloads)
+            throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
+        _nestedPayloads++;
+        try
+        {
+            return serialization.Deserialize(body, id, manifest);
+        }
+        finally
+        {
+            _nestedPayloads--;
+        }
+    }
+
+    private static byte[] Encode(
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form, bool limitDepth) =>
+        message is FeedOrder order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
+
+            // Refs are written with this node's address, whoever writes them, and whether their actors live or not.
+            : Akka.Serialization.Serialization.WithTransport(
+                serialization.System,
+                (room, serialization, message, use, form, limitDepth),
+                static to => Write(to.room, to.serialization, to.message, to.use, to.form, to.limitDepth));
+
+    private static byte[] Write(
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form, bool limitDepth)
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
         if (isDefault && form == PayloadForm.Second)
             return UserJson.Of(serialization).Write(message, use, OfJson, room);
 
-        var body = isDefault && use == PayloadUse.Request ? UserJson.Of(serialization).WriteInFirstForm(message) : serializer.ToBinary(message);
+        var body = !isDefault ? serializer.ToBinary(message)
+            : use == PayloadUse.Request ? UserJson.Of(serialization).WriteInFirstForm(message, limitDepth)
+            : Encoding.UTF8.GetBytes(FirstForm.Serialize(message, ((NewtonSoftJsonSerializer)serializer).Settings, limitDepth));
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)

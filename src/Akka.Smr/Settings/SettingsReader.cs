@@ -21,7 +21,7 @@ internal sealed class SettingsReader(Config section, string path)
     /// <summary>The path of a file or directory, with a leading "~" expanded.</summary>
     public string FilePath(string key) => ValueText.ExpandHome(Text(key));
 
-    public IList<string> Texts(string key)
+    public IList<string> Texts(string key, string example = "[\"n1=akka.tcp://store@10.0.0.1:4051\"]")
     {
         // HOCON would read anything else as an empty list.
         if (section.GetValue(key) is { } value && (value.IsString() || value.IsObject()))

@@ -1,4 +1,5 @@
 using Akka.Smr.Serialization;
+using Akka.Smr.Serialization.Json;
 
 namespace Akka.Smr.StateMachines;
 
@@ -8,6 +9,45 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, OneSidedFailure oneSided)
 {
+    private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
+
+    /// <summary>
+    /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>. Committed entries are
+    /// never restricted, because their results must not depend on a node's settings.
+    /// </summary>
+    public Handler? ReadFromClient(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
+    {
+        if (_allowed is null)
+            return Read(payload, isQuery, out message, out invalid);
+        using var restriction = _allowed.Enforce();
+        var handler = Read(payload, isQuery, out message, out invalid);
+        if (restriction.Violation is not { } violation)
+            return handler;
+        invalid = violation;
+        return null;
+    }
+
+    /// <summary>
+    /// Deserializes bytes that a handler has just produced, and returns the error, or null on success. Throws if the failure may be local
+    /// to this replica.
+    /// </summary>
+    /// <param name="payload">The bytes.</param>
+    /// <param name="isCommand">Whether the result must also have a command handler.</param>
+    public string? ReadBackError(ReadOnlyMemory<byte> payload, bool isCommand)
+    {
+        try
+        {
+            var message = UserPayload.Decode(serialization, payload);
+            if (message is null)
+                return "its serializer returns null";
+            return isCommand && Find(message, isQuery: false, out _, out var invalid) is null ? $"it comes back as another type, and {invalid}" : null;
+        }
+        catch (Exception thrown) when (!OneSidedFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
+        {
+            return thrown.GetBaseException().Message;
+        }
+    }
+
     /// <summary>
     /// The handler of what the bytes say, or null, and a sentence that says why there is none. What it throws is this replica's failure
     /// and not that of the bytes.

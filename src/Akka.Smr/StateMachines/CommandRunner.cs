@@ -40,14 +40,14 @@ internal sealed class CommandRunner(
             return Said(ReplyKind.Invalid, entry.Id, invalid);
 
         context.EnterCommand(entry);
-        Agenda.Enter(entry, UserPayload.FormOf(payload), serialization);
+        Agenda.Enter(entry, UserPayload.FormOf(payload), serialization, entry.Kind.IsChecked ? _reader : null);
         try
         {
             var reply = handler.Run(command);
             if (reply is CommandFailure refused)
                 return Said(ReplyKind.Failed, entry.Id, refused.Reason);
 
-            var bytes = Encode(reply, payload);
+            var bytes = Encode(reply, payload, limitDepth: entry.Kind.IsChecked);
             definition.Accept?.Invoke();
             Agenda.Accept();
             IsDone = true;
@@ -90,7 +90,7 @@ internal sealed class CommandRunner(
     /// <summary>Answers a query on the present state.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
     {
-        if (_reader.Read(payload, isQuery: true, out var query, out var invalid) is not { } handler)
+        if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid) is not { } handler)
             return Said(ReplyKind.Invalid, position.At, invalid);
 
         context.EnterQuery(position);
@@ -137,13 +137,13 @@ internal sealed class CommandRunner(
             return known;
         }
 
-        var mustBeRun = entry.Kind.IsVetted || entry.Kind == EntryKind.TimeDue || entry.Kind == EntryKind.EffectAnswer;
+        var mustBeRun = entry.Kind.IsVetted || entry.Kind.Unchecked == EntryKind.TimeDue || entry.Kind.Unchecked == EntryKind.EffectAnswer;
         return mustBeRun ? _reader.ReadVetted(payload, out command) : _reader.Read(payload, isQuery: false, out command, out invalid);
     }
 
     /// <summary>A reply has the form of its request: that is in the log, so all replicas make the same bytes, and whoever asked reads them.</summary>
-    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request) =>
-        UserPayload.Encode(serialization, Finished(reply), PayloadUse.Reply, UserPayload.FormOf(request));
+    private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true) =>
+        UserPayload.Encode(serialization, Finished(reply), PayloadUse.Reply, UserPayload.FormOf(request), limitDepth);
 
     private static object? Finished(object? reply) => reply is Task
         ? throw new InvalidOperationException("A handler returned a task. Handlers run to their end at once: what takes time belongs in the caller.")

@@ -87,13 +87,14 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
 
     private Outcome Dispatch(Entry entry, object? read)
     {
-        if (entry.Kind == EntryKind.SessionCommand || entry.Kind == EntryKind.VettedSessionCommand)
+        var kind = entry.Kind.Unchecked;
+        if (kind == EntryKind.SessionCommand || kind == EntryKind.VettedSessionCommand)
             return RunInSession(entry, read);
-        if (entry.Kind == EntryKind.Command || entry.Kind == EntryKind.VettedCommand)
+        if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return Run(entry, entry.Payload, read);
-        if (entry.Kind == EntryKind.TimeDue)
+        if (kind == EntryKind.TimeDue)
             return Elapse(entry);
-        if (entry.Kind == EntryKind.EffectAnswer)
+        if (kind == EntryKind.EffectAnswer)
             return TakeAnswer(entry, read);
         if (entry.Kind == EntryKind.RestorePart)
             return TakePart(entry);

@@ -9,6 +9,9 @@ internal abstract class Handler(Type type, bool isQuery)
 
     public bool IsQuery { get; } = isQuery;
 
+    /// <summary>Its type, and the types that its messages may carry.</summary>
+    public virtual IEnumerable<Type> MessageTypes => [Type];
+
     public abstract object? Run(object message);
 
     /// <summary>Why a message of the type can't be run, in a sentence; null if it can. It depends on the message's own types alone.</summary>

@@ -18,6 +18,9 @@ internal sealed class HandlerTable
 
     private HandlerTable(List<Handler> declared) => _declared = [.. declared.Select(handler => handler.Copy())];
 
+    /// <summary>All declared message types.</summary>
+    public IEnumerable<Type> MessageTypes => _declared.SelectMany(handler => handler.MessageTypes);
+
     /// <summary>The same handlers, to be looked up by another actor.</summary>
     public HandlerTable Copy() => new(_declared);
 

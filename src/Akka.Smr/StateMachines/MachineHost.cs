@@ -132,7 +132,7 @@ internal sealed partial class MachineHost
             var entry = entries[batch.Next];
             var outcome = _entries.Run(entry, batch.Read);
             batch.Done(outcome);
-            if (outcome.Kind == ReplyKind.Failed && entry.Kind == EntryKind.TimeDue)
+            if (outcome.Kind == ReplyKind.Failed && entry.Kind.Unchecked == EntryKind.TimeDue)
                 _log.Warning("The state machine of group {0} has failed to run what a timer was set for, at {1}, and its state is as before: {2}", _settings.Name, entry.Id, Encoding.UTF8.GetString(outcome.Payload.Span));
             if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0)
                 _replica.Tell(new DigestReached(entry.Index, _entries.Chain.Digest()), _self);

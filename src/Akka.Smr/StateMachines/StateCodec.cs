@@ -21,7 +21,9 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
         catch (Exception) when (form != PayloadForm.First)
         {
             // The first form carries some odd types that the second refuses, and states of them have been saved so. It is read back like any other.
-            return UserPayload.Encode(serialization, part, PayloadUse.State, PayloadForm.First);
+            if (TryEncodeInFirstForm(part) is { } bytes)
+                return bytes;
+            throw;
         }
     }
 
@@ -43,6 +45,19 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
         }
 
         return AkkaJsonRescue.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, trouble, cause);
+    }
+
+    private byte[]? TryEncodeInFirstForm(object? part)
+    {
+        try
+        {
+            return UserPayload.Encode(serialization, part, PayloadUse.State, PayloadForm.First);
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            // The caller reports the error of the second form, which has the documented limits.
+            return null;
+        }
     }
 }
 

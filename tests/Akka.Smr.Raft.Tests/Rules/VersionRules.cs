@@ -72,6 +72,25 @@ public sealed class VersionRules
         Assert.Equal(4, Written(group[1].Replica.Read(group[1].Replica.LastEntry.Index, group[1].Replica.LastEntry.Index, 1).Span[0])[0]);
     }
 
+    [Theory]
+    [InlineData(6, 22)]
+    [InlineData(7, 23)]
+    [InlineData(8, 24)]
+    [InlineData(9, 25)]
+    [Hazard(85)]
+    public void Checked_entries_are_written_in_version_5_and_only_when_all_members_read_it(byte plain, byte kind)
+    {
+        Assert.Equal((kind, plain), (new EntryKind(plain).Checked.Value, new EntryKind(kind).Unchecked.Value));
+        var group = TestGroup.Led(3);
+        Answer(group, 3, supports: 4);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, kind).Asked(EffectKind.Refused)).Reason);
+
+        Answer(group, 3, supports: 5);
+        Assert.Single(Propose(group, kind).Asked(EffectKind.Admitted));
+        var last = group[1].Replica.LastEntry.Index;
+        Assert.Equal(5, Written(group[1].Replica.Read(last, last, 1).Span[0])[0]);
+    }
+
     [Fact]
     public void A_member_that_is_down_holds_no_timer_up()
     {

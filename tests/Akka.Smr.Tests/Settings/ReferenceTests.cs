@@ -106,6 +106,7 @@ public partial class ReferenceTests
         "new" => "join",
         "linearizable" => "local",
         "" => "some-text",
+        null when key == "allowed-payload-types" => "[\"Shop.*\"]",
         null => "[\"n9=akka.tcp://s@h:9\"]",
         _ when long.TryParse(value, out var count) => $"{count + 1}",
         _ when value.EndsWith("iB", StringComparison.Ordinal) => $"{int.Parse(value[..^3].Trim(), System.Globalization.CultureInfo.InvariantCulture) + 1} KiB",

@@ -118,7 +118,8 @@ internal sealed class CommandGate
             return;
         try
         {
-            _host.Sender.Tell(new CommandTried(question.Group, _life.Self, question.Number, ObjectionTo(question.Command, reader, out _) ?? ""), _host.Me);
+            var objection = ObjectionTo(question.Command, reader, isFromClient: false, out _);
+            _host.Sender.Tell(new CommandTried(question.Group, _life.Self, question.Number, objection ?? ""), _host.Me);
         }
         catch (Exception thrown) when (OneSidedFailure.IsShortage(thrown))
         {
@@ -162,6 +163,7 @@ internal sealed class CommandGate
     private void LetIn()
     {
         var isVetted = _life.Core.CommonVersion >= EntryCodec.VettedVersion;
+        var isChecked = _life.Core.CommonVersion >= EntryCodec.CheckedVersion;
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
@@ -183,7 +185,8 @@ internal sealed class CommandGate
                 form.IsSettled |= isVetted;
             }
 
-            _proposals.Add(isVetted ? Vetted(candidate.Proposal) : candidate.Proposal);
+            var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
+            _proposals.Add(isChecked ? proposal with { Kind = proposal.Kind.Checked } : proposal);
         }
 
         _candidates.Clear();
@@ -211,7 +214,7 @@ internal sealed class CommandGate
             return new Candidate(proposal, Objection: $"The payload is no {proposal.Kind}.");
         try
         {
-            return ObjectionTo(body, reader, out var command) is { } objection
+            return ObjectionTo(body, reader, isFromClient: proposal.Kind != EntryKind.EffectAnswer, out var command) is { } objection
                 ? new Candidate(proposal, Objection: $"{_host.Settings.NodeName}, which leads, can't run it: {objection}")
                 : new Candidate(proposal, command, FormOf(command, body));
         }
@@ -237,11 +240,14 @@ internal sealed class CommandGate
     /// Why this replica could not run a command, or null if it could. Nothing is committed yet, so that an assembly which is missing here is
     /// no reason to stop. It throws only for want of memory.
     /// </summary>
-    private static string? ObjectionTo(ReadOnlyMemory<byte> payload, CommandReader reader, out object command)
+    private static string? ObjectionTo(ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command)
     {
         try
         {
-            return reader.Read(payload, isQuery: false, out command, out var invalid) is null ? invalid : null;
+            var handler = isFromClient
+                ? reader.ReadFromClient(payload, isQuery: false, out command, out var invalid)
+                : reader.Read(payload, isQuery: false, out command, out invalid);
+            return handler is null ? invalid : null;
         }
         catch (Exception thrown) when (!OneSidedFailure.IsShortage(thrown))
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -22,9 +23,24 @@ internal sealed class FirstForm
             _settings.Converters.Insert(0, new LocalTime.Guard());
     }
 
-    public byte[] Write(object value)
+    /// <summary>Produces the same JSON as Akka's serializer with these settings, without overflowing the stack.</summary>
+    /// <param name="value">The object.</param>
+    /// <param name="settings">The serializer's settings.</param>
+    /// <param name="limitDepth">Whether to refuse nesting that a reader with the same settings refuses: by default more than 64 levels.</param>
+    public static string Serialize(object value, JsonSerializerSettings settings, bool limitDepth)
     {
-        var json = JsonConvert.SerializeObject(value, Formatting.None, _settings);
+        var serializer = JsonSerializer.CreateDefault(settings);
+        serializer.Formatting = Formatting.None;
+        var maxDepth = limitDepth ? serializer.MaxDepth ?? settings.MaxDepth : null;
+        var text = new StringWriter(CultureInfo.InvariantCulture);
+        using (var writer = new DepthLimitedWriter(text, maxDepth ?? int.MaxValue))
+            writer.Write(serializer, value);
+        return text.ToString();
+    }
+
+    public byte[] Write(object value, bool limitDepth)
+    {
+        var json = Serialize(value, _settings, limitDepth);
 
         // Without its type a Guid would be a string, and an enum a number.
         if (value is Guid or Enum or TimeSpan or DateOnly or TimeOnly or char or byte or sbyte or short or ushort or uint or ulong)

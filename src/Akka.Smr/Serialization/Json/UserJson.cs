@@ -45,6 +45,8 @@ internal sealed class UserJson
     private static StringBuilder? _spare;
 
     private readonly FirstForm _first;
+    private readonly NewtonSoftJsonSerializer _restrictedAkka;
+    private readonly IReadOnlyList<string>? _allowedNames;
     private readonly OpenValue _root;
     private readonly JsonSerializer _trees;
     private readonly JsonSerializerSettings _graphs;
@@ -52,14 +54,23 @@ internal sealed class UserJson
     private UserJson(ExtendedActorSystem system)
     {
         // Made as the actor system makes its own, so that what users have set for it holds here.
-        var configured = system.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
-        var akka = configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
+        var akka = CreateAkkaSerializer(system);
         var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
         _first = new FirstForm(akka.Settings);
         _root = new OpenValue(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
+
+        EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
+        var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
+        _allowedNames = isRestricted || names.Count > 0 || !EncodesTypeNames ? names : null;
+        _restrictedAkka = CreateAkkaSerializer(system);
+        var binder = new UserTypeNames(_restrictedAkka.Settings.SerializationBinder);
+        _restrictedAkka.Settings.SerializationBinder = ((JsonSerializer)_restrictedAkka.Serializer).SerializationBinder = binder;
     }
+
+    /// <summary>False if Akka's JSON serializer has <c>encode-type-names = false</c>.</summary>
+    public bool EncodesTypeNames { get; }
 
     /// <summary>The one of an actor system.</summary>
     public static UserJson Of(Akka.Serialization.Serialization serialization) =>
@@ -82,7 +93,13 @@ internal sealed class UserJson
     }
 
     /// <summary>Writes a request for members that read nothing but Akka's own JSON.</summary>
-    public byte[] WriteInFirstForm(object request) => _first.Write(request);
+    public byte[] WriteInFirstForm(object request, bool limitDepth) => _first.Write(request, limitDepth);
+
+    /// <summary>Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is used.</summary>
+    public object? ReadFirstFormRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
+
+    /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
+    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) => _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
 
     /// <summary>Makes the object again; the use does not matter here.</summary>
     public object? Read(ReadOnlySpan<byte> json)
@@ -116,6 +133,12 @@ internal sealed class UserJson
         {
             return null;
         }
+    }
+
+    private static NewtonSoftJsonSerializer CreateAkkaSerializer(ExtendedActorSystem system)
+    {
+        var configured = system.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
+        return configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
     }
 
     // A serializer goes on counting the objects that it has met: each graph begins with a new one.

@@ -73,8 +73,13 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
 
     public void BindToName(Type serializedType, out string? assemblyName, out string? typeName) => (assemblyName, typeName) = (null, FullNameOf(serializedType));
 
-    public Type BindToType(string? assemblyName, string typeName) =>
-        _binder.BindToType(assemblyName, typeName) ?? throw new SerializationException($"No type is known by the name {typeName}, {assemblyName}.");
+    public Type BindToType(string? assemblyName, string typeName)
+    {
+        var type = _binder.BindToType(assemblyName, typeName)
+            ?? throw new SerializationException($"No type is known by the name {typeName}, {assemblyName}.");
+        AllowedTypes.Check(type);
+        return type;
+    }
 
     [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]+")]
     private static partial Regex Details();

@@ -1,0 +1,147 @@
+using System.Collections.Immutable;
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Serialization;
+using Akka.Smr.Serialization.Json;
+using Akka.Smr.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Tests.Serialization;
+
+/// <summary>With restricted payload types, a client's request instantiates only declared and listed types.</summary>
+public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
+    akka.loglevel = WARNING
+    akka.smr.allowed-payload-types = ["{{typeof(Listed).FullName}}", "Akka.Smr.Tests.Agendas.*"]
+    """)
+{
+    private static readonly PayloadForm[] Forms = [PayloadForm.First, PayloadForm.Second];
+
+    public interface IShape
+    {
+        int Corners { get; }
+    }
+
+    [Fact]
+    public void Declared_listed_and_plain_types_are_allowed()
+    {
+        object[] contents =
+        [
+            "text", 1.5m, Guid.Empty, DayOfWeek.Friday, TestActor, TestActor.Path, TestActor.Path.Address, new Listed(new Label("a")),
+            new Agendas.Expire("a"), new List<Listed>(), new Dictionary<string, int[]>(), ImmutableList.Create(1), (1, "a"),
+        ];
+        object[] requests = [new Circle(new Point(1, 2)), .. contents.Select(content => new Wrapper(content))];
+
+        Assert.All(Forms, form => Assert.All(requests, request => Assert.Null(Objection(Encode(request, form)))));
+    }
+
+    [Fact]
+    public void Other_types_are_refused_before_they_are_instantiated()
+    {
+        object[] requests = [new Unlisted(), new Wrapper(new Unlisted()), new Wrapper(new List<Unlisted> { new() }), new Wrapper(new Unlisted[] { new() })];
+        List<byte[]> payloads = [.. Forms.SelectMany(form => requests.Select(request => Encode(request, form)))];
+        var created = Unlisted.Created;
+
+        Assert.All(payloads, payload => Assert.Matches("Unlisted.*akka.smr.allowed-payload-types", Objection(payload)));
+
+        var manifest = Encoding.UTF8.GetBytes(typeof(Unlisted).AssemblyQualifiedName!);
+        Assert.NotNull(Objection([1, 1, 0, 0, 0, (byte)manifest.Length, 0, .. manifest, .. "{}"u8]));
+        Assert.Equal(created, Unlisted.Created);
+    }
+
+    [Fact]
+    public void Committed_commands_are_not_restricted()
+    {
+        var (reader, payload) = (Reader(), Encode(new Wrapper(new Unlisted()), PayloadForm.Second));
+        Assert.Null(reader.ReadFromClient(payload, isQuery: false, out _, out _));
+
+        Assert.NotNull(reader.ReadVetted(payload, out _));
+        Assert.NotNull(reader.Read(payload, isQuery: false, out _, out _));
+        Assert.Null(reader.ReadBackError(payload, isCommand: true));
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("akka.smr.restrict-payload-types = on", false)]
+    [InlineData("akka.actor.serialization-settings.json.encode-type-names = false", false)]
+    public async Task Group_runs_declared_requests_and_rejects_others_if_restricted(string setting, bool isAllowed)
+    {
+        using var system = ActorSystem.Create("types", ConfigurationFactory.ParseString($$"""
+            akka.loglevel = ERROR
+            akka.persistence.journal.plugin = "akka.persistence.journal.inmem"
+            akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
+            akka.smr.group { allow-volatile-journal = on, request-timeout = 60 s }
+            akka.smr.groups.g.members = ["n1=akka://types"]
+            {{setting}}
+            """).WithFallback(SmrDefaults.Config));
+        Smr.Get(system).Start("g", Props.Create<Echo>());
+        var client = Smr.Get(system).Client("g");
+
+        Assert.Equal(new Label("a"), (await client.Execute<Label>(new Wrapper("a"))).Value);
+        Assert.All(
+            [await client.Execute<Label>(new Wrapper(new Listed(null))), await client.Query<Label>(new Lookup(new Listed(null)))],
+            result =>
+            {
+                Assert.Equal(isAllowed ? SmrOutcome.Done : SmrOutcome.Rejected, result.Outcome);
+                Assert.Equal(isAllowed, result.Detail?.Contains("allowed-payload-types", StringComparison.Ordinal) != true);
+            });
+    }
+
+    [Theory]
+    [InlineData("*")]
+    [InlineData("Shop*")]
+    [InlineData("Shop.Coupon, Shop")]
+    public void Malformed_list_entry_is_refused(string name) => Assert.Contains(
+        $"allowed-payload-types contains \"{name}\"",
+        Assert.Throws<ConfigurationException>(() => SmrSettings.Create($"akka.smr.allowed-payload-types = [\"{name}\"]")).Message,
+        StringComparison.Ordinal);
+
+    private byte[] Encode(object request, PayloadForm form) => UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
+
+    private string? Objection(byte[] payload) => Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;
+
+    private CommandReader Reader()
+    {
+        var handlers = new HandlerTable();
+        handlers.Add(new Handler<Wrapper>(_ => null, isQuery: false));
+        handlers.Add(new Handler<IShape>(_ => null, isQuery: false));
+        handlers.Add(new Handler<IDisposable>(_ => null, isQuery: false));
+        return new CommandReader(handlers, Sys.Serialization, new OneSidedFailure(GetType().Assembly));
+    }
+
+    public sealed record Wrapper(object Content);
+
+    public sealed record Lookup(object Content);
+
+    public sealed record Point(int X, int Y);
+
+    public sealed record Circle(Point Center) : IShape
+    {
+        public int Corners => 0;
+    }
+
+    public sealed record Label(string Text);
+
+    public sealed record Listed(Label? Label);
+
+    public sealed class Unlisted : IDisposable
+    {
+        public Unlisted() => Created++;
+
+        public static int Created { get; private set; }
+
+        public void Dispose()
+        {
+        }
+    }
+
+    private sealed class Echo : StateMachineActor
+    {
+        public Echo()
+        {
+            Command<Wrapper>(command => new Label($"{command.Content}"));
+            Query<Lookup>(query => new Label($"{query.Content}"));
+            Snapshot(() => new Label(""), _ => { });
+        }
+    }
+}
