@@ -62,6 +62,10 @@ public readonly struct Input
     /// <summary>The whole membership that is intended.</summary>
     public static Input ChangeRequested(long waiter, MembershipIntent intent) => new(InputKind.ChangeRequested, waiter, intent);
 
+    /// <summary>The whole membership that is intended. A forced change starts even if it leaves no live majority.</summary>
+    public static Input ChangeRequested(long waiter, MembershipIntent intent, bool force) =>
+        new(InputKind.ChangeRequested, waiter, intent, flag: force ? (byte)1 : (byte)0);
+
     /// <summary>Leadership shall pass to a member, or to the best suited for <see cref="MemberId.None"/>.</summary>
     public static Input TransferRequested(long waiter, MemberId to) => new(InputKind.TransferRequested, waiter, to);
 

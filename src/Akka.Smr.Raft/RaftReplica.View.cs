@@ -81,6 +81,12 @@ public sealed partial class RaftReplica
             : 0;
 
     /// <summary>
+    /// On the leader: true unless the member has been silent, or has owed an acknowledgement, for an election timeout. False in other roles.
+    /// </summary>
+    public bool IsLive(Identity member) =>
+        (_role as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
+
+    /// <summary>
     /// Replicated time (§6.3): while it leads, as of now; in any other role, as it was last heard. It stands still while nobody leads, and
     /// resumes at the end of the log when all members were restarted.
     /// </summary>

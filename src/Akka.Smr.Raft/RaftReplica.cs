@@ -133,7 +133,7 @@ public sealed partial class RaftReplica
                 Become(_role!.OnReadRequested(input.Waiters, (ReadMode)input.Flag));
                 break;
             case InputKind.ChangeRequested:
-                Become(_role!.OnChangeRequested(input.Number, (MembershipIntent)input.Body!));
+                Become(_role!.OnChangeRequested(input.Number, (MembershipIntent)input.Body!, force: input.Flag == 1));
                 break;
             case InputKind.TransferRequested:
                 Become(_role!.OnTransferRequested(input.Number, (MemberId)input.Body!));

@@ -35,4 +35,13 @@ public enum RefusalReason : byte
 
     /// <summary>It could not be confirmed in time.</summary>
     TimedOut,
+
+    /// <summary>The membership change would leave the group without a majority of live voters.</summary>
+    NoLiveMajority,
+
+    /// <summary>
+    /// The membership change depends on voters that have had no time to respond, because the leader is new or the group was asleep.
+    /// Retry: the result is known within an election timeout.
+    /// </summary>
+    MajorityUnconfirmed,
 }

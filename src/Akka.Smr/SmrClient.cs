@@ -192,11 +192,18 @@ public sealed partial class SmrClient
 
     /// <summary>Adds a member that counts, after it has caught up. It must run, and wait to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>
-        Change(MembershipStep.Add, name, address, cancellationToken);
+        Change(MembershipStep.Add, name, address, force: false, cancellationToken);
 
     /// <summary>Adds a member that receives the log and does not count.</summary>
     public Task<SmrResult<bool>> AddLearner(string name, string address, CancellationToken cancellationToken = default) =>
-        Change(MembershipStep.AddLearner, name, address, cancellationToken);
+        Change(MembershipStep.AddLearner, name, address, force: false, cancellationToken);
+
+    /// <summary>
+    /// Adds a learner, or demotes the voter of this name. A demotion that leaves no live majority is rejected unless it is forced: see
+    /// <see cref="RemoveMember(string, bool, CancellationToken)"/>.
+    /// </summary>
+    public Task<SmrResult<bool>> AddLearner(string name, string address, bool force, CancellationToken cancellationToken = default) =>
+        Change(MembershipStep.AddLearner, name, address, force, cancellationToken);
 
     /// <summary>
     /// Adds a witness: it votes and counts, so that a group with two copies of its state survives the failure of any one member, and keeps
@@ -204,7 +211,7 @@ public sealed partial class SmrClient
     /// <c>members</c>. What such a group survives is less than with as many full members: see the README.
     /// </summary>
     public Task<SmrResult<bool>> AddWitness(string name, string address, CancellationToken cancellationToken = default) =>
-        Change(MembershipStep.AddWitness, name, address, cancellationToken);
+        Change(MembershipStep.AddWitness, name, address, force: false, cancellationToken);
 
     /// <summary>
     /// Changes a member's priority, from 0 to 3. For each step below the highest in the group a member waits <c>raft.priority-delay</c>
@@ -218,11 +225,23 @@ public sealed partial class SmrClient
 
     /// <summary>Makes a learner count.</summary>
     public Task<SmrResult<bool>> PromoteMember(string name, CancellationToken cancellationToken = default) =>
-        Change(MembershipStep.Promote, name, "", cancellationToken);
+        Change(MembershipStep.Promote, name, "", force: false, cancellationToken);
+
+    /// <summary>
+    /// Takes a member out for ever. Rejected with <see cref="SmrRejection.InvalidChange"/> if the remaining voters have no live majority.
+    /// </summary>
+    public Task<SmrResult<bool>> RemoveMember(string name, CancellationToken cancellationToken = default) =>
+        Change(MembershipStep.Remove, name, "", force: false, cancellationToken);
 
     /// <summary>Takes a member out for ever.</summary>
-    public Task<SmrResult<bool>> RemoveMember(string name, CancellationToken cancellationToken = default) =>
-        Change(MembershipStep.Remove, name, "", cancellationToken);
+    /// <param name="name">The member's name.</param>
+    /// <param name="force">
+    /// Removes the member even if the remaining voters have no live majority. The group then stops until enough of them are back, and the
+    /// outcome is usually <see cref="SmrOutcome.Unknown"/>. It does not help a group that has already lost its majority.
+    /// </param>
+    /// <param name="cancellationToken">Ends the waiting, not the change.</param>
+    public Task<SmrResult<bool>> RemoveMember(string name, bool force, CancellationToken cancellationToken = default) =>
+        Change(MembershipStep.Remove, name, "", force, cancellationToken);
 
     /// <summary>
     /// Has the group agree on leases for reads, on other terms of them, or, with null, on none (§6.4.1). From then on queries of
@@ -244,11 +263,12 @@ public sealed partial class SmrClient
         return Administer<bool>(new ChangeSessions(limits), cancellationToken);
     }
 
-    private Task<SmrResult<bool>> Change(MembershipStep step, string name, string address, CancellationToken cancellationToken)
+    private Task<SmrResult<bool>> Change(
+        MembershipStep step, string name, string address, bool force, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(address);
-        return Administer<bool>(new ChangeMembership(step, name, address), cancellationToken);
+        return Administer<bool>(new ChangeMembership(step, name, address) { Force = force }, cancellationToken);
     }
 
     internal TaskCaller<T> NewCaller<T>(CancellationToken cancellationToken)

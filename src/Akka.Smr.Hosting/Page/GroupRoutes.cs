@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -71,25 +72,29 @@ internal static class GroupRoutes
     {
         var asked = await Json.Read(http, PageJson.Default.MembersRequest).ConfigureAwait(false);
         var deadline = http.RequestAborted;
-        return Json.Of(await (asked switch
+        var force = asked.Force == true;
+        var result = await (asked switch
         {
-            { Add: { } add } => Add(client, add, system, deadline),
+            { Add: { } add } => Add(client, add, force, system, deadline),
             { Promote: { } promote } => client.PromoteMember(Given(promote.Name, "name"), deadline),
-            { Remove: { } remove } => client.RemoveMember(Given(remove.Name, "name"), deadline),
+            { Remove: { } remove } => client.RemoveMember(Given(remove.Name, "name"), force, deadline),
             { Prioritize: { } member } => client.ChangePriority(
                 Given(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"), deadline),
             _ => throw new BadRequestException("the body must have add, promote, prioritize or remove"),
-        }).ConfigureAwait(false));
+        }).ConfigureAwait(false);
+        return result.Detail?.Contains(AdministrationDone.NoLiveMajority, StringComparison.Ordinal) == true
+            ? Json.Failed(StatusCodes.Status409Conflict, "no_live_majority", result.Detail, result.Leader)
+            : Json.Of(result);
     }
 
     /// <summary>A member is added as a learner, to be promoted once it has caught up; a kind of "voter" asks for both at once, and so does "witness".</summary>
-    private static Task<SmrResult<bool>> Add(SmrClient client, AddedMember member, ActorSystem system, CancellationToken deadline)
+    private static Task<SmrResult<bool>> Add(SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
     {
         var name = Given(member.Name, "name");
         var address = NodeAddress.Read(Given(member.Address, "address"), system);
         return member.Kind switch
         {
-            null or "learner" => client.AddLearner(name, address, deadline),
+            null or "learner" => client.AddLearner(name, address, force, deadline),
             "voter" => client.AddMember(name, address, deadline),
             "witness" => client.AddWitness(name, address, deadline),
             var kind => throw new BadRequestException($"kind is learner, voter or witness, not [{kind}]"),

@@ -11,7 +11,8 @@ internal sealed record MembersRequest(
     AddedMember? Add,
     [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Promote,
     [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Remove,
-    PrioritizedMember? Prioritize);
+    PrioritizedMember? Prioritize,
+    [property: JsonConverter(typeof(SwitchConverter))] bool? Force);
 
 internal sealed record AddedMember(string? Name, string? Address, string? Kind);
 
@@ -64,6 +65,17 @@ internal sealed class NumberConverter : JsonConverter<long>
         reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number) ? number : throw new JsonException(Expected.Opening + "a whole number");
 
     public override void Write(Utf8JsonWriter writer, long value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
+}
+
+/// <summary>Reads true or false.</summary>
+internal sealed class SwitchConverter : JsonConverter<bool?>
+{
+    public override bool? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType is JsonTokenType.True or JsonTokenType.False
+            ? reader.GetBoolean()
+            : throw new JsonException(Expected.Opening + "true or false");
+
+    public override void Write(Utf8JsonWriter writer, bool? value, JsonSerializerOptions options) => writer.WriteBooleanValue(value == true);
 }
 
 /// <summary>How converters begin to say what a field is to be; its name stands before it.</summary>

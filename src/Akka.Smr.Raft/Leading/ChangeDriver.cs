@@ -13,7 +13,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
     private readonly List<long> _waiters = [];
 
     /// <summary>The first configuration of a change, or the reason why there is none.</summary>
-    public RefusalReason Begin(long waiter, MembershipIntent intent, bool hasCommittedInTerm, out Configuration? next)
+    public RefusalReason Begin(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, out Configuration? next)
     {
         next = null;
         var current = state.Configurations.Latest!;
@@ -24,6 +24,8 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
             return RefusalReason.ChangeInProgress;
         if (!MembershipChange.IsValid(current, intent, state.Options.MaxWitnesses) || !VersionRule.Allows(intent, state, followers))
             return RefusalReason.Invalid;
+        if (!force && LiveMajorityRule.Check(intent, state, followers) is not RefusalReason.None and var refusal)
+            return refusal;
 
         if (current.Intent is { } waiting && !MembershipChange.Includes(current, intent, waiting))
             End(ChangeOutcome.Abandoned, RefusalReason.None);
@@ -56,7 +58,10 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         if (current.IsJoint)
             return MembershipChange.Leave(current);
         if (current.Intent is { } intent)
-            return HaveCaughtUp(intent) ? MembershipChange.Joint(current, intent) : null;
+        {
+            var isReady = HaveCaughtUp(intent) && LiveMajorityRule.StillHolds(intent, state, followers);
+            return isReady ? MembershipChange.Joint(current, intent) : null;
+        }
 
         End(ChangeOutcome.Succeeded, RefusalReason.None);
         return null;

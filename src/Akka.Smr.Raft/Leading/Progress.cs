@@ -49,6 +49,12 @@ internal sealed class Progress
     /// <summary>When the member was last heard in this term (§6.2).</summary>
     public TimeSpan ContactAt { get; set; }
 
+    /// <summary>
+    /// The time of its last response, or null before the first. <see cref="ContactAt"/> also advances without a response: when a term
+    /// starts, and while the group sleeps.
+    /// </summary>
+    public TimeSpan? RespondedAt { get; set; }
+
     /// <summary>The newest version of entries that it has said it reads; zero before it has said anything in this term.</summary>
     public int SupportedVersion { get; set; }
 

@@ -180,12 +180,12 @@ internal sealed partial class Leader : Role
         return this;
     }
 
-    public override Role OnChangeRequested(long waiter, MembershipIntent intent)
+    public override Role OnChangeRequested(long waiter, MembershipIntent intent, bool force)
     {
         if (HasLostQuorum)
-            return StepDown().OnChangeRequested(waiter, intent);
+            return StepDown().OnChangeRequested(waiter, intent, force);
         Configuration? next = null;
-        var reason = _transfer.IsUnderWay ? RefusalReason.Transferring : _change.Begin(waiter, intent, HasCommittedInTerm, out next);
+        var reason = _transfer.IsUnderWay ? RefusalReason.Transferring : _change.Begin(waiter, intent, force, HasCommittedInTerm, out next);
         if (next is not null)
             Configure(next);
         else

@@ -63,7 +63,7 @@ internal abstract class Role(RaftState state)
         return this;
     }
 
-    public virtual Role OnChangeRequested(long waiter, MembershipIntent intent)
+    public virtual Role OnChangeRequested(long waiter, MembershipIntent intent, bool force)
     {
         State.Effects.Add(Effect.ChangeDone(waiter, ChangeOutcome.Refused, RefusalReason.NotLeader, State.Leader));
         return this;

@@ -42,6 +42,9 @@ internal sealed record ChangeMembership(MembershipStep Step, string Name, string
 {
     /// <summary>Of <see cref="MembershipStep.ChangePriority"/>.</summary>
     public long Priority { get; init; }
+
+    /// <summary>Makes the change even if it leaves no live majority.</summary>
+    public bool Force { get; init; }
 }
 
 /// <summary>The steps of membership that an operator takes.</summary>
@@ -79,6 +82,9 @@ internal sealed record ChangeSessions(SessionOptions Limits) : ISmrMessage;
 /// <param name="Leader">The address of the leader's node, as far as known: ask there, if this replica does not lead.</param>
 internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string Error, string? Leader) : ISmrMessage
 {
+    /// <summary>Part of the <see cref="Error"/> of a membership change that would succeed if it were forced.</summary>
+    public const string NoLiveMajority = "it would leave no live majority";
+
     /// <summary>Whether it was certainly not begun, for a reason that passes: it is worth asking again, the leader if one is named.</summary>
     public bool TryAgain { get; init; }
 }

@@ -68,7 +68,7 @@ internal sealed class Operators(IReplicaIncarnation life)
             ChangeOutcome.Succeeded => new AdministrationDone(true, false, "", null),
             ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
             {
-                TryAgain = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted
+                TryAgain = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted or RefusalReason.MajorityUnconfirmed
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
             ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was given up: {WhyAbandoned(effect)}", leader),
@@ -124,6 +124,10 @@ internal sealed class Operators(IReplicaIncarnation life)
         RefusalReason.Invalid => "it breaks a rule: a group has one to seven voters, among them no more witnesses than raft.max-witnesses and fewer than make a quorum.",
         RefusalReason.StorageStalled => "the leader's disk does not answer; try again when another member leads.",
         RefusalReason.TimedOut => "it could not be confirmed in time; try again.",
+        RefusalReason.MajorityUnconfirmed => "the leader has not yet heard from a majority of the remaining voters; try again.",
+        RefusalReason.NoLiveMajority =>
+            $"{AdministrationDone.NoLiveMajority}, so the group would stop. Voters that do not respond: {UnresponsiveVoters()}. "
+            + "Start or remove them first, or set force to make the change anyway.",
         var reason => $"{reason}.",
     };
 
@@ -133,6 +137,12 @@ internal sealed class Operators(IReplicaIncarnation life)
         (EffectKind.TransferDone, _) => "the other member may no longer lead; choose another one.",
         _ => "another one has taken its place.",
     };
+
+    private string UnresponsiveVoters() => string.Join(
+        ", ",
+        (life.Core.Configuration?.Members.ToArray() ?? [])
+            .Where(member => member.IsVoter && !life.Core.IsLive(member.Identity))
+            .Select(MemberNames.NameOf));
 
     private string Successors()
     {

@@ -115,8 +115,14 @@ internal static class AdministrationCodec
 
     public static TransferLeadership ReadTransfer(ReadOnlyMemory<byte> bytes) => new(Proto.TransferLeadership.Parser.Read(bytes).To);
 
-    public static byte[] Write(ChangeMembership question) =>
-        new Proto.ChangeMembership { Step = (uint)question.Step, Name = question.Name, Address = question.Address, Priority = question.Priority }.ToByteArray();
+    public static byte[] Write(ChangeMembership question) => new Proto.ChangeMembership
+    {
+        Step = (uint)question.Step,
+        Name = question.Name,
+        Address = question.Address,
+        Priority = question.Priority,
+        Force = question.Force,
+    }.ToByteArray();
 
     public static ChangeMembership ReadChange(ReadOnlyMemory<byte> bytes)
     {
@@ -124,6 +130,7 @@ internal static class AdministrationCodec
         return new ChangeMembership((MembershipStep)Small(message.Step, (int)MembershipStep.ChangePriority), message.Name, message.Address)
         {
             Priority = message.Priority,
+            Force = message.Force,
         };
     }
 

@@ -11,13 +11,14 @@ internal sealed class Tab : IAsyncDisposable
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
     private readonly List<string> _complaints = [];
+    private string? _tolerated;
 
     private Tab(IPlaywright playwright, IBrowser browser, IPage page)
     {
         (_playwright, _browser, Page) = (playwright, browser, page);
         page.Console += (_, message) =>
         {
-            if (message.Type is "error" or "warning")
+            if (message.Type is "error" or "warning" && (_tolerated is null || !message.Text.StartsWith(_tolerated, StringComparison.Ordinal)))
                 _complaints.Add(message.Text);
         };
         page.PageError += (_, error) => _complaints.Add(error);
@@ -33,6 +34,9 @@ internal sealed class Tab : IAsyncDisposable
         page.SetDefaultTimeout(PatienceMilliseconds);
         return new Tab(playwright, browser, page);
     }
+
+    /// <summary>Ignores console messages that start with this text.</summary>
+    public void Tolerate(string complaint) => _tolerated = complaint;
 
     /// <summary>Waits until the page has a text.</summary>
     public async Task Shows(string text) => await Page.GetByText(text).First.WaitForAsync();

@@ -192,7 +192,8 @@ internal static class Actions
                 break;
             case ActionKind.Change:
                 world.Budget = budget with { Changes = budget.Changes - 1 };
-                HostSteps.Step(world, slot, Input.ChangeRequested(2000 + budget.Changes, world.Rules.Intents[action.Other]));
+                // Forced: safety must not depend on the leader's estimate of which members are live.
+                HostSteps.Step(world, slot, Input.ChangeRequested(2000 + budget.Changes, world.Rules.Intents[action.Other], force: true));
                 break;
             case ActionKind.Hint:
                 world.Budget = budget with { Hints = budget.Hints - 1 };

@@ -32,7 +32,7 @@ internal sealed partial class SimulatedNode
     {
         var waiter = _group.NextWaiter();
         Waiters.Asks(waiter);
-        Step(Input.ChangeRequested(waiter, intent));
+        Step(Input.ChangeRequested(waiter, intent, force: true));
     }
 
     /// <summary>Somebody in charge asks for another leader.</summary>

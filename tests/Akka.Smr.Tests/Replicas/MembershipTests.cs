@@ -52,6 +52,7 @@ public sealed class MembershipTests : PeeredTest
     {
         var (replica, _) = BeginReadyLeader();
         AcknowledgeNext(N3, 1);
+        N3.ExpectAnswer();
         replica.Tell(new ChangeMembership(MembershipStep.Remove, "n1", ""), CreateTestProbe().Ref);
         AcknowledgeNext(N2, 2);
         AcknowledgeNext(N3, 2);

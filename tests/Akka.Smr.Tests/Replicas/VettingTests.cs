@@ -69,6 +69,35 @@ public sealed class VettingTests : PeeredTest
         N3.ExpectSilence();
     }
 
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(5, true)]
+    [Hazard(85)]
+    public void Commands_are_checked_only_when_all_members_read_checked_entries(int version, bool isChecked)
+    {
+        var (replica, _) = BeginLeaderOver(n2: 5, n3: version);
+        Send(replica, new Pay(1));
+        foreach (var peer in Peers)
+            Answer(Question(peer), peer);
+
+        Assert.Equal(isChecked ? EntryKind.VettedCommand.Checked : EntryKind.VettedCommand, Appended(2).Entries.Span[0].Kind);
+    }
+
+    [Fact]
+    [Hazard(60)]
+    public void Node_that_cannot_read_checked_entries_is_not_added_to_a_group_that_writes_them()
+    {
+        var (replica, _) = BeginLeaderOver(n2: 5, n3: 5);
+        var asker = CreateTestProbe();
+        replica.Tell(new ChangeMembership(MembershipStep.AddLearner, "n3", N3.Place), asker.Ref);
+        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+
+        N3.Tell(new Introduction(Name, N3.Member, false, GroupId) { SupportedVersion = 4 });
+
+        var error = asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Error;
+        Assert.Contains("can't read this group's log", error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_member_that_is_silent_holds_up_nothing_for_long()
     {

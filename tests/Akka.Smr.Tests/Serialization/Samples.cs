@@ -164,6 +164,7 @@ internal static class Samples
         new LogDescription([new LogLine(1, 2, "noop", ulong.MaxValue), new LogLine(2, 2, "command", 0)]),
         new TransferLeadership("n2"),
         new ChangeMembership(MembershipStep.Remove, "n2", "there"),
+        new ChangeMembership(MembershipStep.Remove, "n2", "") { Force = true },
         new ChangeLease(new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.Zero)),
         new ChangeLease(null),
         new ChangeMembership(MembershipStep.ChangePriority, "n2", "") { Priority = -1 },

@@ -41,12 +41,22 @@ async function carryOut(group, path, body, doing, done) {
     const said = await answer.json();
     if (answer.ok) notice.end(done);
     else if (said.error === "unknown") notice.fail(`Not known yet: ${doing.toLowerCase()}. ${said.detail ?? ""}`);
+    else if (said.error === "no_live_majority") notice.fail(`Not done: ${said.detail}`, forceButton(group, { path, body, doing, done }));
     else notice.fail(`Not done: ${said.detail ?? said.error}`);
   } catch (failure) {
     notice.fail(isSent ? "No answer came. It may have been done; the members say whether it was." : `Not done: ${failure.message}`);
   }
   page.look();
 }
+
+/** Repeats a refused membership change with force, after another confirmation. */
+const forceButton = (group, change) => button("Force …", "", () => {
+  confirm({
+    ...change, body: { ...change.body, force: true }, verb: "Force the change", grave: true, title: `Stop the group ${group}?`,
+    consequence: "After this change the group has no live majority. It accepts no commands until enough of its voters are back.",
+  });
+  subject = group;
+});
 
 /** A line at the foot of the page. Good news goes by itself. */
 function notify(text) {
@@ -58,10 +68,10 @@ function notify(text) {
       say(words, news);
       setTimeout(() => notice.remove(), 6000);
     },
-    fail(news) {
+    fail(news, ...actions) {
       say(words, news);
       notice.classList.add("bad");
-      notice.append(button("Dismiss", "", () => notice.remove()));
+      notice.append(...actions, button("Dismiss", "", () => notice.remove()));
     },
   };
 }

@@ -183,13 +183,13 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
             members.Add(present! with { Priority = (byte)change.Priority });
         else if (introduced is not null)
             members.Add(introduced with { Role = role, Priority = Math.Max(introduced.Priority, present?.Priority ?? 0) });
-        Intend(intended with { Members = members }, asker);
+        Intend(intended with { Members = members }, asker, change.Force);
     }
 
-    private long Intend(MembershipIntent intent, IActorRef asker)
+    private long Intend(MembershipIntent intent, IActorRef asker, bool force = false)
     {
         var number = operators.Await(asker);
-        life.Step(Input.ChangeRequested(number, intent));
+        life.Step(Input.ChangeRequested(number, intent, force));
         return number;
     }
 
@@ -205,6 +205,9 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
                 ? $"{name} has started as a witness: add it as one, or take \"witness\" out of its line in members."
                 : $"{name} has started as a full member: put \"witness\" behind the address in its own line in members, and start it on an empty disk.";
         }
+
+        if (life.Core.CommonVersion >= EntryCodec.CheckedVersion && introduction.SupportedVersion < EntryCodec.CheckedVersion)
+            return $"{name} runs a version of Akka.Smr that can't read this group's log: update it first.";
 
         return life.Core.Configuration is { Sessions: not null } && introduction.SupportedVersion < EntryCodec.SessionLimitsVersion
             ? $"{name} runs a version of Akka.Smr that can't read this group's configuration: update it first."
