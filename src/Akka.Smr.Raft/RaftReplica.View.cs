@@ -81,7 +81,8 @@ public sealed partial class RaftReplica
             : 0;
 
     /// <summary>
-    /// On the leader: true unless the member has been silent, or has owed an acknowledgement, for an election timeout. False in other roles.
+    /// On the leader: true unless the member has been silent, or has owed an acknowledgement, for an election timeout. False
+    /// in other roles.
     /// </summary>
     public bool IsLive(Identity member) =>
         (_role as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);

@@ -88,7 +88,8 @@ internal static class GroupRoutes
     }
 
     /// <summary>A member is added as a learner, to be promoted once it has caught up; a kind of "voter" asks for both at once, and so does "witness".</summary>
-    private static Task<SmrResult<bool>> Add(SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
+    private static Task<SmrResult<bool>> Add(
+        SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
     {
         var name = Given(member.Name, "name");
         var address = NodeAddress.Read(Given(member.Address, "address"), system);

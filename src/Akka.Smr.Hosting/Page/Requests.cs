@@ -75,7 +75,8 @@ internal sealed class SwitchConverter : JsonConverter<bool?>
             ? reader.GetBoolean()
             : throw new JsonException(Expected.Opening + "true or false");
 
-    public override void Write(Utf8JsonWriter writer, bool? value, JsonSerializerOptions options) => writer.WriteBooleanValue(value == true);
+    public override void Write(Utf8JsonWriter writer, bool? value, JsonSerializerOptions options) =>
+        writer.WriteBooleanValue(value == true);
 }
 
 /// <summary>How converters begin to say what a field is to be; its name stands before it.</summary>

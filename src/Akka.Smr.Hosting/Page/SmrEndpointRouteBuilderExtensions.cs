@@ -67,7 +67,8 @@ public static class SmrEndpointRouteBuilderExtensions
     }
 
     /// <summary>
-    /// ASP.NET skips authorization for an endpoint with any <see cref="IAllowAnonymous"/>, even an inherited one. This convention runs after
+    /// ASP.NET skips authorization for an endpoint with any <see cref="IAllowAnonymous"/>, even an inherited one. This
+    /// convention runs after
     /// those of outer groups and before those that the application adds to the returned builder.
     /// </summary>
     private static void RemoveInheritedAllowAnonymous(EndpointBuilder endpoint)

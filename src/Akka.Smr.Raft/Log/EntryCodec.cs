@@ -33,7 +33,8 @@ public static class EntryCodec
     /// <summary>The version in which entries of a kind are written; of configurations, the first ones.</summary>
     public static byte VersionOf(EntryKind kind) =>
         kind.IsChecked ? CheckedVersion
-        : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart ? WorldVersion
+        : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart
+            ? WorldVersion
         : kind.IsVetted ? VettedVersion
         : (byte)1;
 

@@ -67,7 +67,9 @@ internal sealed record RunCommand(Entry Entry, string Session, long Sequence, Re
     public int Version { get; init; } = 1;
 
     public static RunCommand Of(Entry entry) =>
-        (entry.Kind == EntryKind.SessionCommand || entry.Kind.Unchecked == EntryKind.VettedSessionCommand) && SessionCommand.TryDecode(entry.Payload, out var command)
+        (entry.Kind == EntryKind.SessionCommand || entry.Kind.Unchecked == EntryKind.VettedSessionCommand)
+        && SessionCommand.TryDecode(entry.Payload, out var command)
             ? new RunCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, command.Body)
-            : new RunCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer) ? answer.Command : entry.Payload);
+            : new RunCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer && CallAnswer.TryDecode(entry.Payload, out var answer)
+                ? answer.Command : entry.Payload);
 }

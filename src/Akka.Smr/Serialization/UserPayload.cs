@@ -45,7 +45,8 @@ internal static class UserPayload
 
     /// <summary>
     /// Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.
-    /// <c>limitDepth</c> is false for entries that are not checked: version 1.0 writes the first form at any depth, and all replicas must agree.
+    /// <c>limitDepth</c> is false for entries that are not checked: version 1.0 writes the first form at any depth, and all
+    /// replicas must agree.
     /// </summary>
     public static byte[] Encode(
         Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadForm form, bool limitDepth = true) =>
@@ -55,7 +56,8 @@ internal static class UserPayload
     /// Serializes a client's request after <paramref name="room"/> free bytes. Without type names no member can read the first form, so the
     /// second is used from the start.
     /// </summary>
-    public static byte[] EncodeBehind(int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
+    public static byte[] EncodeBehind(
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
     {
         var readable = form == PayloadForm.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadForm.Second : form;
         return Encode(room, serialization, message, use, readable, limitDepth: true);

@@ -12,7 +12,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
     /// <summary>
-    /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>. Committed entries are
+    /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>.
+    /// Committed entries are
     /// never restricted, because their results must not depend on a node's settings.
     /// </summary>
     public Handler? ReadFromClient(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
@@ -40,7 +41,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             var message = UserPayload.Decode(serialization, payload);
             if (message is null)
                 return "its serializer returns null";
-            return isCommand && Find(message, isQuery: false, out _, out var invalid) is null ? $"it comes back as another type, and {invalid}" : null;
+            return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
+                ? $"it comes back as another type, and {invalid}" : null;
         }
         catch (Exception thrown) when (!OneSidedFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
         {

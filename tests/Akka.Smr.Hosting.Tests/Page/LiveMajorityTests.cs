@@ -38,11 +38,13 @@ public sealed class LiveMajorityTests : IAsyncLifetime
     [Fact]
     public async Task Removal_is_refused_unless_it_is_forced()
     {
-        var refused = await Patience.Until("it is refused", () => Client.RemoveMember("n1"), result => result.Rejection == SmrRejection.InvalidChange);
+        var refused = await Patience.Until(
+            "it is refused", () => Client.RemoveMember("n1"), result => result.Rejection == SmrRejection.InvalidChange);
         Assert.Contains("Voters that do not respond: n3.", refused.Detail, StringComparison.Ordinal);
 
         var answer = await Patience.Until(
-            "it is refused", () => _site.Change("smr/store", "members", """{"remove":"n1"}"""), answer => answer.StatusCode == HttpStatusCode.Conflict);
+            "it is refused", () => _site.Change("smr/store", "members", """{"remove":"n1"}"""),
+            answer => answer.StatusCode == HttpStatusCode.Conflict);
         Assert.Equal("no_live_majority", (string?)(await answer.Content.ReadFromJsonAsync<JsonObject>())!["error"]);
         var malformed = await _site.Change("smr/store", "members", """{"remove":"n1","force":"yes"}""");
         Assert.Contains("force must be true or false", await malformed.Content.ReadAsStringAsync(), StringComparison.Ordinal);

@@ -18,7 +18,8 @@ internal sealed class Tab : IAsyncDisposable
         (_playwright, _browser, Page) = (playwright, browser, page);
         page.Console += (_, message) =>
         {
-            if (message.Type is "error" or "warning" && (_tolerated is null || !message.Text.StartsWith(_tolerated, StringComparison.Ordinal)))
+            if (message.Type is "error" or "warning"
+                && (_tolerated is null || !message.Text.StartsWith(_tolerated, StringComparison.Ordinal)))
                 _complaints.Add(message.Text);
         };
         page.PageError += (_, error) => _complaints.Add(error);

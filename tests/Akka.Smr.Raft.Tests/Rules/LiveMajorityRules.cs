@@ -33,7 +33,8 @@ public sealed class LiveMajorityRules
 
     [Fact]
     public void Demotion_that_leaves_no_live_majority_is_refused() => Assert.Equal(
-        RefusalReason.NoLiveMajority, Refusal(WithMembersDown(3, 1), [.. Voters(1, 3), new Member(TestGroup.Named(2), MemberRole.Learner)]));
+        RefusalReason.NoLiveMajority, Refusal(WithMembersDown(3, 1),
+            [.. Voters(1, 3), new Member(TestGroup.Named(2), MemberRole.Learner)]));
 
     [Fact]
     public void Follower_that_responds_but_does_not_acknowledge_entries_is_not_live()

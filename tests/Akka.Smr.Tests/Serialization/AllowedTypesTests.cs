@@ -38,7 +38,8 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     [Fact]
     public void Other_types_are_refused_before_they_are_instantiated()
     {
-        object[] requests = [new Unlisted(), new Wrapper(new Unlisted()), new Wrapper(new List<Unlisted> { new() }), new Wrapper(new Unlisted[] { new() })];
+        object[] requests =
+            [new Unlisted(), new Wrapper(new Unlisted()), new Wrapper(new List<Unlisted> { new() }), new Wrapper(new Unlisted[] { new() })];
         List<byte[]> payloads = [.. Forms.SelectMany(form => requests.Select(request => Encode(request, form)))];
         var created = Unlisted.Created;
 
@@ -98,7 +99,8 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
 
     private byte[] Encode(object request, PayloadForm form) => UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
 
-    private string? Objection(byte[] payload) => Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;
+    private string? Objection(byte[] payload) =>
+        Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;
 
     private CommandReader Reader()
     {

@@ -20,7 +20,8 @@ public sealed class PayloadLimitTests : MachineTest
 
     public static TheoryData<string, bool> Outputs => new()
     {
-        { "timer message", false }, { "timer message", true }, { "event", false }, { "event", true }, { "effect", false }, { "effect", true },
+        { "timer message", false }, { "timer message", true }, { "event", false }, { "event", true },
+        { "effect", false }, { "effect", true },
     };
 
     [Theory]
@@ -90,7 +91,8 @@ public sealed class PayloadLimitTests : MachineTest
         Exception? thrown = null;
         var thread = new Thread(
             () => thrown = Record.Exception(
-                () => UserPayload.Encode(Sys.Serialization, Chain(OverflowsTheStack), PayloadUse.Reply, PayloadForm.First, limitDepth: false)),
+                () => UserPayload.Encode(Sys.Serialization, Chain(OverflowsTheStack), PayloadUse.Reply, PayloadForm.First,
+                    limitDepth: false)),
             maxStackSize: 1024 * 1024);
         thread.Start();
         thread.Join();
@@ -112,7 +114,8 @@ public sealed class PayloadLimitTests : MachineTest
         });
 
         byte[] head = isFirstForm ? [1, 1, 0, 0, 0, 0, 0] : [2];
-        var json = $"{{\"$type\":\"{typeof(Link).AssemblyQualifiedName}\",{string.Concat(Enumerable.Repeat("\"Next\":{", OverflowsTheStack))}";
+        var json =
+            $"{{\"$type\":\"{typeof(Link).AssemblyQualifiedName}\",{string.Concat(Enumerable.Repeat("\"Next\":{", OverflowsTheStack))}";
         byte[] deep = [.. head, .. System.Text.Encoding.UTF8.GetBytes(json)];
         var unreadable = Assert.Throws<UnreadablePartException>(() => new StateCodec(Sys.Serialization, typeof(Link)).Decode(deep));
         Assert.Contains($"MaxDepth of {limit}", unreadable.Message, StringComparison.Ordinal);
@@ -142,7 +145,8 @@ public sealed class PayloadLimitTests : MachineTest
 
     private Outcome Run(Replica replica, EntryKind kind, Produce command, bool isFirstForm)
     {
-        var payload = UserPayload.Encode(Sys.Serialization, command, PayloadUse.Request, isFirstForm ? PayloadForm.First : PayloadForm.Second);
+        var payload = UserPayload.Encode(
+            Sys.Serialization, command, PayloadUse.Request, isFirstForm ? PayloadForm.First : PayloadForm.Second);
         return Assert.Single(replica.Apply(Script.Write(kind, payload)));
     }
 

@@ -28,7 +28,8 @@ internal sealed class AllowedTypes
     private static readonly HashSet<Type> PlainValues =
     [
         typeof(object), typeof(string), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),
-        typeof(TimeOnly), typeof(TimeSpan), typeof(Uri), typeof(Version), typeof(System.Numerics.BigInteger), typeof(Int128), typeof(UInt128),
+        typeof(TimeOnly), typeof(TimeSpan), typeof(Uri), typeof(Version), typeof(System.Numerics.BigInteger),
+        typeof(Int128), typeof(UInt128),
         typeof(Half), typeof(TimeZoneInfo), typeof(Nullable<>), typeof(KeyValuePair<,>),
         typeof(IActorRef), typeof(ActorPath), typeof(Address),
     ];
@@ -122,7 +123,9 @@ internal sealed class AllowedTypes
     /// <summary>The restriction of one read.</summary>
     internal sealed class Restriction(AllowedTypes allowed) : IDisposable
     {
-        /// <summary>The error for the first refused type, or null. It is kept here because the serializer replaces exception messages.</summary>
+        /// <summary>
+        /// The error for the first refused type, or null. It is kept here because the serializer replaces exception messages.
+        /// </summary>
         public string? Violation { get; private set; }
 
         public void Check(Type type)

@@ -28,7 +28,8 @@ internal class DepthLimitedWriter(TextWriter text, int maxDepth) : JsonTextWrite
 
     /// <summary>
     /// Writes an object. Json.NET catches and rethrows an exception at every level, and each rethrow takes more stack, so an exception
-    /// from a great depth would itself overflow the stack. The deep levels therefore treat it as handled, and it is thrown again at the end.
+    /// from a great depth would itself overflow the stack. The deep levels therefore treat it as handled, and it is thrown
+    /// again at the end.
     /// </summary>
     /// <param name="serializer">A serializer that is used for this call only.</param>
     /// <param name="value">The object.</param>
@@ -53,7 +54,8 @@ internal class DepthLimitedWriter(TextWriter text, int maxDepth) : JsonTextWrite
         if (Top >= maxDepth)
             _failure ??= TooDeep();
         else if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            _failure ??= new InsufficientExecutionStackException($"The object is nested more than {Top} levels deep, too deep for the stack.");
+            _failure ??= new InsufficientExecutionStackException(
+                $"The object is nested more than {Top} levels deep, too deep for the stack.");
         if (_failure is not null)
             throw _failure;
     }

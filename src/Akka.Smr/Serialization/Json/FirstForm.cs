@@ -26,7 +26,9 @@ internal sealed class FirstForm
     /// <summary>Produces the same JSON as Akka's serializer with these settings, without overflowing the stack.</summary>
     /// <param name="value">The object.</param>
     /// <param name="settings">The serializer's settings.</param>
-    /// <param name="limitDepth">Whether to refuse nesting that a reader with the same settings refuses: by default more than 64 levels.</param>
+    /// <param name="limitDepth">
+    /// Whether to refuse nesting that a reader with the same settings refuses: by default more than 64 levels.
+    /// </param>
     public static string Serialize(object value, JsonSerializerSettings settings, bool limitDepth)
     {
         var serializer = JsonSerializer.CreateDefault(settings);

@@ -95,11 +95,15 @@ internal sealed class UserJson
     /// <summary>Writes a request for members that read nothing but Akka's own JSON.</summary>
     public byte[] WriteInFirstForm(object request, bool limitDepth) => _first.Write(request, limitDepth);
 
-    /// <summary>Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is used.</summary>
+    /// <summary>
+    /// Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is
+    /// used.
+    /// </summary>
     public object? ReadFirstFormRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
 
     /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
-    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) => _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
+    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
+        _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
 
     /// <summary>Makes the object again; the use does not matter here.</summary>
     public object? Read(ReadOnlySpan<byte> json)
