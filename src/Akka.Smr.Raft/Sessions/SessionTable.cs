@@ -143,6 +143,19 @@ public sealed partial class SessionTable
         _replies.Add(new RecordedReply(session, command.Sequence, hasFailed ? Ending.Failed : Ending.Done, reply));
     }
 
+    /// <summary>
+    /// Records a successful command without its reply, if a reply of this size exceeds <see cref="SessionOptions.MaxReplyBytes"/>. The
+    /// table is then the same as after <see cref="Record"/>. Returns false, and changes nothing, for a smaller reply.
+    /// </summary>
+    public bool TryRecordOversized(in SessionCommand command, int replyBytes)
+    {
+        if (replyBytes <= _options.MaxReplyBytes)
+            return false;
+        var session = Find(command)?.Value ?? throw new InvalidOperationException("A reply was recorded without a session.");
+        session.Forget(command.Sequence, Ending.Done);
+        return true;
+    }
+
     /// <summary>Writes the table for a snapshot; equal tables give equal bytes on every replica.</summary>
     public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
 

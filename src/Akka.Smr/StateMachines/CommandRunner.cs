@@ -25,6 +25,9 @@ internal sealed class CommandRunner(
     /// <summary>Whether the last command was run to its end.</summary>
     public bool IsDone { get; private set; }
 
+    /// <summary>The reply of the last command, if it is streamed. The outcome of that command then lacks its body.</summary>
+    public UnbuiltReply? Unbuilt { get; set; }
+
     /// <summary>Timers, and calls to the outside.</summary>
     public Agenda Agenda => definition.Agenda;
 
@@ -47,10 +50,12 @@ internal sealed class CommandRunner(
             if (reply is CommandFailure refused)
                 return Said(ReplyKind.Failed, entry.Id, refused.Reason);
 
-            var bytes = Encode(reply, payload, limitDepth: entry.Kind.IsChecked);
+            var streamed = reply as IStreamedReply;
+            var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked);
             definition.Accept?.Invoke();
             Agenda.Accept();
             IsDone = true;
+            Unbuilt = streamed is null ? null : new UnbuiltReply(bytes, streamed);
             return new Outcome(ReplyKind.Done, entry.Id, bytes);
         }
         catch (Exception thrown) when (!OneSidedFailure.InHandler(thrown))
@@ -118,7 +123,7 @@ internal sealed class CommandRunner(
     private static string SentenceOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
     /// <summary>The last entry was none of the user's.</summary>
-    public void Forget() => (IsSpoiled, IsDone) = (false, false);
+    public void Forget() => (IsSpoiled, IsDone, Unbuilt) = (false, false, null);
 
     /// <summary>An outcome whose payload is a sentence.</summary>
     public static Outcome Said(ReplyKind kind, EntryId at, string sentence) =>

@@ -38,24 +38,29 @@ internal sealed class DigestChain
     /// <summary>Takes an entry, and what became of it.</summary>
     public void Append(Entry entry, ReplyKind kind, ReadOnlySpan<byte> payload)
     {
-        Reserve(_length + RecordBytes + Math.Min(payload.Length, MostInline));
+        if (payload.Length <= MostInline)
+        {
+            AppendHashed(entry, kind, payload.Length, payload);
+            return;
+        }
+
+        Span<byte> hash = stackalloc byte[DigestBytes];
+        SHA256.HashData(payload, hash);
+        AppendHashed(entry, kind, payload.Length, hash);
+    }
+
+    /// <summary>Takes an entry whose payload is given by its length and its SHA-256. A short payload stands for itself.</summary>
+    public void AppendHashed(Entry entry, ReplyKind kind, int length, ReadOnlySpan<byte> hash)
+    {
+        Reserve(_length + RecordBytes + hash.Length);
         var record = _buffer.AsSpan(_length);
         BinaryPrimitives.WriteInt64LittleEndian(record, entry.Index.Value);
         BinaryPrimitives.WriteInt64LittleEndian(record[8..], entry.Term.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(record[16..], entry.Hash);
         record[24] = (byte)kind;
-        BinaryPrimitives.WriteInt32LittleEndian(record[25..], payload.Length);
-        _length += RecordBytes;
-        if (payload.Length <= MostInline)
-        {
-            payload.CopyTo(record[RecordBytes..]);
-            _length += payload.Length;
-        }
-        else
-        {
-            _length += SHA256.HashData(payload, record[RecordBytes..]);
-        }
-
+        BinaryPrimitives.WriteInt32LittleEndian(record[25..], length);
+        hash.CopyTo(record[RecordBytes..]);
+        _length += RecordBytes + hash.Length;
         if (_length < DigestBytes + BlockBytes)
             return;
         Digest().CopyTo(_buffer, 0);

@@ -68,7 +68,12 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
 
         // The words of an exception may differ from replica to replica, and what is said again was hashed when it was first said.
         var isReply = outcome.Kind == ReplyKind.Done && outcome.At == entry.Id;
-        Chain.Append(entry, outcome.Kind, isReply ? outcome.Payload.Span : []);
+        if (TakeUnbuilt() is not { } unbuilt)
+            Chain.Append(entry, outcome.Kind, isReply ? outcome.Payload.Span : []);
+        else if (unbuilt.IsSmall)
+            Chain.Append(entry, ReplyKind.Done, (outcome = unbuilt.Build(entry.Id)).Payload.Span);
+        else
+            outcome = unbuilt.Discard(entry, Chain);
         if (!Agenda.Changes.IsEmpty)
             Chain.AppendAgenda(entry, Agenda.Changes.Span);
         Position = new Position(entry.Id, entry.ClusterTimeTicks, entry.UtcTicks);
@@ -154,6 +159,14 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
         return NothingToDo(entry);
     }
 
+    private UnbuiltReply? TakeUnbuilt()
+    {
+        if (versions.Present?.Commands is not { Unbuilt: { } unbuilt } commands)
+            return null;
+        commands.Unbuilt = null;
+        return unbuilt;
+    }
+
     private static Outcome NothingToDo(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
 
     private Outcome RunInSession(Entry entry, object? read)
@@ -170,6 +183,9 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
         if (verdict != SessionVerdict.Execute)
             return Remembered(verdict, recorded, entry.Id);
         var outcome = elsewhere ?? Run(entry, command.Body, read);
+        if (versions.Present?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
+            return outcome;
+        outcome = TakeUnbuilt()?.Build(entry.Id) ?? outcome;
         Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: elsewhere is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
     }
