@@ -87,6 +87,10 @@ public sealed partial class Coordination : IExtension
 
         // An answer may be as large as a command.
         var answerBytes = Placement.Complete(system, group, hostsReplica: false).MaxCommandBytes - BytesAroundAnswers;
-        return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, LargestAnswer)) { EntryBytes = answerBytes };
+        return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, LargestAnswer))
+        {
+            EntryBytes = answerBytes,
+            TransactionReplyBytes = Math.Max(settings.MaxTransactionReplyBytes, answerBytes),
+        };
     }
 }

@@ -24,6 +24,8 @@ internal sealed record CoordinationSettings
 
     public required string Zone { get; init; }
 
+    public required int MaxTransactionReplyBytes { get; init; }
+
     public required long WatchBufferBytes { get; init; }
 
     public required CacheLimits Cache { get; init; }
@@ -46,6 +48,7 @@ internal sealed record CoordinationSettings
             Group = section.Text("group"),
             Replica = ReadReplica(section.Text("replica")),
             Zone = section.Text("zone"),
+            MaxTransactionReplyBytes = section.Bytes("max-transaction-reply-bytes"),
             Session = new SessionLimits(session.Time("time-to-live"), session.Time("lock-delay"), ReadPart(session.Text("margin"))),
             Cache = new CacheLimits(section.Time("cache.time-to-live"), section.Time("cache.keep-for")),
             WatchBufferBytes = section.LongBytes("watch-buffer-bytes"),
@@ -87,6 +90,7 @@ internal sealed record CoordinationSettings
         complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a part between 0.01 and 0.5");
         complaints.Throw();
         complaints = new Complaints(Path);
+        complaints.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);
         complaints.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
         complaints.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
         complaints.Between("watch-buffer-bytes", WatchBufferBytes, 64 << 10, 1 << 30);

@@ -17,6 +17,9 @@ public sealed class StoreRefusedException : Exception
     /// <summary>Others keep what was to be written in their caches, and have not let go of it in time.</summary>
     public const string Cached = StoreError.Cached;
 
+    /// <summary>A transaction would examine too many keys, or return too much data.</summary>
+    public const string TooExpensive = StoreError.TooExpensive;
+
     internal const string Compacted = StoreError.Compacted;
 
     /// <summary>Says what and why.</summary>

@@ -12,8 +12,12 @@ internal sealed class AskingTask<TAnswer, TResult>(Promise<TResult> promise, Fun
     /// <summary>What is done instead if the store refuses because somebody has cached what was to be written.</summary>
     public Action<Exception>? IfCached { get; init; }
 
+    /// <summary>Advanced to the result's index before the task completes.</summary>
+    public SeenIndex? Seen { get; init; }
+
     public override void Answer(in SmrResult<object?> result)
     {
+        Seen?.Advance(result.Index);
         try
         {
             var typed = Results.OfType(result, typeof(TAnswer));

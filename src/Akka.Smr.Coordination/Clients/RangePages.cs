@@ -1,4 +1,5 @@
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Store;
 using Google.Protobuf;
 using Order = Akka.Smr.Coordination.Protos.RangeRequest.Types.SortOrder;
 using Target = Akka.Smr.Coordination.Protos.RangeRequest.Types.SortTarget;
@@ -9,34 +10,78 @@ namespace Akka.Smr.Coordination.Clients;
 internal static class RangePages
 {
     /// <summary>Answers as if all had come at once.</summary>
-    public static async Task<RangeResponse> Read(StoreClient store, RangeRequest request, ReadConsistency consistency, CancellationToken cancellationToken)
+    /// <param name="store">The store.</param>
+    /// <param name="request">The range.</param>
+    /// <param name="queryFirst">Queries the first page, which decides the revision of all others.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public static async Task<RangeResponse> Read(
+        StoreClient store, RangeRequest request, Func<RangeRequest, Task<RangeResponse>> queryFirst, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var page = request.Clone();
-            page.MaxBytes = IsInOrder(request) ? store.AnswerBytes : 0;
-            var all = await store.Query<RangeResponse>(page, consistency, cancellationToken).ConfigureAwait(false);
+            var page = new RangeRequest(request) { MaxBytes = store.AnswerBytes };
+            var all = await queryFirst(page).ConfigureAwait(false);
+            if (!IsCut(request, all))
+                return all;
             try
             {
                 // The others are as of the same revision, which any replica knows that has come so far.
                 page.Revision = request.Revision > 0 ? request.Revision : all.Header.Revision;
-                while (page.MaxBytes > 0 && all.More && (request.Limit <= 0 || all.Kvs.Count < request.Limit))
-                {
-                    page.Key = ByteString.CopyFrom([.. all.Kvs[^1].Key.Span, 0]);
-                    page.Limit = request.Limit > 0 ? request.Limit - all.Kvs.Count : 0;
-                    var next = await store.Query<RangeResponse>(page, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-                    all.Kvs.AddRange(next.Kvs);
-                    all.More = next.More;
-                }
 
+                // A replica sorts the whole span for each descending page, which pays only if a limit keeps the pages few.
+                if (RangeReader.IsInOrder(request) || (request.SortTarget == Target.Key && request.Limit > 0))
+                    await AppendPages(store, page, all, cancellationToken).ConfigureAwait(false);
+                else
+                    Replace(all, await ReadInKeyOrder(store, request, page.Revision, cancellationToken).ConfigureAwait(false), request);
                 return all;
             }
-            catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted && request.Revision == 0)
+            catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted && request.Revision <= 0)
             {
                 // So much was written meanwhile that the present of a moment ago is gone.
             }
         }
     }
 
-    private static bool IsInOrder(RangeRequest request) => !request.RangeEnd.IsEmpty && request.SortTarget == Target.Key && request.SortOrder != Order.Descend;
+    /// <summary>Whether a response lacks entries because of its size, as opposed to the request's limit.</summary>
+    public static bool IsCut(RangeRequest request, RangeResponse response) =>
+        response.More && (request.Limit <= 0 || response.Kvs.Count < request.Limit);
+
+    /// <summary>Reads the entries of a request's span that pass its filters, in key order and regardless of its limit.</summary>
+    public static async Task<IEnumerable<KeyValue>> ReadInKeyOrder(
+        StoreClient store, RangeRequest request, long revision, CancellationToken cancellationToken)
+    {
+        var span = new RangeRequest(request)
+        {
+            Revision = revision,
+            Limit = 0,
+            SortOrder = Order.None,
+            SortTarget = Target.Key,
+            KeysOnly = request.KeysOnly && request.SortTarget != Target.Value,
+        };
+        return (await store.Range(span, cancellationToken: cancellationToken).ConfigureAwait(false)).Kvs;
+    }
+
+    /// <summary>Replaces the entries of a response with those that the request selects from a span in key order.</summary>
+    public static void Replace(RangeResponse response, IEnumerable<KeyValue> span, RangeRequest request)
+    {
+        var selected = RangeReader.Select(span, new RangeRequest(request) { MaxBytes = 0 });
+        response.Kvs.Clear();
+        response.Kvs.AddRange(selected.Kvs);
+        response.More = selected.More;
+    }
+
+    private static async Task AppendPages(StoreClient store, RangeRequest request, RangeResponse all, CancellationToken cancellationToken)
+    {
+        while (IsCut(request, all))
+        {
+            var page = new RangeRequest(request) { Limit = request.Limit > 0 ? request.Limit - all.Kvs.Count : 0 };
+            if (request.SortOrder == Order.Descend)
+                page.RangeEnd = all.Kvs[^1].Key;
+            else
+                page.Key = ByteString.CopyFrom([.. all.Kvs[^1].Key.Span, 0]);
+            var next = await store.Query<RangeResponse>(page, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            all.Kvs.AddRange(next.Kvs);
+            all.More = next.More;
+        }
+    }
 }

@@ -3,6 +3,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Coordination.Caching;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Store;
 using Akka.Smr.Protocol;
 using Google.Protobuf;
 
@@ -21,6 +22,7 @@ internal sealed class StoreClient
     private readonly IActorRef _proxy;
     private readonly NodeTime _time;
     private readonly CancellationToken _termination;
+    private readonly SeenIndex _seen = new();
 
     // Commands wait until it has ended; see Revision.
     private Task _before = Task.CompletedTask;
@@ -42,6 +44,9 @@ internal sealed class StoreClient
     /// <summary>A key with its value has at most so many bytes.</summary>
     public required int EntryBytes { get; init; }
 
+    /// <summary>The limit on the entries that one transaction returns, in bytes.</summary>
+    public required int TransactionReplyBytes { get; init; }
+
     /// <summary>Has a command done once, and gives its answer.</summary>
     public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken = default)
         where T : class, IMessage => Execute<T, T>(command, static answer => answer, cancellationToken);
@@ -60,9 +65,36 @@ internal sealed class StoreClient
         where TAnswer : class, IMessage =>
         Ask<TAnswer, TResult>(new SmrQuery(query, consistency), Handling.Query, (answer, _) => read(answer), cancellationToken);
 
-    /// <summary>Reads keys, all as of one revision, however many there are. What is sorted by anything but the keys must fit one answer.</summary>
+    /// <summary>Reads keys, all as of one revision, however many there are.</summary>
     public Task<RangeResponse> Range(RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
-        RangePages.Read(this, request, consistency, cancellationToken);
+        RangePages.Read(this, request, page => Query<RangeResponse>(page, consistency, cancellationToken), cancellationToken);
+
+    /// <summary>Runs a transaction, however large its reply is within <see cref="TransactionReplyBytes"/>.</summary>
+    public Task<TxnResponse> Transact(TxnRequest request, CancellationToken cancellationToken = default) =>
+        TransactionRules.IsReadOnly(request)
+            ? TransactionPages.Query(
+                this, request, read => Query<TxnResponse>(read, cancellationToken: cancellationToken), cancellationToken)
+            : TransactionPages.Execute(this, request, cancellationToken);
+
+    /// <summary>Queries the nearest replica whose state includes every result that this node's callers have been given.</summary>
+    public async Task<T> QueryMonotonic<T>(IMessage query, CancellationToken cancellationToken = default)
+        where T : class, IMessage
+    {
+        var seen = _seen.Value;
+        try
+        {
+            return (await Query<T>(query, ReadBound.AtLeast(seen), cancellationToken).ConfigureAwait(false)).Answer;
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.StateTooOld)
+        {
+            // The group may have been restored from a backup, and then its log is shorter than what was seen.
+            var (answer, index) = await Ask<T, (T, long)>(
+                new SmrQuery(query, ReadConsistency.Linearizable), Handling.Query, static (read, at) => (read, at), cancellationToken)
+                .ConfigureAwait(false);
+            _seen.Reset(seen, index);
+            return answer;
+        }
+    }
 
     /// <summary>Asks the nearest replica whose state is new enough. The index says how far in the log that is.</summary>
     public Task<(T Answer, long Index)> Query<T>(IMessage query, ReadBound bound, CancellationToken cancellationToken = default)
@@ -126,7 +158,7 @@ internal sealed class StoreClient
         }
 
         var promise = Promise<TResult>(cancellationToken);
-        var asking = new AskingTask<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null };
+        var asking = new AskingTask<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null, Seen = _seen };
         var request = new ClientRequest(message, intent, asking);
         var before = Volatile.Read(ref _before);
         if (!isCommand || before.IsCompleted)
@@ -140,7 +172,8 @@ internal sealed class StoreClient
         Task<TResult> Again()
         {
             var again = Promise<TResult>(CancellationToken.None);
-            _proxy.Tell(new ClientRequest(message, intent, new AskingTask<TAnswer, TResult>(again, read)), ActorRefs.NoSender);
+            var caller = new AskingTask<TAnswer, TResult>(again, read) { Seen = _seen };
+            _proxy.Tell(new ClientRequest(message, intent, caller), ActorRefs.NoSender);
             return again.Task;
         }
     }

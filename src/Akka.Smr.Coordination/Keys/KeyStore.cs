@@ -12,7 +12,8 @@ namespace Akka.Smr.Coordination.Keys;
 
 /// <summary>Keys with values, in one order of revisions for the whole store.</summary>
 /// <remarks>
-/// Every call ends within the group's <c>request-timeout</c>, but for long lists, and for writes that somebody has in his <see cref="KeyCache"/>. It throws
+/// Every call ends within the group's <c>request-timeout</c>, but for long lists, for large transactions, and for writes
+/// that somebody has in his <see cref="KeyCache"/>. It throws
 /// <see cref="StoreRefusedException"/> if the store has refused, <see cref="SmrRejectedException"/> if certainly nothing was done, and
 /// <see cref="SmrUnknownOutcomeException"/> if nobody here knows. Until then it is sent again without being done twice. A key is a text of one character at
 /// least; what is no Unicode is refused with an <see cref="ArgumentException"/>.
@@ -99,11 +100,10 @@ public sealed class KeyStore
             Success = { then.Select(operation => operation.Request) },
             Failure = { (otherwise ?? []).Select(operation => operation.Request) },
         };
+        return Run();
 
-        // What changes nothing needs no place in the log.
-        return transaction.Success.Concat(transaction.Failure).All(operation => operation.RequestRange is not null)
-            ? _store.Query<TxnResponse, TransactionResult>(new ReadTxn { Txn = transaction }, TransactionResult.Of, cancellationToken: cancellationToken)
-            : _store.Execute<TxnResponse, TransactionResult>(transaction, TransactionResult.Of, cancellationToken);
+        async Task<TransactionResult> Run() =>
+            TransactionResult.Of(await _store.Transact(transaction, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>

@@ -23,7 +23,9 @@ internal static class CacheCommands
             return (state, new StoreError(StoreError.TooMany, "No more spans can be cached."));
 
         var read = new RangeRequest { Key = request.Span.Key, RangeEnd = request.Span.RangeEnd };
-        return (state with { Caches = state.Caches.Take(request.Session, bounds) }, RangeReader.Read(state, state.Keys, read, now.Header(state.Revision)));
+        var budget = RequestBudget.ForCommand(state);
+        var reply = budget.Settle(RangeReader.Read(state, state.Keys, read, now.Header(state.Revision), budget));
+        return (reply is StoreError ? state : state with { Caches = state.Caches.Take(request.Session, bounds) }, reply);
     }
 
     /// <summary>Somebody wants to write. The answer says who must return something first.</summary>

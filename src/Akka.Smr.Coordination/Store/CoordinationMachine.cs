@@ -5,6 +5,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>The store as a replicated actor: it takes the messages of store.proto, and leaves to <see cref="StoreState"/> what they do.</summary>
+[StateMachineVersion(2, Since = 1)]
 internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 {
     private const string SessionTimer = "sessions";
@@ -18,7 +19,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 
         Change<PutRequest>(KeyCommands.Put);
         Change<DeleteRangeRequest>(KeyCommands.Delete);
-        Change<TxnRequest>(KeyCommands.Transact);
+        Change<TxnRequest>(Transact);
         Change<PutNext>(KeyCommands.PutNext);
         Change<CompactionRequest>(KeyCommands.Compact);
         Change<OpenSession>(SessionCommands.Open);
@@ -46,6 +47,10 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private delegate object Reading<in T>(StoreState state, T query, in Moment now);
 
     private Moment Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
+
+    // Members that run version 1 do not know the limits, so no member applies them before version 2 is in force.
+    private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in Moment now) =>
+        KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
 
     private void Change<T>(Changing<T> command)
         where T : IStoreMessage => Command<T>((state, message) =>

@@ -6,12 +6,23 @@ namespace Akka.Smr.Coordination.Store;
 internal static class Deletion
 {
     /// <summary>Does it. The answer has no header yet.</summary>
-    public static DeleteRangeResponse Do(Draft draft, DeleteRangeRequest request)
+    public static DeleteRangeResponse Do(Draft draft, DeleteRangeRequest request, RequestBudget budget)
     {
         var gone = draft.Delete(KeyBounds.Of(request.Key, request.RangeEnd));
         var response = new DeleteRangeResponse { Deleted = gone.Count };
-        if (request.PrevKv)
-            response.PrevKvs.AddRange(gone);
+        if (!request.PrevKv)
+            return response;
+        var chargedBefore = budget.Bytes;
+        foreach (var entry in gone)
+        {
+            if (budget.TryInclude(entry, draft.Before.Revision))
+                response.PrevKvs.Add(entry);
+        }
+
+        if (response.PrevKvs.Count == gone.Count)
+            return response;
+        response.PrevKvs.Clear();
+        budget.Omit(response, new OmittedEntries(gone, budget.Bytes - chargedBefore));
         return response;
     }
 }

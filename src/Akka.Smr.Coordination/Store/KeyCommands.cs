@@ -25,17 +25,27 @@ internal static class KeyCommands
         if (request.Key.IsEmpty)
             return (state, StoreError.OfEmptyKey);
         var draft = new Draft(state);
-        var response = Deletion.Do(draft, request);
+        var budget = RequestBudget.ForCommand(state);
+        var response = Deletion.Do(draft, request, budget);
         response.Header = now.Header(draft.Revision);
-        return draft.Finish(response, now);
+        var reply = budget.Settle(response);
+        return reply is StoreError ? (state, reply) : draft.Finish(reply, now);
     }
 
     /// <summary>Does a transaction.</summary>
     public static (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in Moment now)
     {
         var draft = new Draft(state);
-        var reply = Transaction.Run(draft, request, now);
-        return reply is StoreError ? (state, reply) : draft.Finish(reply, now);
+        var budget = RequestBudget.ForCommand(state, request.Limits);
+        var reply = Transaction.Run(draft, request, budget, now);
+        if (reply is StoreError)
+            return (state, reply);
+        (var next, reply) = draft.Finish(reply, now);
+        if (!budget.IsPaged || next.Compacted <= budget.OldestNeededRevision)
+            return (next, reply);
+        return (state, RequestBudget.Refuse(
+            $"its reply must be read from revision {budget.OldestNeededRevision}, which its own changes would push out of the history "
+            + $"(at most {state.Limits.Revisions} revisions and {state.Limits.Bytes} bytes). Change or read fewer keys at once."));
     }
 
     /// <summary>

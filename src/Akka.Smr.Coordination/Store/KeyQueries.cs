@@ -6,12 +6,18 @@ namespace Akka.Smr.Coordination.Store;
 internal static class KeyQueries
 {
     /// <summary>Reads keys, now or at a past revision.</summary>
-    public static object Range(StoreState state, RangeRequest request, in Moment now) =>
-        (object?)(RangeReader.Check(request) ?? state.Check(request.Revision)) ?? RangeReader.Read(state, state.Keys, request, now.Header(state.Revision));
+    public static object Range(StoreState state, RangeRequest request, in Moment now)
+    {
+        if ((RangeReader.Check(request) ?? state.Check(request.Revision)) is { } error)
+            return error;
+        var budget = request.RangeEnd.IsEmpty || request.MaxBytes > 0 ? null : RequestBudget.ForQuery(state);
+        var response = RangeReader.Read(state, state.Keys, request, now.Header(state.Revision), budget);
+        return budget?.Settle(response) ?? response;
+    }
 
     /// <summary>Reads several things at one revision.</summary>
     public static object Transact(StoreState state, ReadTxn request, in Moment now) =>
         request.Txn is null || !TransactionRules.IsReadOnly(request.Txn)
             ? new StoreError(StoreError.Invalid, "Only a transaction that can't change anything is a query.")
-            : Transaction.Run(new Draft(state), request.Txn, now);
+            : Transaction.Run(new Draft(state), request.Txn, RequestBudget.ForQuery(state, request.Txn.Limits), now);
 }

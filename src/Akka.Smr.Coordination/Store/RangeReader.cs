@@ -19,46 +19,90 @@ internal static class RangeReader
     /// <param name="keys">The keys as they are.</param>
     /// <param name="request">What is asked for.</param>
     /// <param name="header">What the answer begins with.</param>
-    public static RangeResponse Read(StoreState state, KeyTree keys, RangeRequest request, ResponseHeader header)
+    /// <param name="budget">Charged for the work and the entries; null for a read that is bounded otherwise.</param>
+    public static RangeResponse Read(StoreState state, KeyTree keys, RangeRequest request, ResponseHeader header, RequestBudget? budget)
     {
+        var response = new RangeResponse { Header = header };
         var bounds = KeyBounds.Of(request.Key, request.RangeEnd);
         if (request.Revision > 0)
+        {
+            if (budget?.TryExamine(ChangesToUndo(state, request.Revision)) == false)
+                return response;
             keys = state.KeysAt(request.Revision, bounds);
+        }
 
-        var response = new RangeResponse { Header = header, Count = keys.CountIn(bounds) };
+        response.Count = keys.CountIn(bounds);
         if (request.CountOnly)
             return response;
+        var stopsAtLimit = request.Limit > 0 && IsInOrder(request) && !HasFilter(request);
+        if (budget?.TryExamine(stopsAtLimit ? Math.Min(response.Count, request.Limit) : response.Count) == false)
+            return response;
 
-        var limit = request.Limit <= 0 ? int.MaxValue : (int)Math.Min(request.Limit, int.MaxValue - 1);
-        var entries = bounds.IsOne ? One(keys, bounds) : keys.In(bounds);
+        var entries = Arrange(bounds.IsOne ? One(keys, bounds) : keys.In(bounds), request);
+        Fill(response, entries, request, budget, request.Revision > 0 ? request.Revision : state.Revision);
+        return response;
+    }
+
+    /// <summary>Filters, sorts and limits the entries of a span, given in key order, exactly as a replica does.</summary>
+    public static RangeResponse Select(IEnumerable<KeyValue> entries, RangeRequest request)
+    {
+        var response = new RangeResponse();
+        Fill(response, Arrange(entries, request), request, budget: null, revision: 0);
+        return response;
+    }
+
+    /// <summary>Whether the request asks for ascending keys.</summary>
+    public static bool IsInOrder(RangeRequest request) =>
+        request.SortTarget == RangeRequest.Types.SortTarget.Key && request.SortOrder != RangeRequest.Types.SortOrder.Descend;
+
+    private static long ChangesToUndo(StoreState state, long revision)
+    {
+        var changes = 0L;
+        for (var undone = state.History.LandmarkFrom(revision)?.Revision ?? state.Revision; undone > revision; undone--)
+            changes += state.History[undone].Length;
+        return changes;
+    }
+
+    private static int LimitOf(RangeRequest request) => request.Limit <= 0 ? int.MaxValue : (int)Math.Min(request.Limit, int.MaxValue - 1);
+
+    private static IEnumerable<KeyValue> Arrange(IEnumerable<KeyValue> entries, RangeRequest request)
+    {
+        var limit = LimitOf(request);
         if (HasFilter(request))
             entries = entries.Where(entry => Passes(request, entry));
         else if (request.SortOrder == RangeRequest.Types.SortOrder.None && limit < int.MaxValue)
             entries = entries.Take(limit + 1);
-        Fill(response, IsInOrder(request) ? entries : Sort(entries, request), limit, request);
-        return response;
+        return IsInOrder(request) ? entries : Sort(entries, request);
     }
 
     /// <summary>Adds entries until one would be too much. The first always fits.</summary>
-    private static void Fill(RangeResponse response, IEnumerable<KeyValue> entries, int limit, RangeRequest request)
+    private static void Fill(
+        RangeResponse response, IEnumerable<KeyValue> entries, RangeRequest request, RequestBudget? budget, long revision)
     {
-        var bytes = 0L;
+        var (limit, maxBytes) = (LimitOf(request), budget?.IsPaged == true ? 0 : request.MaxBytes);
+        var (count, bytes, chargedBefore) = (0, 0L, budget?.Bytes ?? 0);
         foreach (var entry in entries)
         {
             var told = request.KeysOnly ? WithoutValue(entry) : entry;
-            if (request.MaxBytes > 0)
+            if (maxBytes > 0)
                 bytes += told.CalculateSize() + BytesAround;
-            response.More = response.Kvs.Count == limit || (bytes > request.MaxBytes && response.Kvs.Count > 0);
-            if (response.More)
-                return;
-            response.Kvs.Add(told);
+            response.More = count == limit || (bytes > maxBytes && count > 0);
+            if (response.More || budget?.IsExhausted == true)
+                break;
+            count++;
+            if (budget?.TryInclude(told, revision) != false)
+                response.Kvs.Add(told);
         }
+
+        if (budget is null || response.Kvs.Count == count)
+            return;
+        response.Kvs.Clear();
+        response.More |= budget.IsPaged;
+        var omitted = request.KeysOnly ? entries.Select(WithoutValue) : entries;
+        budget.Omit(response, new OmittedEntries(omitted.Take(count), budget.Bytes - chargedBefore));
     }
 
     private static IEnumerable<KeyValue> One(KeyTree keys, KeyBounds bounds) => keys.Find(bounds.From) is { } entry ? [entry] : [];
-
-    private static bool IsInOrder(RangeRequest request) =>
-        request.SortTarget == RangeRequest.Types.SortTarget.Key && request.SortOrder != RangeRequest.Types.SortOrder.Descend;
 
     private static bool HasFilter(RangeRequest request) =>
         (request.MinModRevision | request.MaxModRevision | request.MinCreateRevision | request.MaxCreateRevision) != 0;

@@ -1,4 +1,5 @@
 using Akka.Smr.Coordination.Protos;
+using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
@@ -32,7 +33,7 @@ internal static class SessionCommands
             return (state, new StoreError(StoreError.SessionExists, $"There is a session {id} already."));
         var (timeToLive, lockDelay) = (Math.Max(request.TimeToLiveMs, ShortestTimeToLiveMs), Math.Max(request.LockDelayMs, 0));
         var session = new StoreSession(id, timeToLive, lockDelay, DiesAt: 0, EndsAt: 0, StoreSession.NoKeys).Heard(now.Ticks);
-        return (state with { Sessions = state.Sessions.Set(session) }, Answer(state, [session], now, withKeys: false));
+        return (state with { Sessions = state.Sessions.Set(session) }, Answer(state, [session], now));
     }
 
     /// <summary>Notes that sessions live. The answer has those that do.</summary>
@@ -49,7 +50,7 @@ internal static class SessionCommands
             heard.Add(session);
         }
 
-        return (state with { Sessions = sessions }, Answer(state, heard, now, withKeys: false));
+        return (state with { Sessions = sessions }, Answer(state, heard, now));
     }
 
     /// <summary>
@@ -61,7 +62,7 @@ internal static class SessionCommands
         if (state.Sessions.Find(request.Id) is not { } session)
             return (state, StoreError.OfMissingSession(request.Id));
         var next = End(state, session, now);
-        return (next, Answer(next, next.Sessions.Find(session.Id) is { } waiting ? [waiting] : [], now, withKeys: false));
+        return (next, Answer(next, next.Sessions.Find(session.Id) is { } waiting ? [waiting] : [], now));
     }
 
     /// <summary>Ends those whose time is over, each under a revision of its own. Some may be left, which are due at once.</summary>
@@ -73,8 +74,33 @@ internal static class SessionCommands
     }
 
     /// <summary>Answers which sessions there are.</summary>
-    public static Protos.Sessions List(StoreState state, GetSessions request, in Moment now) =>
-        Answer(state, request.Ids.Count == 0 ? state.Sessions.All : request.Ids.Select(state.Sessions.Find).OfType<StoreSession>(), now, request.WithKeys);
+    public static Protos.Sessions List(StoreState state, GetSessions request, in Moment now)
+    {
+        var sessions = request.Ids.Count == 0 ? state.Sessions.All : request.Ids.Select(state.Sessions.Find).OfType<StoreSession>();
+        var page = new Protos.Sessions { Header = now.Header(state.Revision) };
+        var room = request.MaxBytes > 0 ? request.MaxBytes : long.MaxValue;
+        foreach (var session in sessions.Where(session => !request.HasAfterId || session.Id > request.AfterId))
+        {
+            var described = Describe(session, now);
+            room -= 1 + CodedOutputStream.ComputeMessageSize(described);
+            page.More = room < 0 && page.Sessions_.Count > 0;
+            if (page.More)
+                return page;
+            page.Sessions_.Add(described);
+            if (!request.WithKeys)
+                continue;
+            foreach (var key in session.Keys.SkipWhile(key => KeyBounds.Compare(key, request.AfterKey) <= 0))
+            {
+                room -= 1 + CodedOutputStream.ComputeBytesSize(key);
+                page.More = room < 0 && described.Keys.Count > 0;
+                if (page.More)
+                    return page;
+                described.Keys.Add(key);
+            }
+        }
+
+        return page;
+    }
 
     private static StoreState End(StoreState state, StoreSession session, in Moment now)
     {
@@ -90,24 +116,23 @@ internal static class SessionCommands
         return state with { Sessions = state.Sessions.Set(waiting), Caches = CacheCommands.Recall(state, session.Keys, now) };
     }
 
-    private static Protos.Sessions Answer(StoreState state, IEnumerable<StoreSession> sessions, in Moment now, bool withKeys)
+    private static Protos.Sessions Answer(StoreState state, IEnumerable<StoreSession> sessions, in Moment now)
     {
         var answer = new Protos.Sessions { Header = now.Header(state.Revision) };
         foreach (var session in sessions)
-        {
-            var left = session.DiesAt - now.Ticks;
-            var described = new SessionState
-            {
-                Id = session.Id,
-                TimeToLiveMs = session.TimeToLiveMs,
-                LockDelayMs = session.LockDelayMs,
-                LeftMs = left <= 0 ? left / TimeSpan.TicksPerMillisecond : Math.Max(1, left / TimeSpan.TicksPerMillisecond),
-            };
-            if (withKeys)
-                described.Keys.AddRange(session.Keys);
-            answer.Sessions_.Add(described);
-        }
-
+            answer.Sessions_.Add(Describe(session, now));
         return answer;
+    }
+
+    private static SessionState Describe(StoreSession session, in Moment now)
+    {
+        var left = session.DiesAt - now.Ticks;
+        return new SessionState
+        {
+            Id = session.Id,
+            TimeToLiveMs = session.TimeToLiveMs,
+            LockDelayMs = session.LockDelayMs,
+            LeftMs = left <= 0 ? left / TimeSpan.TicksPerMillisecond : Math.Max(1, left / TimeSpan.TicksPerMillisecond),
+        };
     }
 }

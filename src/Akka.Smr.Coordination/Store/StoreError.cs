@@ -47,6 +47,9 @@ internal sealed record StoreError(string Code, string Sentence)
     /// <summary>The store has as many of them as it takes.</summary>
     public const string TooMany = "too-many";
 
+    /// <summary>A request would examine too many keys, or its reply would be too large.</summary>
+    public const string TooExpensive = "too-expensive";
+
     /// <summary>The message makes no sense, as one of a newer version might.</summary>
     public const string Invalid = "invalid";
 

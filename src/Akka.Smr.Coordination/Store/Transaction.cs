@@ -13,28 +13,35 @@ internal sealed class Transaction
     private readonly RepeatedField<RequestOp> _operations;
     private readonly List<Transaction> _inner = [];
 
-    private Transaction(KeyTree keys, TxnRequest request)
+    private Transaction(KeyTree keys, TxnRequest request, RequestBudget budget)
     {
-        _succeeded = Conditions.Hold(keys, request.Compare);
-        _operations = _succeeded ? request.Success : request.Failure;
+        foreach (var condition in request.Compare)
+        {
+            if (!condition.RangeEnd.IsEmpty)
+                budget.TryExamine(keys.CountIn(KeyBounds.Of(condition.Key, condition.RangeEnd)));
+        }
+
+        _succeeded = !budget.IsExhausted && Conditions.Hold(keys, request.Compare);
+        _operations = budget.IsExhausted ? [] : _succeeded ? request.Success : request.Failure;
+        budget.Reserve(_operations.Count + 1);
         foreach (var operation in _operations)
         {
             if (operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn)
-                _inner.Add(new Transaction(keys, operation.RequestTxn));
+                _inner.Add(new Transaction(keys, operation.RequestTxn, budget));
         }
     }
 
-    /// <summary>Does it. The answer is a <see cref="TxnResponse"/>, or a <see cref="StoreError"/>, and then nothing is changed.</summary>
-    public static object Run(Draft draft, TxnRequest request, in Moment now)
+    /// <summary>Does it. Returns what <see cref="RequestBudget.Settle"/> does. After an error the draft must be discarded.</summary>
+    public static object Run(Draft draft, TxnRequest request, RequestBudget budget, in Moment now)
     {
         if (TransactionRules.Check(request) is { } nonsense)
             return nonsense;
-        var transaction = new Transaction(draft.Keys, request);
+        var transaction = new Transaction(draft.Keys, request, budget);
         if (transaction.Check(draft.Before, now) is { } error)
             return error;
-        var response = transaction.Do(draft);
+        var response = transaction.Do(draft, budget);
         response.Header = now.Header(draft.Revision);
-        return response;
+        return budget.Settle(response);
     }
 
     private StoreError? Check(StoreState state, in Moment now)
@@ -56,28 +63,32 @@ internal sealed class Transaction
         return null;
     }
 
-    private TxnResponse Do(Draft draft)
+    private TxnResponse Do(Draft draft, RequestBudget budget)
     {
         var response = new TxnResponse { Header = new ResponseHeader(), Succeeded = _succeeded };
         var inner = 0;
         foreach (var operation in _operations)
         {
+            if (budget.IsExhausted)
+                break;
             var answer = new ResponseOp();
             switch (operation.RequestCase)
             {
                 case RequestOp.RequestOneofCase.RequestRange:
-                    answer.ResponseRange = RangeReader.Read(draft.Before, draft.Keys, operation.RequestRange, Header(draft));
+                    answer.ResponseRange = RangeReader.Read(draft.Before, draft.Keys, operation.RequestRange, Header(draft), budget);
                     break;
                 case RequestOp.RequestOneofCase.RequestPut:
                     answer.ResponsePut = PutRules.Do(draft, operation.RequestPut);
                     answer.ResponsePut.Header = Header(draft);
+                    if (answer.ResponsePut.PrevKv is { } previous && !budget.TryInclude(previous, draft.Before.Revision) && budget.IsPaged)
+                        (answer.ResponsePut.PrevKv, answer.ResponsePut.PrevKvOmitted) = (null, true);
                     break;
                 case RequestOp.RequestOneofCase.RequestDeleteRange:
-                    answer.ResponseDeleteRange = Deletion.Do(draft, operation.RequestDeleteRange);
+                    answer.ResponseDeleteRange = Deletion.Do(draft, operation.RequestDeleteRange, budget);
                     answer.ResponseDeleteRange.Header = Header(draft);
                     break;
                 default:
-                    answer.ResponseTxn = _inner[inner++].Do(draft);
+                    answer.ResponseTxn = _inner[inner++].Do(draft, budget);
                     break;
             }
 

@@ -74,7 +74,7 @@ internal sealed class RandomCommands(Random random)
         return new DeleteRangeRequest { Key = span.Key, RangeEnd = span.RangeEnd, PrevKv = random.Next(2) == 0 };
     }
 
-    private TxnRequest Transaction(long revision, int depth)
+    public TxnRequest Transaction(long revision, int depth)
     {
         var txn = new TxnRequest();
         txn.Compare.AddRange(Enumerable.Range(0, random.Next(3)).Select(_ => Condition(revision)));
