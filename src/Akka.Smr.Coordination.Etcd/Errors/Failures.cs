@@ -35,6 +35,7 @@ internal static class Failures
         StoreError.ValueProvided => EtcdError.ValueProvided,
         StoreError.LeaseProvided => EtcdError.LeaseProvided,
         StoreError.TooMany => EtcdError.TooManyRequests,
+        StoreError.TooExpensive => new Status(StatusCode.ResourceExhausted, refused.Message),
         StoreError.Invalid => new Status(StatusCode.InvalidArgument, refused.Message),
         _ => new Status(StatusCode.FailedPrecondition, refused.Message),
     };

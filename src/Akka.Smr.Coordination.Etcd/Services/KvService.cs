@@ -6,6 +6,7 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's keys. The store does the work; here stands what it leaves to whoever asks.</summary>
+[BindServiceMethod(typeof(KvBinder), nameof(KvBinder.Bind))]
 internal sealed class KvService(Front front) : KV.KVBase
 {
     public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
@@ -27,7 +28,7 @@ internal sealed class KvService(Front front) : KV.KVBase
     public override async Task<DeleteRangeResponse> DeleteRange(DeleteRangeRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await Execute<DeleteRangeResponse>(request, context).ConfigureAwait(false);
+        var answer = await front.Store.Delete(request, context.CancellationToken).ConfigureAwait(false);
         answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
         return answer;
     }
@@ -35,11 +36,7 @@ internal sealed class KvService(Front front) : KV.KVBase
     public override async Task<TxnResponse> Txn(TxnRequest request, ServerCallContext context)
     {
         Requests.Check(request, front.Settings.MaxOperations);
-
-        // One that changes nothing needs no place in the log, and no room on the disks.
-        var answer = Requests.ChangesNothing(request)
-            ? await front.Store.Query<TxnResponse>(new ReadTxn { Txn = request }, Requests.MayBeOld(request), context.CancellationToken).ConfigureAwait(false)
-            : await Execute<TxnResponse>(request, context).ConfigureAwait(false);
+        var answer = await front.Store.Transact(request, Requests.MayBeOld(request), context.CancellationToken).ConfigureAwait(false);
         answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
         return answer;
     }

@@ -41,8 +41,7 @@ internal sealed class LeaseService(Front front) : Lease.LeaseBase
 
     public override async Task<LeaseTimeToLiveResponse> LeaseTimeToLive(LeaseTimeToLiveRequest request, ServerCallContext context)
     {
-        var query = new GetSessions { Ids = { request.Id }, WithKeys = request.Keys };
-        var found = await front.Store.Query<SessionList>(query, mayBeOld: false, context.CancellationToken).ConfigureAwait(false);
+        var found = await front.Store.Session(request.Id, request.Keys, context.CancellationToken).ConfigureAwait(false);
         var answer = new LeaseTimeToLiveResponse { Header = await front.Members.Complete(found.Header).ConfigureAwait(false), Id = request.Id, Ttl = -1 };
         if (found.Sessions_.FirstOrDefault(static session => session.LeftMs > 0) is not { } session)
             return answer;
@@ -53,7 +52,7 @@ internal sealed class LeaseService(Front front) : Lease.LeaseBase
 
     public override async Task<LeaseLeasesResponse> LeaseLeases(LeaseLeasesRequest request, ServerCallContext context)
     {
-        var all = await front.Store.Query<SessionList>(new GetSessions(), mayBeOld: false, context.CancellationToken).ConfigureAwait(false);
+        var all = await front.Store.Sessions(context.CancellationToken).ConfigureAwait(false);
         return new LeaseLeasesResponse
         {
             Header = await front.Members.Complete(all.Header).ConfigureAwait(false),

@@ -7,6 +7,14 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// <summary>Turns away what etcd does, before the store is asked, and tells apart what only reads.</summary>
 internal static class Requests
 {
+    /// <summary>The deepest nesting whose reply stays within protobuf's limit of 100 levels. Each transaction takes two.</summary>
+    private const int MaxNesting = 48;
+
+    /// <summary>The refusal of a transaction that is nested too deeply.</summary>
+    public static Status TooDeep { get; } = new(
+        StatusCode.InvalidArgument,
+        $"The request was not applied: its transactions are nested more than {MaxNesting} deep, which is the limit. Flatten or split it.");
+
     public static void Check(RangeRequest request)
     {
         Require(!request.Key.IsEmpty, EtcdError.EmptyKey);
@@ -23,22 +31,15 @@ internal static class Requests
     public static void Check(DeleteRangeRequest request) => Require(!request.Key.IsEmpty, EtcdError.EmptyKey);
 
     /// <summary>A transaction may have so many conditions, or operations on either side, together with those that it lies in.</summary>
-    public static void Check(TxnRequest request, int maxOperations)
+    public static void Check(TxnRequest request, int maxOperations, int nesting = 0)
     {
+        Require(nesting <= MaxNesting, TooDeep);
         var most = Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
         Require(most <= maxOperations, EtcdError.TooManyOperations);
         Require(request.Compare.All(static condition => !condition.Key.IsEmpty), EtcdError.EmptyKey);
         foreach (var operation in request.Success.Concat(request.Failure))
-            Check(operation, maxOperations - most);
+            Check(operation, maxOperations - most, nesting);
     }
-
-    /// <summary>Whether neither side can change anything.</summary>
-    public static bool ChangesNothing(TxnRequest request) => request.Success.Concat(request.Failure).All(static operation => operation.RequestCase switch
-    {
-        RequestOp.RequestOneofCase.RequestRange => true,
-        RequestOp.RequestOneofCase.RequestTxn => ChangesNothing(operation.RequestTxn),
-        _ => false,
-    });
 
     /// <summary>Whether all that it reads may be old. One that reads nothing compares, which must be with what is so now.</summary>
     public static bool MayBeOld(TxnRequest request)
@@ -52,7 +53,7 @@ internal static class Requests
         });
     }
 
-    private static void Check(RequestOp operation, int maxOperations)
+    private static void Check(RequestOp operation, int maxOperations, int nesting)
     {
         switch (operation.RequestCase)
         {
@@ -66,7 +67,7 @@ internal static class Requests
                 Check(operation.RequestDeleteRange);
                 break;
             case RequestOp.RequestOneofCase.RequestTxn:
-                Check(operation.RequestTxn, maxOperations);
+                Check(operation.RequestTxn, maxOperations, nesting + 1);
                 break;
             default:
                 // So does etcd call an operation that is none.

@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
+using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Watching;
 using Google.Protobuf;
 using Change = Akka.Smr.Coordination.Protos.Event;
+using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 
 namespace Akka.Smr.Coordination.Etcd.Stores;
 
@@ -20,7 +22,32 @@ internal sealed class GroupStore(Coordination coordination)
 
     /// <summary>Reads keys, however many there are.</summary>
     public Task<RangeResponse> Range(RangeRequest request, CancellationToken cancellationToken) =>
-        coordination.Store.Range(request, ConsistencyOf(request.Serializable), cancellationToken);
+        RangePages.Read(
+            coordination.Store, request, page => Read<RangeResponse>(page, request.Serializable, cancellationToken), cancellationToken);
+
+    /// <summary>Runs a transaction. One that is read-only does not enter the log, and may be serializable.</summary>
+    public Task<TxnResponse> Transact(TxnRequest request, bool isSerializable, CancellationToken cancellationToken) => isSerializable
+        ? TransactionPages.Query(coordination.Store, request, read => Read<TxnResponse>(read, true, cancellationToken), cancellationToken)
+        : coordination.Store.Transact(request, cancellationToken);
+
+    /// <summary>Deletes keys, however large their previous values are within the limit of a transaction.</summary>
+    public async Task<DeleteRangeResponse> Delete(DeleteRangeRequest request, CancellationToken cancellationToken)
+    {
+        if (!request.PrevKv || request.RangeEnd.IsEmpty)
+            return await Execute<DeleteRangeResponse>(request, cancellationToken).ConfigureAwait(false);
+        var transaction = new TxnRequest { Success = { new RequestOp { RequestDeleteRange = request } } };
+        var done = await coordination.Store.Transact(transaction, cancellationToken).ConfigureAwait(false);
+        var deleted = done.Responses[0].ResponseDeleteRange;
+        deleted.Header = done.Header;
+        return deleted;
+    }
+
+    /// <summary>Lists all sessions, however many there are.</summary>
+    public Task<SessionList> Sessions(CancellationToken cancellationToken) => SessionPages.ReadAll(coordination.Store, cancellationToken);
+
+    /// <summary>Reads one session, however many keys it has.</summary>
+    public Task<SessionList> Session(long id, bool withKeys, CancellationToken cancellationToken) =>
+        SessionPages.ReadOne(coordination.Store, id, withKeys, cancellationToken);
 
     /// <summary>The holders and waiters under a prefix. As in etcd, those of nested names count too.</summary>
     public WaitQueue QueueAt(ByteString prefix) => new(coordination, prefix, includesNested: true);
@@ -43,6 +70,12 @@ internal sealed class GroupStore(Coordination coordination)
             yield return new Changes { Events = { told }, UpToRevision = page.UpToRevision };
         }
     }
+
+    // An etcd member replies after it has applied a write, so clients expect a serializable read there to include that write.
+    private Task<T> Read<T>(IMessage query, bool isSerializable, CancellationToken cancellationToken)
+        where T : class, IMessage => isSerializable
+        ? coordination.Store.QueryMonotonic<T>(query, cancellationToken)
+        : Query<T>(query, mayBeOld: false, cancellationToken);
 
     private static ReadConsistency ConsistencyOf(bool mayBeOld) => mayBeOld ? ReadConsistency.Local : ReadConsistency.Linearizable;
 }

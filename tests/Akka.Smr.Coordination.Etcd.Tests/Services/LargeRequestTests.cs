@@ -1,0 +1,78 @@
+using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Etcd.Tests.Comparison;
+using Akka.Smr.Coordination.Etcd.Tests.Nodes;
+using Akka.Smr.Coordination.Protos;
+using Google.Protobuf;
+using Grpc.Core;
+using Xunit;
+using static Akka.Smr.Coordination.Protos.RangeRequest.Types;
+
+namespace Akka.Smr.Coordination.Etcd.Tests.Services;
+
+/// <summary>Replies that exceed one message of the group, which is 1 MiB on these nodes, and deeply nested transactions.</summary>
+[Collection(Rivals.Name)]
+public class LargeRequestTests(Rivals rivals)
+{
+    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    public async Task Large_sorted_ranges_transactions_and_deletions_return_all_entries(string server)
+    {
+        using var channel = rivals.ChannelTo(server);
+        var store = new KV.KVClient(channel);
+        foreach (var name in "cadb")
+            await store.PutAsync(new PutRequest { Key = Bytes($"large/{name}"), Value = Bytes(new string(name, 400_000)) });
+        var all = new RangeRequest { Key = Bytes("large/"), RangeEnd = Bytes("large0") };
+
+        Assert.Equal("dcba", Names((await store.RangeAsync(new RangeRequest(all) { SortOrder = SortOrder.Descend })).Kvs));
+        var last = await store.RangeAsync(new RangeRequest(all) { SortOrder = SortOrder.Descend, Limit = 3 });
+        Assert.Equal(("dcb", true, 4), (Names(last.Kvs), last.More, last.Count));
+        var oldestFirst = new RangeRequest(all) { SortOrder = SortOrder.Ascend, SortTarget = SortTarget.Create, Serializable = true };
+        Assert.Equal("cadb", Names((await store.RangeAsync(oldestFirst)).Kvs));
+        var read = await store.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = oldestFirst } } });
+        Assert.Equal("cadb", Names(read.Responses[0].ResponseRange.Kvs));
+
+        var deleted = await store.DeleteRangeAsync(new DeleteRangeRequest { Key = all.Key, RangeEnd = all.RangeEnd, PrevKv = true });
+        Assert.Equal(("abcd", 4, read.Header.Revision + 1), (Names(deleted.PrevKvs), deleted.Deleted, deleted.Header.Revision));
+
+        static string Names(IEnumerable<KeyValue> entries) => string.Concat(entries.Select(entry => (char)entry.Value[399_999]));
+    }
+
+    [Fact]
+    public async Task Transaction_with_too_large_a_reply_is_refused_with_ResourceExhausted()
+    {
+        await using var node = new EtcdNode();
+        var store = new KV.KVClient(node.Channel);
+        await store.PutAsync(new PutRequest { Key = Bytes("k"), Value = ByteString.CopyFrom(new byte[1_000_000]) });
+        var reads = Enumerable.Repeat(new RequestOp { RequestRange = new RangeRequest { Key = Bytes("k") } }, 127);
+        var request = new TxnRequest { Success = { Put("flag"), reads } };
+        var refused = await Assert.ThrowsAsync<RpcException>(async () => await store.TxnAsync(request));
+        Assert.Equal(StatusCode.ResourceExhausted, refused.StatusCode);
+        Assert.Null(await node.Coordination.Keys.Get("flag"));
+    }
+
+    [Theory]
+    [InlineData(48, true)]
+    [InlineData(49, false)]
+    [InlineData(50, false)]
+    [InlineData(120, false)]
+    public async Task Transactions_nested_more_than_48_deep_are_refused_before_they_are_applied(int depth, bool isAllowed)
+    {
+        using var channel = rivals.ChannelTo("the node");
+        var key = $"nested/{depth}";
+        var request = new TxnRequest { Success = { Put(key) } };
+        for (var level = 0; level < depth; level++)
+            request = new TxnRequest { Success = { new RequestOp { RequestTxn = request } } };
+
+        var failure = await Record.ExceptionAsync(async () => await new KV.KVClient(channel).TxnAsync(request));
+        Assert.Equal(isAllowed, await rivals.Node.Coordination.Keys.Get(key) is not null);
+        Assert.Equal(isAllowed, failure is null);
+        if (isAllowed)
+            return;
+        var status = Assert.IsType<RpcException>(failure).Status;
+        Assert.Equal(StatusCode.InvalidArgument, status.StatusCode);
+        Assert.Contains("nested more than 48 deep", status.Detail, StringComparison.Ordinal);
+    }
+
+    private static RequestOp Put(string key) => new() { RequestPut = new PutRequest { Key = Bytes(key) } };
+
+    private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+}
