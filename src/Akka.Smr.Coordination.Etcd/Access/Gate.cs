@@ -11,6 +11,7 @@ namespace Akka.Smr.Coordination.Etcd.Access;
 internal sealed class Gate(Front front) : Interceptor
 {
     private const string Authenticate = "/etcdserverpb.Auth/Authenticate";
+    private const string Bearer = "Bearer ";
 
     /// <summary>Whether a client wants to hear of it when the node it talks to knows no leader.</summary>
     public static bool NeedsLeader(ServerCallContext context) => context.RequestHeaders.GetValue("hasleader") == "true";
@@ -33,6 +34,14 @@ internal sealed class Gate(Front front) : Interceptor
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
         Pass(context, () => Finish(continuation(requestStream, responseStream, context)));
+
+    // "token" has precedence, because an application that hosts the API may use "authorization" for its own scheme.
+    private static string? TokenOf(Metadata headers) =>
+        headers.GetValue("token") ?? headers.GetValue("authorization") switch
+        {
+            { } value when value.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) => value[Bearer.Length..],
+            var value => value,
+        };
 
     private static async Task<bool> Finish(Task work)
     {
@@ -66,7 +75,7 @@ internal sealed class Gate(Front front) : Interceptor
         }
 
         if (context.Method != Authenticate)
-            front.Users?.Admit(context.RequestHeaders.GetValue("token"));
+            front.Users?.Admit(TokenOf(context.RequestHeaders));
         if (NeedsLeader(context) && !await front.Members.HasLeader(context.CancellationToken).ConfigureAwait(false))
             throw new RpcException(EtcdError.NoLeader);
     }

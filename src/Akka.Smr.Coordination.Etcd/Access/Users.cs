@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Etcd.Access;
 
 /// <summary>
 /// Who may come in. A token carries the user's name and its end, signed by a key that is made of the password: so every node with the same users takes
-/// it, nobody has to remember it, and it ends with the password.
+/// it, and it ends with the password. Each use renews the token on the node that serves the request.
 /// </summary>
 internal sealed class Users : IDisposable
 {
@@ -20,6 +20,10 @@ internal sealed class Users : IDisposable
     private readonly Dictionary<string, byte[]> _keys;
     private readonly TimeSpan _timeToLive;
     private readonly Func<DateTimeOffset> _now;
+
+    // The renewed end of each token in use. Only tokens with a valid signature enter, at most one per user and second of login.
+    private readonly Dictionary<string, DateTimeOffset> _renewed = new(StringComparer.Ordinal);
+    private DateTimeOffset _nextSweep;
 
     // Guesses take one core at most.
     private readonly SemaphoreSlim _guessing = new(1);
@@ -60,15 +64,38 @@ internal sealed class Users : IDisposable
             throw new RpcException(EtcdError.UserEmpty);
         var parts = token.Split('.');
         if (parts.Length != 3 || !Base64Url.IsValid(parts[0]) || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var end)
-            || end < _now().ToUnixTimeSeconds() || end > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
+            || end > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
             throw new RpcException(EtcdError.InvalidToken);
         var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
         if (!_keys.TryGetValue(name, out var key)
             || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(end), key))))
             throw new RpcException(EtcdError.InvalidToken);
+        if (!TryRenew(token, end))
+            throw new RpcException(EtcdError.InvalidToken);
     }
 
     public void Dispose() => _guessing.Dispose();
+
+    private bool TryRenew(string token, long signedEnd)
+    {
+        var now = _now();
+        lock (_renewed)
+        {
+            if (signedEnd < now.ToUnixTimeSeconds() && _renewed.GetValueOrDefault(token) < now)
+                return false;
+            _renewed[token] = now + _timeToLive;
+            if (now < _nextSweep)
+                return true;
+            _nextSweep = now + _timeToLive;
+            foreach (var (other, end) in _renewed)
+            {
+                if (end < now)
+                    _renewed.Remove(other);
+            }
+
+            return true;
+        }
+    }
 
     private static string TokenOf(string name, DateTimeOffset end, byte[] key)
     {

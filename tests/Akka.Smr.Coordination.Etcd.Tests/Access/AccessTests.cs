@@ -26,6 +26,8 @@ public sealed class AccessTests : IDisposable
 
         var given = await new Auth.AuthClient(node.Channel).AuthenticateAsync(new AuthenticateRequest { Name = "shop", Password = "secret" });
         Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "token", given.Token } })).Count);
+        Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "authorization", given.Token } })).Count);
+        Assert.Equal(0, (await store.RangeAsync(AnyKey(), new Metadata { { "authorization", $"Bearer {given.Token}" } })).Count);
 
         using var watch = new Watch.WatchClient(node.Channel).Watch();
         Assert.Equal(StatusCode.InvalidArgument, (await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);

@@ -23,6 +23,21 @@ public class UsersTests
     }
 
     [Fact]
+    public async Task Token_is_renewed_by_each_use_and_expires_when_idle()
+    {
+        using var users = Make("shop = secret");
+        var token = await users.Authenticate("shop", "secret", CancellationToken.None);
+        for (var use = 0; use < 5; use++)
+        {
+            _now += TimeSpan.FromMinutes(4);
+            users.Admit(token);
+        }
+
+        _now += TimeSpan.FromMinutes(6);
+        Assert.Equal(StatusCode.Unauthenticated, Refusal(() => users.Admit(token)).StatusCode);
+    }
+
+    [Fact]
     public async Task A_token_ends_with_the_password()
     {
         using var before = Make("shop = secret");
