@@ -74,6 +74,7 @@ internal sealed class Listener
             server.Listen(place, listen =>
             {
                 listen.Protocols = HttpProtocols.Http2;
+                listen.Use(next => connection => next(new GracefulConnection(connection)));
                 if (settings.Tls.IsOn)
                     listen.UseHttps(new Certificates(settings.Tls).Handshake);
             });

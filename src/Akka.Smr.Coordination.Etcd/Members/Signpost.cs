@@ -18,9 +18,7 @@ internal sealed class Signpost(string place) : UntypedActor
     public static void PutUp(ExtendedActorSystem system, Uri listening)
     {
         var host = listening.Host is "0.0.0.0" or "[::]" && system.Provider.DefaultAddress.Host is { } known ? known : listening.Host;
-
-        // Without http:// before it, since some versions of etcdctl name as the host whatever stands here, and a web server refuses that.
-        var place = string.Create(CultureInfo.InvariantCulture, $"{host}:{listening.Port}");
+        var place = string.Create(CultureInfo.InvariantCulture, $"{listening.Scheme}://{host}:{listening.Port}");
         system.SystemActorOf(Props.Create(() => new Signpost(place)), Name);
     }
 

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>The members of the group.</summary>
-internal sealed class ClusterService(Front front) : Protos.Cluster.ClusterBase
+internal sealed partial class ClusterService(Front front) : Protos.Cluster.ClusterBase
 {
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)
     {
@@ -18,11 +19,28 @@ internal sealed class ClusterService(Front front) : Protos.Cluster.ClusterBase
                 Id = front.Members.IdOfMember(member.Name),
                 Name = member.Name,
                 PeerUrls = { member.Address },
-                ClientUrls = { url is null ? [] : [url] },
+                ClientUrls = { url is null ? [] : [UrlFor(context, url)] },
                 IsLearner = member.Kind == "learner",
             });
         }
 
         return answer;
     }
+
+    private static string UrlFor(ServerCallContext context, string url)
+    {
+        var parts = url.Split(Uri.SchemeDelimiter, 2);
+        if (OldGoClient().IsMatch(context.RequestHeaders.GetValue("user-agent") ?? ""))
+            return parts[^1];
+
+        // A member that runs release 1.0.0 reports no scheme. It most likely uses the same one as this node.
+        return parts.Length == 2 ? url : $"{context.GetHttpContext().Request.Scheme}{Uri.SchemeDelimiter}{url}";
+    }
+
+    /// <summary>
+    /// Matches grpc-go before 1.38, which etcd's Go client used before 3.5. That client sends a member's whole URL as the HTTP/2
+    /// authority, and Kestrel rejects an authority that has a scheme.
+    /// </summary>
+    [GeneratedRegex(@"\bgrpc-go/1\.([12]?\d|3[0-7])\.")]
+    private static partial Regex OldGoClient();
 }

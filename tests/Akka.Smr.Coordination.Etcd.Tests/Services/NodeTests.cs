@@ -17,7 +17,7 @@ public class NodeTests(Rivals rivals)
         var members = await new Etcd.Protos.Cluster.ClusterClient(channel).MemberListAsync(new MemberListRequest());
         var only = Assert.Single(members.Members);
         Assert.Equal((only.Id, only.Id), (status.Leader, status.Header.MemberId));
-        Assert.Equal(rivals.Node.Server.Address.Authority, Assert.Single(only.ClientUrls));
+        Assert.Equal($"http://{rivals.Node.Server.Address.Authority}", Assert.Single(only.ClientUrls));
         Assert.InRange(status.RaftAppliedIndex, 1UL, status.RaftIndex);
         Assert.False(only.IsLearner);
     }
