@@ -84,7 +84,11 @@ internal sealed class LogJournal : AsyncWriteJournal
     {
         if (message is not WriteMessages write)
             return base.AroundReceive(receive, message);
-        _ = Answer(write, Self);
+
+        // An await continues on the thread pool if its task completes while it subscribes. So the write starts after all have subscribed.
+        var subscribed = new TaskCompletionSource();
+        _ = Answer(write, Self, subscribed.Task);
+        subscribed.SetResult();
         return true;
     }
 
@@ -120,15 +124,19 @@ internal sealed class LogJournal : AsyncWriteJournal
     private StoredEvent Store(IPersistentRepresentation message, long now) => new(
         message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest), StoredPayload.Of(_system, message.Payload));
 
-    private async Task Answer(WriteMessages write, IActorRef self)
+    private async Task Answer(WriteMessages write, IActorRef self, Task start)
     {
         IReadOnlyList<Exception?>? rejections = null;
         Exception? failure = null;
         try
         {
             rejections = await _breaker.WithCircuitBreaker(
-                (Journal: this, Messages: PreparePersistentBatch(write.Messages)),
-                static (call, token) => call.Journal.WriteMessagesAsync(call.Messages, token)).ConfigureAwait(false);
+                (Journal: this, Messages: PreparePersistentBatch(write.Messages), Start: start),
+                static (call, token) => call.Start.ContinueWith(
+                    _ => call.Journal.WriteMessagesAsync(call.Messages, token),
+                    CancellationToken.None,
+                    TaskContinuationOptions.ExecuteSynchronously,
+                    TaskScheduler.Default).Unwrap()).ConfigureAwait(false);
         }
         catch (Exception failed)
         {
