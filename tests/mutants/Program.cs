@@ -144,7 +144,7 @@ internal static class Program
         }
 
         var verdict = new Verdict();
-        foreach (var project in tests.GroupBy(static suite => SuiteRun.ProjectOf(suite.Key)))
+        foreach (var project in tests.GroupBy(static suite => SuiteProjects.Of(suite.Key)))
         {
             foreach (var (suite, outcome) in SuiteRun.Of(bench, project.Key, project.ToDictionary()))
                 verdict[suite] = outcome;

@@ -16,6 +16,7 @@ public static partial class SuiteRun
     private static readonly Dictionary<string, string> FixedSeeds = new()
     {
         ["SMR_SEEDS"] = Seeds.ToString(System.Globalization.CultureInfo.InvariantCulture),
+        ["SMR_SOAK"] = "1",
         ["SMR_SHRINK"] = "0",
         ["DOTNET_PROCESSOR_COUNT"] = "1",
     };
@@ -34,16 +35,6 @@ public static partial class SuiteRun
         var trouble = run.ExitCode is null ? "too long" : File.Exists(trx) ? "" : "no result";
         return tests.Keys.ToDictionary(static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, XDocument.Load(trx)));
     }
-
-    /// <summary>The project in which a suite is found.</summary>
-    public static string ProjectOf(Suite suite) => suite switch
-    {
-        Suite.Rules or Suite.Scenarios => "Akka.Smr.Raft.Tests",
-        Suite.Plugin => "Akka.Smr.Tests",
-        Suite.Coordination => "Akka.Smr.Coordination.Tests",
-        Suite.Aggregates => "Akka.Smr.Aggregates.Tests",
-        _ => "Akka.Smr.Simulation",
-    };
 
     private static string PlaceOf(Suite suite) => suite switch
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Akka.Smr.Mutants;
 using Xunit;
 
@@ -8,7 +9,7 @@ namespace Akka.Smr.Raft.Tests.Mutants;
 /// Keeps the list of mutants true to the sources. Whether each is noticed takes minutes to find out:
 /// <c>dotnet run --project tests/mutants</c>.
 /// </summary>
-public sealed class MutantListTests
+public sealed partial class MutantListTests
 {
     private const int FewestMutants = 40;
 
@@ -27,6 +28,19 @@ public sealed class MutantListTests
 
         Assert.Equal(1, mutant.Occurrences(source));
         Assert.NotEqual(source, mutant.ApplyTo(source));
+    }
+
+    [Fact]
+    public void Every_named_killer_matches_a_test_or_a_transcript()
+    {
+        var names = Enum.GetValues<Suite>().Select(SuiteProjects.Of).Distinct().ToDictionary(project => project, TestNames);
+        var stale =
+            from mutant in All
+            from killer in mutant.Killers
+            where !names[SuiteProjects.Of(killer.Suite)].Any(name => name.Contains(killer.Test, StringComparison.Ordinal))
+            select $"{mutant.Name}: {killer.Suite} {killer.Test}";
+
+        Assert.Empty(stale);
     }
 
     [Fact]
@@ -60,6 +74,30 @@ public sealed class MutantListTests
     [InlineData("rule: r")]
     public void A_list_that_says_too_little_is_refused(string text) =>
         Assert.Throws<InvalidDataException>(() => MutantList.Read(text.Split('\n')));
+
+    /// <summary>Reads <c>Class.Method</c> of a project's public methods from its sources, and the names of its transcripts.</summary>
+    private static List<string> TestNames(string project)
+    {
+        var folder = Path.Combine(Root, "tests", project);
+        var names = Directory.EnumerateFiles(Path.Combine(Root, "tests", "Akka.Smr.Raft.Tests", "Scenarios"), "*.txt")
+            .Where(file => file.StartsWith(folder, StringComparison.Ordinal)).Select(file => Path.GetFileNameWithoutExtension(file)).ToList();
+        foreach (var file in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
+        {
+            var type = "";
+            foreach (Match declaration in Declaration().Matches(File.ReadAllText(file)))
+            {
+                if (declaration.Groups["type"].Success)
+                    type = declaration.Groups["type"].Value;
+                else
+                    names.Add($"{type}.{declaration.Groups["method"].Value}");
+            }
+        }
+
+        return names;
+    }
+
+    [GeneratedRegex(@"^public [a-z ]*class (?<type>\w+)|^    public (?:async )?(?:void|Task) (?<method>\w+)\(", RegexOptions.Multiline)]
+    private static partial Regex Declaration();
 
     private static string FindRoot([CallerFilePath] string here = "")
     {
