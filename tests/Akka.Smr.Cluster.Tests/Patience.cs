@@ -6,8 +6,11 @@ namespace Akka.Smr.Cluster.Tests;
 /// <summary>Waits for what must come true, and says what it saw last when it does not.</summary>
 internal static class Patience
 {
-    /// <summary>How long anything may take on a machine that does much else.</summary>
-    public static readonly TimeSpan Long = TimeSpan.FromSeconds(45);
+    /// <summary>
+    /// The timeout of every wait. A node that restarts on SQLite needs five seconds of processor time, mostly to compile code, and on a busy
+    /// machine it may get less than a tenth of a core.
+    /// </summary>
+    public static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 

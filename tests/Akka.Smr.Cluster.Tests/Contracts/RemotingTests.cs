@@ -11,7 +11,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Contracts;
 
 /// <summary>What the plugin relies on in Akka.Remote, or lives with, and no document promises. A version that changes it fails here.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class RemotingTests
 {
     /// <summary>So a killed leader is replaced long before Akka's failure detectors or an election timeout would tell.</summary>

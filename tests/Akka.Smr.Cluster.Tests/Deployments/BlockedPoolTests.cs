@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>An application that blocks all threads of .NET's pool costs its group no election.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class BlockedPoolTests
 {
     /// <summary>Longer than what follows a write: a second later its number is written down.</summary>

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>What <c>hocon/</c> holds works: each file, as its README combines it, carries commands.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class DeploymentTests
 {
     /// <summary>Names a PostgreSQL server by a connection string, where there is one to test with.</summary>

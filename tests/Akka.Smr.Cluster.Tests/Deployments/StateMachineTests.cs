@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>What a state machine may do, on processes that are killed at the worst moment.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class StateMachineTests
 {
     private const string Files = "group-in-hocon log three-nodes";

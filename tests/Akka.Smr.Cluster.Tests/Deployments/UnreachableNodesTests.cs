@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary><c>hocon/UnreachableNodes.cs</c>: an operator's log stays readable while nodes are down.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class UnreachableNodesTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Leases;
 
 /// <summary>Clusters of real processes that are cut in two, under the leases that three of their nodes keep.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed class SplitTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>The example's store is saved while its leader is killed, and founded anew from the file.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class BackupTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>How a node's process ends: cleanly when it is asked to, and else with an exit code that says why.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed class EndingTests
 {
     private const int PageBytes = 4096;

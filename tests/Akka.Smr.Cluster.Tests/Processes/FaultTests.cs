@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Faults that are ordered from outside: disks that refuse or stall, handlers that throw, state machines that die.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class FaultTests
 {
     private static readonly string[] Faults = ["""{"fail_writes":true}""", """{"reject_writes":true}""", """{"hang":true}""", """{"fail_writes":true,"fail_recovery":true}"""];

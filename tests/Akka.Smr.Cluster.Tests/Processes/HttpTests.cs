@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>The HTTP interface of a group that is well: what it answers to what makes sense, and to what makes none.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGroupFixture>
 {
     private StoreNode Node { get; } = fixture.Group["n2"];

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Replies that can't be told, because they are larger than a command may be or than a session may remember.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class LargeReplyTests
 {
     private static readonly string Half = new('x', 600);

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>The example as a newcomer meets it: one command, three nodes, Ctrl-C, and the same again.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed partial class LauncherTests
 {
     [Fact]

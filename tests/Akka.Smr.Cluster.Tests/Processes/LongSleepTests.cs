@@ -3,12 +3,40 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>A node that sleeps for longer than anybody waits for it. Nearly idle, so it runs beside the other tests of processes.</summary>
-[Collection("Long sleep")]
+/// <summary>A node that sleeps for longer than anybody waits for it.</summary>
+[Collection(Lanes.IdleProcesses)]
 public sealed class LongSleepTests
 {
     /// <summary>Longer than the 20 s after which a split-brain resolver has a node downed.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(40);
+
+    [Fact]
+    [Hazard("12")]
+    public async Task Leader_sleeps_for_forty_seconds_under_load_and_follows()
+    {
+        await using var group = await StoreGroup.Start();
+        await using var load = new Load([.. group.Nodes]);
+        await load.Progress(100);
+        var leader = await group.Agrees(group.Nodes);
+        var other = group.Nodes.First(node => node != leader);
+
+        await leader.Process.Pause();
+        var awake = Elapsed.After(Long);
+        await StoreGroup.Done(other, new { op = "put", key = "k", value = "w" });
+        // Whoever asks the one that sleeps waits in vain for as long as a client has patience, so that there is less of it.
+        await load.Progress(20);
+        await awake;
+        await leader.Process.Resume();
+
+        // The first thing it says must not be old.
+        Assert.Equal("w", await StoreGroup.Read(leader, "k"));
+        await load.Progress(100);
+        await group.Agrees(group.Nodes);
+        await StoreGroup.Done(leader, new { op = "append", key = "k", value = "x" });
+        Assert.Equal("wx", await StoreGroup.Read(other, "k"));
+        await load.Judge();
+        await StoreGroup.AreEqual([.. group.Nodes]);
+    }
 
     [Fact]
     [Hazard("53a")]

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Nodes that the group does not count among its members say so, and whoever can't become one is refused.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed class MembershipTests
 {
     [Fact]

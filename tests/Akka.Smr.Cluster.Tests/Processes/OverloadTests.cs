@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Who is refused because too many wait is told when to come again.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class OverloadTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>What is kept of the log is bounded by the memory that there is.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 public sealed class SmallMemoryTests
 {
     [Fact]

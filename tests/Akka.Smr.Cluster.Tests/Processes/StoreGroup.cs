@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Xunit;
+using Xunit.Sdk;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
@@ -64,13 +65,23 @@ internal sealed class StoreGroup : IAsyncDisposable
     public async Task<StoreNode> Agrees(IEnumerable<StoreNode> nodes, TimeSpan? patience = null)
     {
         var among = nodes.ToArray();
-        var seen = await Patience.Until(
-            $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
-            () => Task.WhenAll(among.Select(StatusOf)),
-            all => all.All(status => status is { Healthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
-                && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader),
-            patience);
-        return this[seen[0]!.Leader!];
+        try
+        {
+            var seen = await Patience.Until(
+                $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
+                () => Task.WhenAll(among.Select(StatusOf)),
+                HaveOneLeader,
+                patience);
+            return this[seen[0]!.Leader!];
+        }
+        catch (FailException timeout)
+        {
+            throw new XunitException(string.Join('\n', among.Select(node => $"{node.Name} {node.Process.Describe()}").Prepend(timeout.Message)));
+        }
+
+        static bool HaveOneLeader(Status?[] all) =>
+            all.All(status => status is { Healthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
+            && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader);
     }
 
     /// <summary>Hands leadership over until a node has it.</summary>

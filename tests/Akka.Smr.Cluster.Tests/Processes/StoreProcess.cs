@@ -40,6 +40,9 @@ internal sealed class StoreProcess : IAsyncDisposable
 
         // It lives for seconds, and would spend a sixth of its processor time on measuring itself.
         _process.StartInfo.Environment["DOTNET_TieredPGO"] = "0";
+
+        // Only methods that were called 0x800 times are compiled again with optimizations, instead of 30 times.
+        _process.StartInfo.Environment["DOTNET_TC_CallCountThreshold"] = "800";
         if (heapBytes is { } most)
             _process.StartInfo.Environment["DOTNET_GCHeapHardLimit"] = most.ToString("X", CultureInfo.InvariantCulture);
         _process.OutputDataReceived += Keep;
@@ -69,6 +72,10 @@ internal sealed class StoreProcess : IAsyncDisposable
             return _process.WorkingSet64;
         }
     }
+
+    /// <summary>Returns its processor time and its last output, which tell a stuck process from one that gets no processor.</summary>
+    public string Describe() =>
+        $"{(HasEnded ? "has ended" : $"has used {_process.TotalProcessorTime} of processor time")}:\n{string.Join('\n', _said.TakeLast(20))}";
 
     /// <summary>Kills it at once: SIGKILL.</summary>
     public async Task Kill()

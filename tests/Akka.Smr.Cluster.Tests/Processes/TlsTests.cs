@@ -3,7 +3,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>The example with its nodes connected as a <c>--config</c> file says.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed class TlsTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Two nodes with data and a witness.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 public sealed class WitnessTests
 {
     [Fact]

@@ -5,8 +5,8 @@ using Akka.Smr.Cluster.Tests.Processes;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>
-/// The example as it was at a released version, in a folder that lasts as long as this: its own assemblies beside the packages
-/// that today's example has. The README here says what is kept of a version, and how it was made.
+/// The programs and product assemblies of a released version in a temporary folder, beside links to the current third-party packages.
+/// The README here lists what is kept of each version and how it was built.
 /// </summary>
 internal sealed class ReleasedVersion : IDisposable
 {
@@ -19,18 +19,29 @@ internal sealed class ReleasedVersion : IDisposable
         foreach (var file in new DirectoryInfo(AppContext.BaseDirectory).EnumerateFileSystemInfos())
         {
             var place = Path.Combine(_folder.FullName, file.Name);
-            if (!File.Exists(place))
+            if (!File.Exists(place) && !IsProductAssembly(file.Name))
                 File.CreateSymbolicLink(place, file.FullName);
         }
     }
 
-    /// <summary>What <c>dotnet</c> is to run.</summary>
-    public FileInfo Program => new(Path.Combine(_folder.FullName, StoreProcess.Today.Name));
+    /// <summary>The released build of the key-value example.</summary>
+    public FileInfo Program => Find(StoreProcess.Today);
+
+    /// <summary>Returns the released build of a current program.</summary>
+    public FileInfo Find(FileInfo current)
+    {
+        var program = new FileInfo(Path.Combine(_folder.FullName, current.Name));
+        return program.LinkTarget is null ? program : throw new FileNotFoundException($"The version's program.tgz lacks {current.Name}.");
+    }
 
     /// <summary>Puts the folders of the three nodes that a version has left behind into another one.</summary>
     public static void UnpackFolders(string version, string to) => Unpack(version, "folders.tgz", to);
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>Product assemblies use each other's internal types, so a released one must never load a current one.</summary>
+    private static bool IsProductAssembly(string file) =>
+        file.StartsWith("Akka.Smr.", StringComparison.Ordinal) || file.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal);
 
     private static void Unpack(string version, string archive, string to)
     {

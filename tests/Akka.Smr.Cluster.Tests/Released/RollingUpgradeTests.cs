@@ -9,10 +9,12 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Nodes of a released version and of today work in one group, so that an upgrade needs no pause.</summary>
-[Collection("Processes")]
+[Collection(Lanes.Processes)]
 [Hazard(60)]
 public sealed class RollingUpgradeTests
 {
+    private const int MaxAttempts = 5;
+
     /// <summary>What takes several chunks to send.</summary>
     private static readonly string Large = new('v', 700_000);
 
@@ -21,6 +23,7 @@ public sealed class RollingUpgradeTests
 
     [Theory]
     [InlineData("625584f")]
+    [InlineData("1fa5962")]
     public async Task Nodes_are_replaced_one_after_the_other_under_load(string version)
     {
         using var released = new ReleasedVersion(version);
@@ -46,7 +49,7 @@ public sealed class RollingUpgradeTests
             await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
         }
 
-        // The released version knows no limits of sessions in the log. All read them now, and the leader has the group agree.
+        // 625584f knows no limits of sessions in the log. All read them now, and the leader has the group agree.
         await Patience.Until(
             "the limits of sessions are agreed on",
             () => group["n1"].Get("/v1/status"),
@@ -60,6 +63,7 @@ public sealed class RollingUpgradeTests
     [Theory]
     [InlineData("625584f", "")]
     [InlineData("625584f", AsJson)]
+    [InlineData("1fa5962", AsJson)]
     public async Task Half_way_a_group_serves_for_as_long_as_one_likes(string version, string configuration)
     {
         using var config = new TemporaryFile(configuration);
@@ -76,13 +80,7 @@ public sealed class RollingUpgradeTests
             await group.Lead(leader);
             await AnswersAreRepeated(group, leader.Name);
             await LeasesAreAgreedOn(group, leader);
-            (await leader.Post("/v1/admin/snapshot", "{}")).Expect(HttpStatusCode.OK);
-
-            await lost.Process.Kill();
-            lost.Wipe();
-            group.StartNode(lost);
-            await group.Renew(lost, through: leader);
-            Assert.True((await lost.Status())!.SnapshotIndex > 0, $"{lost.Name} got no snapshot");
+            await RebuildFromSnapshot(group, lost, leader);
             await load.Progress(100);
             await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
         }
@@ -138,6 +136,30 @@ public sealed class RollingUpgradeTests
         }
 
         await group.Agrees(group.Nodes);
+    }
+
+    /// <summary>Wipes a node and adds it again, so that it installs the snapshot of the given leader.</summary>
+    private static async Task RebuildFromSnapshot(StoreGroup group, StoreNode lost, StoreNode leader)
+    {
+        // On a busy machine another node may be elected meanwhile, and send its log or its own snapshot. That attempt proves nothing.
+        for (var attempt = 1; attempt <= MaxAttempts; attempt++)
+        {
+            await group.Lead(leader);
+            await Patience.Until($"{leader.Name} takes a snapshot", () => leader.Post("/v1/admin/snapshot", "{}"), answer => answer.IsDone);
+            await Patience.Until($"{leader.Name} truncates its log", leader.Status, status => status is { FirstLog: > 1 });
+            await lost.Process.Kill();
+            lost.Wipe();
+            var before = await leader.Status();
+            group.StartNode(lost);
+            await group.Renew(lost, through: leader);
+            if (before is not { Role: "Leader" } || (await leader.Status())?.Term != before.Term)
+                continue;
+
+            await Patience.Until($"{lost.Name} installs the snapshot", lost.Status, status => status is { SnapshotIndex: > 0 });
+            return;
+        }
+
+        Assert.Fail($"{leader.Name} lost its leadership in each of {MaxAttempts} attempts to send its snapshot to {lost.Name}.");
     }
 
     /// <summary>Every kind of command gets one answer, whichever node it is asked of again, failures included.</summary>

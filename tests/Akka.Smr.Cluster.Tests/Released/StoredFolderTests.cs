@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>What a released version has stored opens, whole.</summary>
-[Collection("Processes")]
+[Collection(Lanes.IdleProcesses)]
 [Hazard(60)]
 public sealed class StoredFolderTests
 {

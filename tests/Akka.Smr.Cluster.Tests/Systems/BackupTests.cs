@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>A group is written into a file while it works, and another one is founded from that.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class BackupTests : IDisposable
 {
     private readonly string _file = Path.Combine(Directory.CreateTempSubdirectory("akka-smr-backup-").FullName, "tally.backup");

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Groups of several actor systems, with Akka's remoting alone and with its cluster.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class GroupTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Two parts of a deployment that did not see each other have each founded a group of one name by expectation.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class IslandTests
 {
     private const string ByExpectation = $$"""

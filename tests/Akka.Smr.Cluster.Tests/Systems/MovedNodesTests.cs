@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Nodes that come back, with their disks, under other addresses; the list of members says so where they are.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class MovedNodesTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>A group whose nodes are connected as <c>hocon/tls.conf</c> says, with a certificate that the test signs itself.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 public sealed class TlsTests : IDisposable
 {
     private readonly SelfSigned _tls = new();

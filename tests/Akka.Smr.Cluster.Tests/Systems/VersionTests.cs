@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Members whose state machines are of two versions: the newer one also takes from the sum.</summary>
-[Collection("Systems")]
+[Collection(Lanes.Systems)]
 [Hazard(65)]
 public sealed class VersionTests
 {

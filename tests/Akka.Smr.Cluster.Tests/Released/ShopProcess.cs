@@ -1,0 +1,47 @@
+using Akka.Smr.Cluster.Tests.Processes;
+using Xunit;
+
+namespace Akka.Smr.Cluster.Tests.Released;
+
+/// <summary>One node of <c>tests/Shop</c>, which a test restarts with another version.</summary>
+internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsyncDisposable
+{
+    private const string ReplyPrefix = "reply ";
+
+    private StoreProcess? _process;
+
+    /// <summary>The program as it was built with the tests.</summary>
+    public static FileInfo Current { get; } = new(Path.Combine(AppContext.BaseDirectory, "released.dll"));
+
+    private StoreProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
+
+    private string[] Replies => [.. Process.Said.Where(line => line.StartsWith(ReplyPrefix, StringComparison.Ordinal))];
+
+    public void Start(FileInfo program) => _process = new StoreProcess(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
+
+    /// <summary>Executes a command and returns its reply. The node checks the results itself, and ends if one is wrong.</summary>
+    public async Task<string> Run(string command)
+    {
+        var before = Replies.Length;
+        await Process.Say(command);
+        await Patience.Until($"n{number} replies to \"{command}\"", () => Process.HasEnded || Replies.Length > before);
+        if (Process.HasEnded)
+            Assert.Fail($"n{number} ended with {await Process.Ended(Patience.Long)} during \"{command}\":\n{string.Join('\n', Process.Said)}");
+        return Replies[before][ReplyPrefix.Length..];
+    }
+
+    /// <summary>Stops the node by a coordinated shutdown.</summary>
+    public async Task Stop()
+    {
+        await Process.Say("stop");
+        Assert.Equal(0, await Process.Ended(Patience.Long));
+        await DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+            await _process.DisposeAsync();
+        _process = null;
+    }
+}
