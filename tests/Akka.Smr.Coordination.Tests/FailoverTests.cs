@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests;
 
 /// <summary>All of it at once, in real time, while members are killed and come back.</summary>
+[Trait("Category", "Slow")]
 public sealed class FailoverTests
 {
     [Fact]

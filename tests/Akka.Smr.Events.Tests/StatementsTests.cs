@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Events.Tests;
 
 /// <summary>The example with its read model, as processes that are killed.</summary>
+[Trait("Category", "Slow")]
 public sealed class StatementsTests : IAsyncLifetime
 {
     private const int Reader = 3;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>The example is a bank on three nodes, run here as its launch profiles run it, in one process.</summary>
+[Trait("Category", "Slow")]
 public sealed class AccountsExampleTests
 {
     [Fact]

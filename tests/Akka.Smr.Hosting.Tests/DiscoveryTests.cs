@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>Akka.Discovery gives the members' addresses; who they are is written down.</summary>
+[Trait("Category", "Slow")]
 public sealed class DiscoveryTests
 {
     private static readonly string[] Names = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>A host that ends, as by SIGTERM in a rolling update, leaves its group in order.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeavingTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests;
 
 /// <summary>A DataFolder together with a storage-name, which is set after the call.</summary>
+[Trait("Category", "Slow")]
 public sealed class SharedStorageTests
 {
     private const string Shared = "akka.smr.group.storage-name = shared\n";

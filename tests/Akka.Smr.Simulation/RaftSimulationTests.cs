@@ -15,7 +15,9 @@ namespace Akka.Smr.Simulation;
 /// </summary>
 public sealed class RaftSimulationTests(ITestOutputHelper output)
 {
-    private const int Seeds = 1000;
+    private const int RegularSeeds = 200;
+    private const int FurtherSeeds = 50;
+    private const int SoakSeeds = 1000;
 
     [Fact]
     public void Every_seed_keeps_every_rule_and_together_they_meet_everything()
@@ -26,13 +28,31 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
             return;
         }
 
-        var count = (int)NumberOf("SMR_SEEDS", Seeds);
+        var chosen = Soak.Number("SMR_SEEDS");
+        var count = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
+        var needsCoverage = chosen is null or >= SoakSeeds;
         var from = NumberOf("SMR_FROM", 1);
         var coverage = new Coverage();
         var failed = new ConcurrentBag<RunReport>();
         var steps = 0L;
         var leastDone = 100;
-        Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
+        Play(0, count);
+
+        // A regular run goes on until it has covered every situation.
+        for (; needsCoverage && count < SoakSeeds && failed.IsEmpty && coverage.Missing().Count > 0; count += FurtherSeeds)
+            Play(count, count + FurtherSeeds);
+
+        output.WriteLine($"{count} seeds, {steps} steps, at least {leastDone} % of the operations of each completed. {coverage}");
+        foreach (var report in failed.OrderBy(static report => report.Seed))
+            output.WriteLine($"Seed {report.Seed} failed. {report.Failure}");
+        if (failed.OrderBy(static report => report.Seed).FirstOrDefault() is { } first)
+            Assert.Fail(Told(first));
+
+        // A handful of seeds cannot meet everything; a whole run must.
+        if (needsCoverage)
+            Assert.Empty(coverage.Missing());
+
+        void Play(int begin, int end) => Parallel.For(begin, end, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
         {
             var report = SimulationRun.Of((ulong)(from + i));
             Interlocked.Add(ref steps, report.Steps);
@@ -49,16 +69,6 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
             if (failed.Count >= 3)
                 loop.Stop();
         });
-
-        output.WriteLine($"{count} seeds, {steps} steps, at least {leastDone} % of the operations of each completed. {coverage}");
-        foreach (var report in failed.OrderBy(static report => report.Seed))
-            output.WriteLine($"Seed {report.Seed} failed. {report.Failure}");
-        if (failed.OrderBy(static report => report.Seed).FirstOrDefault() is { } first)
-            Assert.Fail(Told(first));
-
-        // A handful of seeds cannot meet everything; a whole run must.
-        if (count >= Seeds)
-            Assert.Empty(coverage.Missing());
     }
 
     [Theory]

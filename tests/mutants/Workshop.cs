@@ -31,6 +31,8 @@ public sealed class Workshop : IDisposable
     {
         foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
             Copy(root, file);
+        foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
+            Copy(root, file);
         var folders = new HashSet<string>(StringComparer.Ordinal) { Path.Combine(root, UnnamedFolder) };
         foreach (var project in TestProjects)
             AddWithReferences(Path.Combine(root, "tests", project), folders);

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Examples;
 
 /// <summary>The example with orders, as users run it: nodes are processes that are killed, join and leave, and shards split and merge.</summary>
+[Trait("Category", "Slow")]
 public sealed class OrdersTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);

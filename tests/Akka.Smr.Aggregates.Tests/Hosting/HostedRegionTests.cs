@@ -13,6 +13,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
 /// <summary>The calls that run a region in an application.</summary>
+[Trait("Category", "Slow")]
 public sealed class HostedRegionTests : IAsyncLifetime
 {
     private readonly int[] _ports = FreePorts.Take(2);

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
 /// <summary>A region as an operator with curl has it.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionRoutesTests
 {
     private const string Patient = "away-after = 10 m, replace-after = 20 m, growth.weigh-interval = 1 s";

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A region whose nodes are found through the cluster.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterTests
 {
     [Fact]

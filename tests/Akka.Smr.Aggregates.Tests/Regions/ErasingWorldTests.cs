@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>What a member leaves behind when it moves: one shard, which goes back and forth between n1 and n4.</summary>
+[Trait("Category", "Slow")]
 public sealed class ErasingWorldTests
 {
     private const int Remarks = 12;

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Whole nodes in virtual time, whose shards split and merge while clients write.</summary>
+[Trait("Category", "Slow")]
 public sealed class GrowthWorldTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>The group that keeps the plan, whose own members stand in that plan. Whole nodes in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class KeepersWorldTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);

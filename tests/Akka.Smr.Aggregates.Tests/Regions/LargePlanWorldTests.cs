@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A plan that is too large for one reply, which here is small.</summary>
+[Trait("Category", "Slow")]
 public sealed class LargePlanWorldTests
 {
     private const string Small = "group.max-command-bytes = 2 KiB";

@@ -3,6 +3,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Nodes come and go, and aggregates keep what they were told.</summary>
+[Trait("Category", "Slow")]
 public sealed class MovingTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>What an operator does with a region, while it works.</summary>
+[Trait("Category", "Slow")]
 public sealed class OperatorTests
 {
     [Fact]

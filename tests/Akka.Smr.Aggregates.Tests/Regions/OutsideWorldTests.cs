@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Every call of an aggregate to the outside is answered or given up, whatever its message is. Whole nodes in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class OutsideWorldTests
 {
     private static readonly string Binding = $$"""

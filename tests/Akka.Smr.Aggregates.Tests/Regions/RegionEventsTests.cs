@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Whoever follows a region hears of all its aggregates, in the order of each, from where it has kept its place.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixture<RegionTests.ThreeNodes>
 {
     private const int Aggregates = 30;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A region on three nodes in this process: any node routes any message, and whoever asks is answered.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<RegionTests.ThreeNodes>
 {
     private readonly RegionNodes _nodes = three.Nodes;

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Whole nodes in virtual time: one joins, one dies, one leaves for good, while clients write. Each aggregate has one history.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionWorldTests
 {
     private const int ManyEvents = 120;
@@ -17,7 +18,7 @@ public sealed class RegionWorldTests
         get
         {
             var first = ulong.Parse(Environment.GetEnvironmentVariable("SMR_REGION_FROM") ?? "1");
-            var count = int.Parse(Environment.GetEnvironmentVariable("SMR_REGION_SEEDS") ?? "3");
+            var count = Soak.Number("SMR_REGION_SEEDS") ?? Soak.Seeds(regular: 1, soak: 3);
             var seeds = new TheoryData<ulong>();
             for (var number = 0; number < count; number++)
                 seeds.Add(first + (ulong)number);

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Nodes find their region again, wherever they and the plan are by then. Whole nodes in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReturnWorldTests
 {
     private const string WithoutList = "akka { actor.provider = cluster, smr.regions.orders { members = [], expect-nodes = 3, replace-after = 1 h } }";

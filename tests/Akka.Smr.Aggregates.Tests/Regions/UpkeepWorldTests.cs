@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Years of a region in minutes of virtual time: what operators do and what befalls them, in any order, while shards sleep and wake.</summary>
+[Trait("Category", "Slow")]
 public sealed class UpkeepWorldTests
 {
     private const int Remarks = 20;

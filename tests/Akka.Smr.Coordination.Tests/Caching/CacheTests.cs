@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Caching;
 
 /// <summary>Caches are never old, whatever befalls their nodes: in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class CacheTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Leases;
 
 /// <summary>A node that leaves: its singletons and shards stop late, and give back their leases all the same.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeavingTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Leases;
 
 /// <summary>What the lease's page says of configuration is what there is.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class PageTests
 {
     private static readonly string Top = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../..");

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Leases;
 
 /// <summary>The lease in a real actor system, which makes it while its cluster starts.</summary>
+[Trait("Category", "Slow")]
 public sealed class StartTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

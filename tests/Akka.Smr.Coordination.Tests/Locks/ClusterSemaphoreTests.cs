@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Locks;
 
+[Trait("Category", "Slow")]
 public sealed class ClusterSemaphoreTests
 {
     [Fact]

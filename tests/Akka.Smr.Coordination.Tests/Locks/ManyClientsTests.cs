@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Locks;
 
 /// <summary>Clients that come, go, give up and die, on nodes that are killed, stopped for a while and cut off. One seed decides all of it.</summary>
+[Trait("Category", "Slow")]
 public sealed class ManyClientsTests
 {
     private const int Permits = 2;

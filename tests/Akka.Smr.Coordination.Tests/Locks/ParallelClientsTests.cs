@@ -6,6 +6,7 @@ namespace Akka.Smr.Coordination.Tests.Locks;
 
 /// <summary>On real threads, which a simulated world does not have.</summary>
 [Collection(SharedNodes.Name)]
+[Trait("Category", "Slow")]
 public sealed class ParallelClientsTests(CoordinationNodes nodes)
 {
     [Fact]

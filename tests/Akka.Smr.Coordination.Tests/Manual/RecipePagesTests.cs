@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Manual;
 
 /// <summary>What the pages on locks and services show is compiled and run here.</summary>
+[Trait("Category", "Slow")]
 public sealed class RecipePagesTests
 {
     private const string Namespace = "namespace Akka.Smr.Coordination.Tests.Manual;\n\n";

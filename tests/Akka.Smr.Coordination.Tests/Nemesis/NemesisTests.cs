@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 using Xunit.Abstractions;
@@ -6,6 +5,7 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
 /// <summary>The coordination service under the nemesis, in virtual time.</summary>
+[Trait("Category", "Slow")]
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     /// <summary>How many seeds are run in place of the default.</summary>
@@ -14,18 +14,23 @@ public sealed class NemesisTests(ITestOutputHelper output)
     /// <summary>The first of them.</summary>
     public const string First = "SMR_COORDINATION_FROM";
 
-    private const int DefaultSeeds = 20;
+    private const int RegularSeeds = 4;
+    private const int SoakSeeds = 20;
 
     [Fact]
     [Hazard(77)]
     public void Transactions_locks_sessions_and_watches_keep_their_promises_under_every_seed()
     {
-        var seeds = Read(Count, DefaultSeeds);
-        var from = (ulong)Read(First, 1);
+        var chosen = Soak.Number(Count);
+        var seeds = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
+        var needsCoverage = chosen is null or >= SoakSeeds;
+        var from = (ulong)(Soak.Number(First) ?? 1);
         var (done, taken, refused, compacted) = (0L, 0L, 0L, 0L);
-        for (var seed = from; seed < from + (ulong)seeds; seed++)
+
+        // A regular run goes on until it has covered every outcome.
+        for (var played = 0; played < seeds || (needsCoverage && played < SoakSeeds && !IsCovered()); played++)
         {
-            var run = NemesisRun.Of(seed);
+            var run = NemesisRun.Of(from + (ulong)played);
             done += run.Books.Exchanges.Done;
             taken += run.Books.Holders.Taken;
             refused += run.Books.Storage.Refused;
@@ -35,10 +40,9 @@ public sealed class NemesisTests(ITestOutputHelper output)
         output.WriteLine($"{done} transactions, {taken} times locked, {refused} times refused by the storage, {compacted} watches were told of a compaction");
 
         // What never came about proves nothing.
-        if (seeds >= DefaultSeeds)
-            Assert.True(done > 0 && taken > 0 && refused > 0 && compacted > 0);
-    }
+        if (needsCoverage)
+            Assert.True(IsCovered());
 
-    private static int Read(string variable, int otherwise) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : otherwise;
+        bool IsCovered() => done > 0 && taken > 0 && refused > 0 && compacted > 0;
+    }
 }

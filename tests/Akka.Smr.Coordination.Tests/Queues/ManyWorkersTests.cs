@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Queues;
 
 /// <summary>Workers that die, stand still and are cut off with an item in their hands. One seed decides all of it.</summary>
+[Trait("Category", "Slow")]
 public sealed class ManyWorkersTests
 {
     public static TheoryData<ulong> Played => Seeds.Of(2);

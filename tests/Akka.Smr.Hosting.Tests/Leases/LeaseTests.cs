@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Leases;
 
 /// <summary>The lease by Akka.Hosting, as its page shows it.</summary>
+[Trait("Category", "Slow")]
 public sealed class LeaseTests
 {
     private const string Namespace = "namespace Akka.Smr.Hosting.Tests.Leases;\n\n";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Page;
 
 /// <summary>The page as operators see and use it.</summary>
+[Trait("Category", "Slow")]
 public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThree>, IAsyncLifetime
 {
     private Site _site = null!;

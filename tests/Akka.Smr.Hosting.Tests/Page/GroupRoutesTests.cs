@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Page;
 
 /// <summary>What scripts get and order.</summary>
+[Trait("Category", "Slow")]
 public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOne>, IAsyncLifetime
 {
     private Site _site = null!;

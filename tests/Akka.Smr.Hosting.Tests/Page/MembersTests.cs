@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Page;
 
 /// <summary>One node shows the whole group.</summary>
+[Trait("Category", "Slow")]
 public sealed class MembersTests : IAsyncLifetime
 {
     private Nodes _nodes = null!;

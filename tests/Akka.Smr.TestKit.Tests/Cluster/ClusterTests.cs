@@ -76,7 +76,7 @@ public class ClusterTests
         }
     }
 
-    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, 5).Select(seed => (ulong)seed)];
+    public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Soak.Seeds(regular: 2, soak: 5)).Select(seed => (ulong)seed)];
 
     private static SimulatedWorld Formed(ulong seed, bool keepsText = false)
     {

@@ -8,21 +8,23 @@ public sealed class FeedTests
 {
     private static readonly SimulatedClusterSettings Quiet = new() { Config = ConfigurationFactory.ParseString("akka.loglevel = ERROR") };
 
+    private static int FewSeeds => Soak.Seeds(regular: 2, soak: 5);
+
     [Fact]
     public void Readers_get_every_event_once_whatever_befalls_the_nodes()
     {
-        var report = SimulatedCluster.Run<Newspaper>(seeds: 10, cluster =>
+        var report = SimulatedCluster.Run<Newspaper>(Soak.Seeds(regular: 3, soak: 10), cluster =>
         {
             cluster.StartReaders(3);
             cluster.StartNemesis();
             cluster.StartClients(4, Next);
             cluster.RunFor(TimeSpan.FromSeconds(15));
         }, Quiet);
-        Assert.True(report.Answered > 500, $"{report} proves little.");
+        Assert.True(report.Answered > 50 * report.Seeds, $"{report} proves little.");
     }
 
     [Fact]
-    public void Who_reads_while_much_is_trimmed_misses_nothing_without_being_told() => SimulatedCluster.Run<Newspaper>(seeds: 5, cluster =>
+    public void Who_reads_while_much_is_trimmed_misses_nothing_without_being_told() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {
         cluster.StartReaders(2);
         cluster.StartNemesis();
@@ -37,7 +39,7 @@ public sealed class FeedTests
 
     /// <summary>Nobody else has what this disk lacks: so nothing may take the place of the log before its events are stored.</summary>
     [Fact]
-    public void A_node_alone_keeps_all_events_on_a_bad_disk() => SimulatedCluster.Run<Newspaper>(seeds: 5, cluster =>
+    public void A_node_alone_keeps_all_events_on_a_bad_disk() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {
         cluster.StartReaders(1);
         cluster.StartNemesis(Troubles.Kills | Troubles.PowerCuts | Troubles.BadDisks);

@@ -16,10 +16,11 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     [InlineData(5)]
     public void An_account_keeps_its_promises_whatever_befalls_its_nodes(int nodes)
     {
-        var report = SimulatedCluster.Run<Account>(seeds: 10, Trouble, new SimulatedClusterSettings { Nodes = nodes });
+        var seeds = Soak.Seeds(regular: 3, soak: 10);
+        var report = SimulatedCluster.Run<Account>(seeds, Trouble, new SimulatedClusterSettings { Nodes = nodes });
         output.WriteLine(report.ToString());
-        Assert.Equal(10, report.Seeds);
-        Assert.True(report.Answered > 500);
+        Assert.Equal(seeds, report.Seeds);
+        Assert.True(report.Answered > 50 * seeds);
     }
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class SleepTests
 
     [Fact]
     public void Nothing_is_lost_whatever_befalls_nodes_that_sleep_now_and_then() => SimulatedCluster.Run<Till>(
-        seeds: 10,
+        Soak.Seeds(regular: 3, soak: 10),
         cluster =>
         {
             for (var i = 0; i < 5; i++)

@@ -74,7 +74,7 @@ public sealed class VersionTests
     });
 
     [Fact]
-    public void All_replicas_change_over_at_one_entry_whatever_befalls_them() => SimulatedCluster.Run<Till>(seeds: 10, cluster =>
+    public void All_replicas_change_over_at_one_entry_whatever_befalls_them() => SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
     {
         cluster.StartNemesis();
         cluster.StartClients(4, chance => chance.Next(4) switch

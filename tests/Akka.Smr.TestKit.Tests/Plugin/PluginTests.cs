@@ -7,7 +7,8 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 /// <summary>Whole nodes under the nemesis: linearizable, once only, equal digests, and alive again after healing.</summary>
 public sealed class PluginTests(ITestOutputHelper output)
 {
-    private const int DefaultSeeds = 200;
+    private const int RegularSeeds = 30;
+    private const int SoakSeeds = 200;
 
     // What is dealt proves nothing until it has met something, and been noticed by those who promise to.
     private static readonly string[] AllTroubles =
@@ -21,21 +22,28 @@ public sealed class PluginTests(ITestOutputHelper output)
     [Fact]
     public void Whole_nodes_keep_their_promises_under_every_seed()
     {
-        var seeds = Environment.GetEnvironmentVariable("SMR_PLUGIN_SEEDS") is { Length: > 0 } text ? int.Parse(text, null) : DefaultSeeds;
+        var chosen = Soak.Number("SMR_PLUGIN_SEEDS");
+        var seeds = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
+        var needsCoverage = chosen is null or >= SoakSeeds;
         var from = Environment.GetEnvironmentVariable("SMR_PLUGIN_FROM") is { Length: > 0 } first ? ulong.Parse(first, null) : 1;
         var troubles = new SortedDictionary<string, long>(StringComparer.Ordinal);
         var done = 0L;
-        for (var seed = from; seed < from + (ulong)seeds; seed++)
+        var played = 0;
+
+        // A regular run goes on until it has covered every fault.
+        for (; played < seeds || (needsCoverage && played < SoakSeeds && !AllTroubles.All(IsCovered)); played++)
         {
-            var run = PluginRun.Of(seed);
+            var run = PluginRun.Of(from + (ulong)played);
             done += run.Done;
             foreach (var (trouble, count) in run.Troubles)
                 troubles[trouble] = troubles.GetValueOrDefault(trouble) + count;
         }
 
-        output.WriteLine($"{done} operations done; {string.Join(", ", troubles.Select(pair => $"{pair.Key} {pair.Value}"))}");
-        if (seeds >= DefaultSeeds)
-            Assert.DoesNotContain(AllTroubles, trouble => troubles.GetValueOrDefault(trouble) == 0);
+        output.WriteLine($"{played} seeds, {done} operations done; {string.Join(", ", troubles.Select(pair => $"{pair.Key} {pair.Value}"))}");
+        if (needsCoverage)
+            Assert.DoesNotContain(AllTroubles, trouble => !IsCovered(trouble));
+
+        bool IsCovered(string trouble) => troubles.GetValueOrDefault(trouble) > 0;
     }
 
     [Fact]

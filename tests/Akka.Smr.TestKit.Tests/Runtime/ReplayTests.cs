@@ -9,9 +9,11 @@ namespace Akka.Smr.TestKit.Tests.Runtime;
 /// </summary>
 public class ReplayTests(ITestOutputHelper output)
 {
+    public static TheoryData<ulong> SeedsFrom(int first) =>
+        [.. Enumerable.Range(first, Soak.Seeds(regular: 1, soak: 2)).Select(seed => (ulong)seed)];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [MemberData(nameof(SeedsFrom), 1)]
     public void Five_nodes_in_upheaval_replay_event_by_event(ulong seed)
     {
         var (one, other) = (Upheaval.Of(seed, keepsText: true), Upheaval.Of(seed, keepsText: true));
@@ -42,8 +44,7 @@ public class ReplayTests(ITestOutputHelper output)
     }
 
     [Theory]
-    [InlineData(11)]
-    [InlineData(12)]
+    [MemberData(nameof(SeedsFrom), 11)]
     public void Nothing_that_was_acknowledged_is_lost_in_the_upheaval(ulong seed)
     {
         foreach (var (acknowledged, stored) in Upheaval.Of(seed).Ledgers)

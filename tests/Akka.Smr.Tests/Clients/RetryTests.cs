@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>When a request is sent again, where, and what it is told when time is over.</summary>
+[Trait("Category", "Slow")]
 public sealed class RetryTests : ProxyTest
 {
     private readonly FakeReplica _n1;

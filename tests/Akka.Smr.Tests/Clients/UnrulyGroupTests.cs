@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Many requests through a group in which everything goes wrong: each is answered once, and truly.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnrulyGroupTests : ProxyTest
 {
     [Theory]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>A real database, and what can be missing from one that calls itself sound.</summary>
+[Trait("Category", "Slow")]
 public sealed class SqliteTests : JournalTest
 {
     private const string Records = "persistence_id LIKE 'smr:bank:n1:%'";

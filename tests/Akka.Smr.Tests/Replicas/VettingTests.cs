@@ -12,6 +12,7 @@ namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>A command enters a leader's log when it can run it, and nobody else who can say so objects.</summary>
 [Hazard(65)]
+[Trait("Category", "Slow")]
 public sealed class VettingTests : PeeredTest
 {
     [Fact]

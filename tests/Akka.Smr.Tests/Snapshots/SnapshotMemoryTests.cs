@@ -17,6 +17,7 @@ namespace Akka.Smr.Tests.Snapshots;
 /// follower's: the whole way, at every point of which some pieces of it are under way.
 /// </summary>
 [Collection(HeapCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class SnapshotMemoryTests : SnapshotTest
 {
     private const int FrameBytes = 128_000;

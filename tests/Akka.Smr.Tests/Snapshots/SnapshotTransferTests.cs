@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Snapshots from one store to another.</summary>
+[Trait("Category", "Slow")]
 public sealed class SnapshotTransferTests : SnapshotTest
 {
     private readonly TestProbe _follower;

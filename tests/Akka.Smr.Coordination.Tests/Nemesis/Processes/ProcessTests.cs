@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
 /// <summary>The coordination service as three processes that are killed, stopped and started again.</summary>
+[Trait("Category", "Slow")]
 public sealed class ProcessTests
 {
     [Fact]
