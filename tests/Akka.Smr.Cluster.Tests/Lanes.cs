@@ -10,7 +10,7 @@ internal static class Lanes
     /// <summary>Processes under load, and tests that an unexpected election would fail.</summary>
     public const string Processes = "Processes";
 
-    /// <summary>Processes that are idle most of the time. These tests retry every request, so they tolerate the load of the others.</summary>
+    /// <summary>Processes that are idle most of the time, in tests that retry their requests and so tolerate other load.</summary>
     public const string IdleProcesses = "Idle processes";
 
     /// <summary>Actor systems inside the test host.</summary>

@@ -7,8 +7,8 @@ namespace Akka.Smr.Cluster.Tests;
 internal static class Patience
 {
     /// <summary>
-    /// The timeout of every wait. A node that restarts on SQLite needs five seconds of processor time, mostly to compile code, and on a busy
-    /// machine it may get less than a tenth of a core.
+    /// The timeout of every wait. A node that restarts on SQLite needs five seconds of processor time, mostly to compile code, and on a
+    /// busy machine it may get less than a tenth of a core.
     /// </summary>
     public static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 

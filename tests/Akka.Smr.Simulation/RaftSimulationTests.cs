@@ -36,6 +36,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         var failed = new ConcurrentBag<RunReport>();
         var steps = 0L;
         var leastDone = 100;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount };
         Play(0, count);
 
         // A regular run goes on until it has covered every situation.
@@ -52,7 +53,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         if (needsCoverage)
             Assert.Empty(coverage.Missing());
 
-        void Play(int begin, int end) => Parallel.For(begin, end, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
+        void Play(int begin, int end) => Parallel.For(begin, end, options, (i, loop) =>
         {
             var report = SimulationRun.Of((ulong)(from + i));
             Interlocked.Add(ref steps, report.Steps);

@@ -80,7 +80,8 @@ internal sealed class UpgradeNode(string folder, int[] ports, int number)
         await using (var held = await _node.Coordination.Lock("rounds").Acquire())
         {
             var previous = round == 1 ? KeyCondition.Missing("round") : KeyCondition.HasValue("round", $"{round - 1}");
-            var result = await Keys.Transact([held.StillHeld, previous], [KeyOperation.Put("round", $"{round}"), KeyOperation.Get("round")]);
+            var result = await Keys.Transact(
+                [held.StillHeld, previous], [KeyOperation.Put("round", $"{round}"), KeyOperation.Get("round")]);
             Expect("transaction", (true, $"{round}"), (result.Succeeded, result.Read.Single().Entries.Single().Text));
         }
 
@@ -131,7 +132,7 @@ internal sealed class UpgradeNode(string folder, int[] ports, int number)
         return $"{applied}";
     }
 
-    /// <summary>Applies a function to the till, the coordination group and the shards in service. Returns <c>GROUP=RESULT;...</c>.</summary>
+    /// <summary>Applies a function to the till, the coordination group and the active shards. Returns <c>GROUP=RESULT;...</c>.</summary>
     private async Task<string> EachGroup(Func<SmrClient, Task<string>> function)
     {
         var shards = (await _node.Region.Plan()).Value!.Slices.Distinct().Order().Select(shard => $"carts.{shard}");

@@ -76,11 +76,13 @@ internal sealed class StoreGroup : IAsyncDisposable
         }
         catch (FailException timeout)
         {
-            throw new XunitException(string.Join('\n', among.Select(node => $"{node.Name} {node.Process.Describe()}").Prepend(timeout.Message)));
+            var processes = among.Select(node => $"{node.Name} {node.Process.Describe()}");
+            throw new XunitException(string.Join('\n', processes.Prepend(timeout.Message)));
         }
 
         static bool HaveOneLeader(Status?[] all) =>
-            all.All(status => status is { Healthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
+            all.All(status => status is { Healthy: true, Leader: not null }
+                && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
             && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader);
     }
 

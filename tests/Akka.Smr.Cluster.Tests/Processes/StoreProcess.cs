@@ -75,7 +75,7 @@ internal sealed class StoreProcess : IAsyncDisposable
 
     /// <summary>Returns its processor time and its last output, which tell a stuck process from one that gets no processor.</summary>
     public string Describe() =>
-        $"{(HasEnded ? "has ended" : $"has used {_process.TotalProcessorTime} of processor time")}:\n{string.Join('\n', _said.TakeLast(20))}";
+        $"{(HasEnded ? "has ended" : $"has processor time {_process.TotalProcessorTime}")}:\n{string.Join('\n', _said.TakeLast(20))}";
 
     /// <summary>Kills it at once: SIGKILL.</summary>
     public async Task Kill()

@@ -17,7 +17,8 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
 
     private string[] Replies => [.. Process.Said.Where(line => line.StartsWith(ReplyPrefix, StringComparison.Ordinal))];
 
-    public void Start(FileInfo program) => _process = new StoreProcess(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
+    public void Start(FileInfo program) =>
+        _process = new StoreProcess(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
 
     /// <summary>Executes a command and returns its reply. The node checks the results itself, and ends if one is wrong.</summary>
     public async Task<string> Run(string command)
@@ -26,7 +27,7 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
         await Process.Say(command);
         await Patience.Until($"n{number} replies to \"{command}\"", () => Process.HasEnded || Replies.Length > before);
         if (Process.HasEnded)
-            Assert.Fail($"n{number} ended with {await Process.Ended(Patience.Long)} during \"{command}\":\n{string.Join('\n', Process.Said)}");
+            Assert.Fail($"n{number} exited with {await Process.Ended(Patience.Long)} in {command}:\n{string.Join('\n', Process.Said)}");
         return Replies[before][ReplyPrefix.Length..];
     }
 

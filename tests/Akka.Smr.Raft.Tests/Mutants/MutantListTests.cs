@@ -80,7 +80,8 @@ public sealed partial class MutantListTests
     {
         var folder = Path.Combine(Root, "tests", project);
         var names = Directory.EnumerateFiles(Path.Combine(Root, "tests", "Akka.Smr.Raft.Tests", "Scenarios"), "*.txt")
-            .Where(file => file.StartsWith(folder, StringComparison.Ordinal)).Select(file => Path.GetFileNameWithoutExtension(file)).ToList();
+            .Where(file => file.StartsWith(folder, StringComparison.Ordinal))
+            .Select(file => Path.GetFileNameWithoutExtension(file)).ToList();
         foreach (var file in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
         {
             var type = "";

@@ -39,7 +39,7 @@ public sealed class PluginTests(ITestOutputHelper output)
                 troubles[trouble] = troubles.GetValueOrDefault(trouble) + count;
         }
 
-        output.WriteLine($"{played} seeds, {done} operations done; {string.Join(", ", troubles.Select(pair => $"{pair.Key} {pair.Value}"))}");
+        output.WriteLine($"{played} seeds, {done} operations; {string.Join(", ", troubles.Select(pair => $"{pair.Key} {pair.Value}"))}");
         if (needsCoverage)
             Assert.DoesNotContain(AllTroubles, trouble => !IsCovered(trouble));
 
