@@ -12,20 +12,11 @@ internal sealed partial class GroupProxy
 {
     // Set while the own session is being opened.
     private PendingRequest? _opening;
-    private PayloadForm _form = PayloadForm.First;
-    private string? _leaderName;
-    private long _leaderTerm;
-    private TimeSpan _describeAgainAt;
-
-    // What the state machine handles was asked, and nobody has said so yet.
-    private bool _isAsking;
-    private TimeSpan _askWhoHasMovedAt;
-    private TimeSpan _restlessUntil;
 
     private void OnReplies(ReplyBatch batch)
     {
-        _leaderName = batch.LeaderName ?? _leaderName;
-        HearForm(batch.Form);
+        _routing.UpdateLeaderName(batch.LeaderName);
+        _description.UpdateForm(batch.Form);
         var now = Now;
 
         // What a flight's answers say about the replica is taken in once, after all of them.
@@ -58,7 +49,7 @@ internal sealed partial class GroupProxy
     private void Take(PendingRequest request, in Reply reply, ReplyBatch batch)
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
-            AskForDescription(Now);
+            _description.RefreshIfDue(Now);
         switch (ReplyRule.Judge(request, reply, batch, Decode, out var result))
         {
             case NextStep.Finish:
@@ -78,26 +69,19 @@ internal sealed partial class GroupProxy
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
-    /// <summary>What all members read once, they read for ever; a replica that has just started may not know it yet.</summary>
-    private void HearForm(PayloadForm form)
-    {
-        if (form > _form)
-            _form = form;
-    }
-
     private void OnServed(Flight flight, ReplyBatch batch, TimeSpan now)
     {
         flight.Lane.Served();
         if (flight.Lane == _commands)
         {
-            if (_finder.Confirm(flight.Target))
-                AskForDescription(now);
+            if (_routing.Finder.Confirm(flight.Target))
+                _description.RefreshIfDue(now);
             else
-                AskWhoHasMoved(flight.Target, now);
+                _routing.PollMembers(flight.Target, now);
         }
         else if (batch.Leader is { } leader)
         {
-            _finder.Hear(leader);
+            _routing.Finder.Hear(leader);
         }
     }
 
@@ -108,11 +92,11 @@ internal sealed partial class GroupProxy
         {
             case RefusalReason.NotLeader or RefusalReason.StorageStalled or RefusalReason.Halted:
                 var isShunned = ShunIfLocalQuery(flight, now + _settings.RetryInterval);
-                if (!_finder.NotLeading(flight.Target, batch.Leader) || isShunned)
+                if (!_routing.Finder.NotLeading(flight.Target, batch.Leader) || isShunned)
                     lane.Pause(now, AtMost(batch.RetryAfter, _settings.RetryInterval), LongestSearch);
                 break;
             case RefusalReason.Transferring when batch.Leader is { } next && next != flight.Target:
-                if (!_finder.NotLeading(flight.Target, next))
+                if (!_routing.Finder.NotLeading(flight.Target, next))
                     lane.Pause(now, TimeSpan.Zero, LongestSearch);
                 break;
             default:
@@ -130,15 +114,12 @@ internal sealed partial class GroupProxy
     /// </summary>
     private void OnLeaderKnown(LeaderKnown news)
     {
-        if (news.Group != _settings.Name || news.Term <= _leaderTerm)
+        if (!_routing.OnLeaderKnown(news))
             return;
-        _leaderTerm = news.Term;
-        _leaderName = news.LeaderName ?? _leaderName;
-        _finder.Begun(news.Leader);
         foreach (var lane in _lanes)
         {
             lane.Resume();
-            SendAgain(lane, flight => flight.Target != news.Leader && (lane == _commands || flight.Target != _localAddress));
+            SendAgain(lane, flight => flight.Target != news.Leader && (lane == _commands || flight.Target != _routing.LocalAddress));
         }
     }
 
@@ -148,7 +129,7 @@ internal sealed partial class GroupProxy
     /// </summary>
     private bool ShunIfLocalQuery(Flight flight, TimeSpan until)
     {
-        if (flight.Lane == _commands || flight.Target != _localAddress)
+        if (flight.Lane == _commands || flight.Target != _routing.LocalAddress)
             return false;
         flight.Lane.NearestShunnedUntil = until;
         while (flight.Lane == _atOnce && _atOnce.HasWork)
@@ -166,71 +147,22 @@ internal sealed partial class GroupProxy
     {
         if (description.Group != _settings.Name)
             return;
-        if (description.Addresses.Count > 0 || description.Leader is not null)
-            _finder.Learn(description.Addresses, description.Leader);
-        if (Sender.Equals(_localReplica))
-            AskNodes(description.Addresses);
-        AskWhoHasMovedLater(Now);
-        if (description.MaxPayloadBytes > 0)
-            _maxPayloadBytes = Math.Min(_settings.MaxCommandBytes, description.MaxPayloadBytes);
-
+        if (_routing.OnDescribed(description, Sender, Now))
+            _description.Refresh(Now);
         if (description.WindowCommands > 0)
-        {
-            _window = description.WindowCommands;
-            _session.Limit(_window);
-        }
-
-        HearForm(description.Form);
-
-        // A replica whose state machine has not started knows no more than where everybody is.
-        if (description.Handled.Count == 0)
+            _session.Limit(description.WindowCommands);
+        if (!_description.Update(description))
         {
             foreach (var request in _undescribed)
                 request.Fault = description.Fault;
             return;
         }
 
-        _isAsking = false;
-        if (_classifier is null || !_classifier.Handled.SequenceEqual(description.Handled))
-            _classifier = new TypeClassifier(description.Handled);
         while (_undescribed.TryDequeue(out var request))
         {
             if (!request.IsAnswered)
                 Prepare(request);
         }
-    }
-
-    /// <summary>Asks everybody, for it is asked seldom and the first answer is as good as any.</summary>
-    private void AskForDescription(TimeSpan now)
-    {
-        if (now < _describeAgainAt)
-            return;
-        _isAsking = true;
-        _describeAgainAt = now + (_classifier is null ? _describing.Next() : _settings.RetryInterval);
-        var question = new DescribeGroup(_settings.Name);
-        foreach (var address in _finder.Candidates)
-            _replicas.At(address)?.Tell(question, Self);
-    }
-
-    /// <summary>
-    /// While the same one leads, all others may move to new addresses, one after the other. Who hears of it only when the leader is gone
-    /// knows nobody any more.
-    /// </summary>
-    private void AskWhoHasMoved(string leader, TimeSpan now)
-    {
-        if (_localReplica is not null || now < _askWhoHasMovedAt)
-            return;
-        AskWhoHasMovedLater(now);
-        _replicas.At(leader)?.Tell(new DescribeGroup(_settings.Name), Self);
-    }
-
-    private void AskWhoHasMovedLater(TimeSpan now) => _askWhoHasMovedAt = now + (_settings.RetryInterval * (now < _restlessUntil ? 1 : 8));
-
-    /// <summary>A node is gone that may come back elsewhere, and others may follow it.</summary>
-    private void MembersMayMove(TimeSpan now)
-    {
-        _askWhoHasMovedAt = now;
-        _restlessUntil = now + TimeSpan.FromMinutes(1);
     }
 
     private void OpenSession(TimeSpan now)
@@ -251,12 +183,12 @@ internal sealed partial class GroupProxy
 
         // The group has said no, and says no to all who wait for it.
         foreach (var request in _commands.TakeUnnumbered())
-            Finish(request, result.IsDone ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session without a number.", _leaderName) : result);
+            Finish(request, result.IsDone ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session without a number.", _routing.LeaderName) : result);
     }
 
     private void CloseSession()
     {
-        if (!_session.IsOpen || _finder.Target is not { } target || _replicas.At(target) is not { } replica)
+        if (!_session.IsOpen || _routing.Finder.Target is not { } target || _routing.Replicas.At(target) is not { } replica)
             return;
         var id = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(id, _session.Id);

@@ -1,4 +1,3 @@
-
 namespace Akka.Smr.Clients;
 
 /// <content>Requests that are sent again, elsewhere, because nothing is heard from where they went. Sessions keep commands from being done twice.</content>
@@ -13,7 +12,7 @@ internal sealed partial class GroupProxy
                 continue;
             lane.Silent();
             ShunIfLocalQuery(flight, now + (2 * _settings.RetryInterval));
-            _finder.Silent(flight.Target);
+            _routing.Finder.Silent(flight.Target);
             SendAgain(flight);
         }
     }
@@ -24,26 +23,16 @@ internal sealed partial class GroupProxy
     /// </summary>
     private void ConnectionLost(string node)
     {
-        if (node == _localAddress)
+        if (node == _routing.LocalAddress)
             return;
-        if (_finder.Candidates.Contains(node))
-            MembersMayMove(Now);
+        _routing.OnConnectionLost(node, Now);
         foreach (var lane in _lanes)
             SendAgain(lane, flight => flight.Target == node);
-        if (node != _finder.Target)
+        if (node != _routing.Finder.Target)
             return;
-        _finder.Silent(node);
+        _routing.Finder.Silent(node);
         foreach (var lane in _lanes)
             lane.Resume();
-    }
-
-    /// <summary>Where an operator's call begins. Where the leader is known, anybody else could only name it.</summary>
-    private IReadOnlyList<string> AddressesFor(AdministrationRequest request)
-    {
-        if (request.At is { } only)
-            return [only];
-        var usual = _localAddress is null ? _finder.Candidates : [_localAddress];
-        return request.IsForLeader && _finder is { IsConfirmed: true, Target: { } leader } ? [leader, .. usual] : usual;
     }
 
     private void SendAgain(Lane lane, Predicate<Flight> which)

@@ -18,14 +18,14 @@ internal sealed partial class GroupProxy
         Expire(now);
         foreach (var lane in _lanes)
             GiveUpSilent(lane, now);
-        if (_undescribed.Count > 0 || (_classifier is null && _pending.Count > 0))
-            AskForDescription(now);
+        if (_undescribed.Count > 0 || (_description.Classifier is null && _pending.Count > 0))
+            _description.RefreshIfDue(now);
         if (_commands.NeedsSession && _opening is null)
             OpenSession(now);
         foreach (var lane in _lanes)
             Send(lane, now);
         Arm(now);
-        LeaveOnceIdle();
+        _shutdown.ConfirmIfDrained(_pending.Count);
     }
 
     private void Expire(TimeSpan now)
@@ -37,7 +37,7 @@ internal sealed partial class GroupProxy
                 _opening = null;
             else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
                 request.Fault = _opening?.Fault ?? request.Fault;
-            Finish(request, ReplyRule.TimedOut(request, _finder.IsConfirmed, _leaderName, _settings.RetryInterval));
+            Finish(request, ReplyRule.TimedOut(request, _routing.Finder.IsConfirmed, _routing.LeaderName, _settings.RetryInterval));
         }
 
         while (_undescribed.TryPeek(out var waiting) && waiting.IsAnswered)
@@ -46,11 +46,12 @@ internal sealed partial class GroupProxy
 
     private void Send(Lane lane, TimeSpan now)
     {
-        while (now >= lane.PausedUntil && lane.HasWork && TargetOf(lane, now) is { } target && lane.Flights.Count < MaxFlights(target))
+        while (now >= lane.PausedUntil && lane.HasWork
+            && _routing.TargetOf(lane, now) is { } target && lane.Flights.Count < _routing.MaxFlights(target))
         {
-            if (_replicas.At(target) is not { } replica)
+            if (_routing.Replicas.At(target) is not { } replica)
             {
-                if (!_finder.NotLeading(target, hint: null))
+                if (!_routing.Finder.NotLeading(target, hint: null))
                     lane.Pause(now, TimeSpan.Zero);
                 continue;
             }
@@ -94,15 +95,9 @@ internal sealed partial class GroupProxy
     {
         if (request.Kind != RequestKind.Query)
             return _commands;
-        var isFirst = request is { Bound: not null, WasSent: false } && _localAddress is not null && Now >= _atOnce.NearestShunnedUntil;
+        var isFirst = request is { Bound: not null, WasSent: false } && _routing.LocalAddress is not null && Now >= _atOnce.NearestShunnedUntil;
         return isFirst ? _atOnce : _queries[(int)request.Consistency];
     }
-
-    private string? TargetOf(Lane lane, TimeSpan now) =>
-        lane != _commands && _localAddress is not null && now >= lane.NearestShunnedUntil ? _localAddress : _finder.Target;
-
-    // Whoever is not known to serve is asked with one batch.
-    private int MaxFlights(string target) => _finder.IsConfirmed || target == _localAddress ? _settings.MaxInflightBatches : 1;
 
     /// <summary>How long a batch may be without a word: longer each time, for a group that is slow is not helped by copies.</summary>
     private TimeSpan SilenceOf(Lane lane) => _settings.RetryInterval * (1 << Math.Min(lane.Silences, 3));
@@ -120,8 +115,8 @@ internal sealed partial class GroupProxy
                 due = Earlier(due, lane.PausedUntil);
         }
 
-        if (_classifier is null)
-            due = Earlier(due, _describeAgainAt);
+        if (_description.Classifier is null)
+            due = Earlier(due, _description.NextRefreshAt);
         if (_timers.IsTimerActive(Tick.Instance) && _tickDue <= due)
             return;
 

@@ -16,15 +16,17 @@ namespace Akka.Smr.Clients;
 /// sends again inside a session so that nothing is done twice, and answers every request exactly once, within
 /// <c>request-timeout</c>: with the reply, or with what is known.
 /// </summary>
+/// <remarks>
+/// The actor owns the requests and the session. <see cref="ProxyRouting"/> tracks replicas and leader, <see cref="GroupDescriptionCache"/>
+/// the handled types and limits, and <see cref="ProxyShutdown"/> the shutdown of the node.
+/// </remarks>
 internal sealed partial class GroupProxy : UntypedActor
 {
     private readonly SteadyTimers _timers = new(Context);
     private readonly GroupSettings _settings;
-    private readonly Func<string, IActorRef?> _resolve;
-    private IActorRef? _localReplica;
-    private string? _localAddress;
-    private ReplicaRefs _replicas;
-    private LeaderFinder _finder;
+    private readonly ProxyRouting _routing;
+    private readonly GroupDescriptionCache _description;
+    private readonly ProxyShutdown _shutdown;
     private readonly ProxySession _session;
     private readonly PendingTable _pending;
     private readonly FlightTable _flights = new();
@@ -34,20 +36,12 @@ internal sealed partial class GroupProxy : UntypedActor
     // Queries with a bound, for this node's replica to answer at once. No query that waits for a leader can hold them up.
     private readonly Lane _atOnce;
     private readonly Lane[] _lanes;
-    private readonly Backoff _describing;
 
     // Requests that came before anybody had said what the state machine handles, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
     private IActorRef? _news;
-    private TypeClassifier? _classifier;
-    private int _maxPayloadBytes;
-
-    // Of the sessions, as the group says; until it does, as the node's own settings do.
-    private int _window;
     private long _lastArrival;
-    private IActorRef? _leaver;
-    private bool _isLeaving;
 
     // In which the message in hand was sent; the default while nobody traces.
     private ActivityContext _callersSpan;
@@ -57,17 +51,15 @@ internal sealed partial class GroupProxy : UntypedActor
         _settings = settings;
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         chance ??= Chance.For(Context.System, $"proxy of {settings.Name}").Next;
-        _resolve = resolve ?? ReplicaRefs.In(Context.System, settings.Name);
-        (_localReplica, _localAddress, _replicas, _finder) = Find(localReplica, settings.Members.Select(member => member.Address));
-        _maxPayloadBytes = settings.MaxCommandBytes;
+        _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
+        _description = new GroupDescriptionCache(settings, _routing, NewBackoff());
+        _shutdown = new ProxyShutdown(settings, Self);
         _pending = new PendingTable(settings.MaxPendingRequests, settings.MaxPendingBytes);
-        _window = settings.Sessions.WindowCommands;
-        _session = new ProxySession(_window);
+        _session = new ProxySession(settings.Sessions.WindowCommands);
         _commands = new CommandLane(NewBackoff(), _session);
         _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Lane(NewBackoff(), consistency))];
         _atOnce = new Lane(NewBackoff(), ReadConsistency.Linearizable);
         _lanes = [_commands, .. _queries, _atOnce];
-        _describing = NewBackoff();
 
         Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, chance);
     }
@@ -84,8 +76,8 @@ internal sealed partial class GroupProxy : UntypedActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
-        _localReplica?.Tell(WatchLeaders.Instance, Self);
-        AskForDescription(Now);
+        _routing.SubscribeToLeaders();
+        _description.RefreshIfDue(Now);
     }
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -126,35 +118,35 @@ internal sealed partial class GroupProxy : UntypedActor
                 Turn();
                 break;
             case NodesKnown known:
-                OnNodesKnown(known);
+                if (_routing.OnNodesKnown(known))
+                    _description.Refresh(Now);
                 break;
             case MembersKnown known:
-                _finder.Learn(known.Addresses, leader: null);
+                _routing.Finder.Learn(known.Addresses, leader: null);
                 break;
             case ReplicaMoved moved:
-                OnReplicaMoved(moved);
+                _routing.OnReplicaMoved(moved);
+                _description.Refresh(Now);
                 Turn();
                 break;
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
                 break;
             case AdministrationRequest request:
-                Context.ActorBeside(AdministrationCall.Props(request, _settings, AddressesFor(request), _finder.Candidates, _replicas));
+                Context.ActorBeside(AdministrationCall.Props(
+                    request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
                 break;
             case PastRequest request:
-                Context.ActorBeside(PastCall.Props(request, _settings, _finder.Candidates, _replicas, _form));
+                Context.ActorBeside(PastCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.Form));
                 break;
             case NewsRequest request:
                 _news ??= Context.ActorBeside(NewsReader.Props(_settings));
-                _news.Tell(request with { Replicas = [.. _finder.Candidates.Select(address => (address, _replicas.At(address)))] });
-                break;
-            case PrepareToLeave when _settings.AnswersWhileLeaving:
-                Sender.Tell(ReadyToLeave.Instance, Self);
+                var replicas = _routing.Finder.Candidates.Select(address => (address, _routing.Replicas.At(address)));
+                _news.Tell(request with { Replicas = [.. replicas] });
                 break;
             case PrepareToLeave:
-                _isLeaving = true;
-                _leaver = Sender;
-                Turn();
+                if (_shutdown.Start(Sender))
+                    Turn();
                 break;
             case ISmrMessage or Status:
                 // Nothing that a user has sent; and a refusal is never answered by a refusal.
@@ -183,7 +175,7 @@ internal sealed partial class GroupProxy : UntypedActor
         var request = Unwrap(message, intent, caller);
         if (request.Message is null)
             Refuse(caller, SmrRejection.NotHandled, "There is no message in it.");
-        else if (_isLeaving)
+        else if (_shutdown.HasStarted)
             Refuse(caller, SmrRejection.NodeLeaving, "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
         else if (_pending.IsFull)
             Refuse(caller, SmrRejection.Overloaded, $"{_settings.MaxPendingRequests} requests wait already; see max-pending-requests.", _settings.RetryInterval);
@@ -193,21 +185,12 @@ internal sealed partial class GroupProxy : UntypedActor
             Add(request);
     }
 
-    /// <summary>Those who came before the node began to leave are answered while it waits.</summary>
-    private void LeaveOnceIdle()
-    {
-        if (_leaver is null || _pending.Count > 0)
-            return;
-        _leaver.Tell(ReadyToLeave.Instance, Self);
-        _leaver = null;
-    }
-
     private void Add(PendingRequest request)
     {
         request.Activity = SmrTracing.StartRequest(_settings.Name, request.Intent == Handling.Query, _callersSpan);
         _pending.Add(request);
         _metrics.Pending = _pending.Count;
-        if (_classifier is null)
+        if (_description.Classifier is null)
             _undescribed.Enqueue(request);
         else
             Prepare(request);
@@ -261,12 +244,12 @@ internal sealed partial class GroupProxy : UntypedActor
         var message = request.Message!;
         var addressed = message as IAddressed;
         var type = (addressed?.Message ?? message).GetType();
-        var handling = _classifier!.Classify(type);
+        var handling = _description.Classifier!.Classify(type);
         if (handling == Handling.None)
         {
             // The state machine may have learned something since: it is asked, though not for each of very many.
-            AskForDescription(Now);
-            if (_isAsking)
+            _description.RefreshIfDue(Now);
+            if (_description.IsRefreshing)
             {
                 _undescribed.Enqueue(request);
                 return;
@@ -295,7 +278,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private bool TryEncode(PendingRequest request, object message, Type type)
     {
         // Every version that has parts of state machines reads the second form, whether the log shows it or not.
-        var form = request.Message is IAddressed ? PayloadForm.Second : _form;
+        var form = request.Message is IAddressed ? PayloadForm.Second : _description.Form;
         byte[] bytes;
         try
         {
@@ -308,16 +291,16 @@ internal sealed partial class GroupProxy : UntypedActor
         }
 
         var length = bytes.Length - request.RoomForSession;
-        if (length > _maxPayloadBytes)
+        if (length > _description.MaxPayloadBytes)
         {
-            Reject(request, SmrRejection.TooLarge, $"{type} has {length} bytes; {_maxPayloadBytes} are the most, see max-command-bytes.");
+            Reject(request, SmrRejection.TooLarge, $"{type} has {length} bytes; {_description.MaxPayloadBytes} are the most, see max-command-bytes.");
             return false;
         }
 
         if (!_pending.TryWeigh(request, length))
         {
             Finish(request, Results.Rejected(
-                SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.", _leaderName, _settings.RetryInterval));
+                SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.", _routing.LeaderName, _settings.RetryInterval));
             return false;
         }
 
@@ -331,16 +314,17 @@ internal sealed partial class GroupProxy : UntypedActor
     /// </summary>
     private void WrapInCallersSession(PendingRequest request)
     {
-        var lowWater = Math.Max(0, request.Sequence - Math.Max(1, _window / 2));
+        var lowWater = Math.Max(0, request.Sequence - Math.Max(1, _description.SessionWindow / 2));
         request.Wrap(0, request.Sequence, lowWater);
     }
 
-    private void Reject(PendingRequest request, SmrRejection reason, string detail) => Finish(request, Results.Rejected(reason, detail, _leaderName));
+    private void Reject(PendingRequest request, SmrRejection reason, string detail) =>
+        Finish(request, Results.Rejected(reason, detail, _routing.LeaderName));
 
     private void Refuse(Caller? caller, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
         _metrics.Answered(isQuery: false, SmrOutcome.Rejected, reason, TimeSpan.Zero);
-        caller?.Answer(Results.Rejected(reason, detail, _leaderName, retryAfter));
+        caller?.Answer(Results.Rejected(reason, detail, _routing.LeaderName, retryAfter));
     }
 
     /// <summary>Tells the outcome, once, and lets go of everything that belongs to the request.</summary>

@@ -1,0 +1,71 @@
+using Akka.Smr.Protocol;
+using Akka.Smr.Serialization;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>
+/// A <see cref="GroupProxy"/>'s copy of the group's description: the handled message types, the payload format and the limits. The node's
+/// own settings apply until the group has answered.
+/// </summary>
+/// <param name="settings">The group's settings on this node.</param>
+/// <param name="routing">The replicas to ask.</param>
+/// <param name="backoff">The delays between refreshes until the handled types are known.</param>
+internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting routing, Backoff backoff)
+{
+    /// <summary>Distinguishes commands from queries; null until a replica has reported the handled types.</summary>
+    public TypeClassifier? Classifier { get; private set; }
+
+    /// <summary>The newest payload format that all members read.</summary>
+    public PayloadForm Form { get; private set; } = PayloadForm.First;
+
+    /// <summary>The number of commands in a session's window.</summary>
+    public int SessionWindow { get; private set; } = settings.Sessions.WindowCommands;
+
+    /// <summary>The maximum size of a serialized message.</summary>
+    public int MaxPayloadBytes { get; private set; } = settings.MaxCommandBytes;
+
+    /// <summary>Whether a refresh was sent and no replica has reported the handled types since.</summary>
+    public bool IsRefreshing { get; private set; }
+
+    /// <summary>The earliest time of the next <see cref="RefreshIfDue"/>.</summary>
+    public TimeSpan NextRefreshAt { get; private set; }
+
+    /// <summary>Refreshes the description, unless the last refresh is too recent.</summary>
+    public void RefreshIfDue(TimeSpan now)
+    {
+        if (now >= NextRefreshAt)
+            Refresh(now);
+    }
+
+    /// <summary>Asks all replicas for the description. Refreshes are rare, and the first answer is as good as any.</summary>
+    public void Refresh(TimeSpan now)
+    {
+        IsRefreshing = true;
+        NextRefreshAt = now + (Classifier is null ? backoff.Next() : settings.RetryInterval);
+        routing.Broadcast(new DescribeGroup(settings.Name));
+    }
+
+    /// <summary>Applies a description. Returns false if it has no handled types, as when the state machine has not started.</summary>
+    public bool Update(GroupDescription description)
+    {
+        if (description.MaxPayloadBytes > 0)
+            MaxPayloadBytes = Math.Min(settings.MaxCommandBytes, description.MaxPayloadBytes);
+        if (description.WindowCommands > 0)
+            SessionWindow = description.WindowCommands;
+        UpdateForm(description.Form);
+        if (description.Handled.Count == 0)
+            return false;
+
+        IsRefreshing = false;
+        if (Classifier is null || !Classifier.Handled.SequenceEqual(description.Handled))
+            Classifier = new TypeClassifier(description.Handled);
+        return true;
+    }
+
+    /// <summary>Raises the payload format. It never falls, although a replica that has just started may report an older one.</summary>
+    public void UpdateForm(PayloadForm form)
+    {
+        if (form > Form)
+            Form = form;
+    }
+}

@@ -1,0 +1,161 @@
+using Akka.Actor;
+using Akka.Smr.Protocol;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>
+/// The routing state of a <see cref="GroupProxy"/>: the addresses of the group's replicas, the replica on this node, and the leader.
+/// </summary>
+internal sealed class ProxyRouting
+{
+    // After a node is lost, the member addresses are polled more often for this long.
+    private static readonly TimeSpan FastPollingPeriod = TimeSpan.FromMinutes(1);
+
+    private readonly GroupSettings _settings;
+    private readonly ExtendedActorSystem _system;
+    private readonly IActorRef _proxy;
+    private readonly Func<string, IActorRef?> _resolve;
+    private IActorRef? _localReplica;
+
+    // The nodes of the cluster, held back until the local replica has reported whether it is a member.
+    private IReadOnlyList<string>? _clusterNodes;
+    private long _leaderTerm;
+    private TimeSpan _pollMembersAt;
+    private TimeSpan _pollFastUntil;
+
+    public ProxyRouting(GroupSettings settings, IActorContext proxy, IActorRef? localReplica, Func<string, IActorRef?> resolve)
+    {
+        (_settings, _system, _proxy, _resolve) = (settings, (ExtendedActorSystem)proxy.System, proxy.Self, resolve);
+        (Replicas, Finder) = Locate(localReplica, settings.Members.Select(member => member.Address));
+    }
+
+    /// <summary>The address of this node if it has a replica, otherwise null.</summary>
+    public string? LocalAddress { get; private set; }
+
+    /// <summary>The refs of the replicas, by address.</summary>
+    public ReplicaRefs Replicas { get; private set; }
+
+    /// <summary>The search for the leader.</summary>
+    public LeaderFinder Finder { get; private set; }
+
+    /// <summary>The name of the last known leader, which rejections report.</summary>
+    public string? LeaderName { get; private set; }
+
+    /// <summary>Subscribes the proxy to leader changes at the local replica, if there is one.</summary>
+    public void SubscribeToLeaders() => _localReplica?.Tell(WatchLeaders.Instance, _proxy);
+
+    /// <summary>The address for the next batch of a lane. Queries go to the local replica unless it has just failed to serve one.</summary>
+    public string? TargetOf(Lane lane, TimeSpan now) =>
+        lane is not CommandLane && LocalAddress is not null && now >= lane.NearestShunnedUntil ? LocalAddress : Finder.Target;
+
+    /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
+    public int MaxFlights(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;
+
+    /// <summary>The addresses to try for an admin request. A known leader comes first for a request that others would only redirect.</summary>
+    public IReadOnlyList<string> AddressesFor(AdministrationRequest request)
+    {
+        if (request.At is { } only)
+            return [only];
+        var usual = LocalAddress is null ? Finder.Candidates : [LocalAddress];
+        return request.IsForLeader && Finder is { IsConfirmed: true, Target: { } leader } ? [leader, .. usual] : usual;
+    }
+
+    /// <summary>Sends a message to every known replica.</summary>
+    public void Broadcast(ISmrMessage message)
+    {
+        foreach (var address in Finder.Candidates)
+            Replicas.At(address)?.Tell(message, _proxy);
+    }
+
+    /// <summary>Records the leader's name, if a reply has one.</summary>
+    public void UpdateLeaderName(string? name) => LeaderName = name ?? LeaderName;
+
+    /// <summary>Routes to the leader of a later term. Returns false for an outdated notification or one about another group.</summary>
+    public bool OnLeaderKnown(LeaderKnown known)
+    {
+        if (known.Group != _settings.Name || known.Term <= _leaderTerm)
+            return false;
+        _leaderTerm = known.Term;
+        UpdateLeaderName(known.LeaderName);
+        Finder.Begun(known.Leader);
+        return true;
+    }
+
+    /// <summary>
+    /// Takes the cluster's nodes as candidates while no leader is confirmed. A member knows where its group is, and must not be led to
+    /// another group of the same name. The local replica may not be a member, so it is asked first.
+    /// </summary>
+    /// <returns>Whether candidates were added, which should be asked for a description at once.</returns>
+    public bool OnNodesKnown(NodesKnown known)
+    {
+        if (Finder.IsConfirmed)
+            return false;
+        _clusterNodes = known.Addresses;
+        if (_localReplica is null)
+            return AddClusterNodes(members: []);
+        _localReplica.Tell(new DescribeGroup(_settings.Name), _proxy);
+        return false;
+    }
+
+    /// <summary>Takes the addresses of the members and the leader from a description.</summary>
+    /// <returns>Whether cluster nodes were added as candidates, which should be asked for a description at once.</returns>
+    public bool OnDescribed(GroupDescription description, IActorRef sender, TimeSpan now)
+    {
+        if (description.Addresses.Count > 0 || description.Leader is not null)
+            Finder.Learn(description.Addresses, description.Leader);
+        SchedulePoll(now);
+        return sender.Equals(_localReplica) && AddClusterNodes(description.Addresses);
+    }
+
+    /// <summary>
+    /// Handles the start or stop of the local replica. Requests continue: a stopping replica answers what it was sent, or the proxy
+    /// retries it. All refs are resolved again, because a ref to this node may point to an actor that has stopped.
+    /// </summary>
+    public void OnReplicaMoved(ReplicaMoved moved)
+    {
+        var leader = Finder is { IsConfirmed: true, Target: { } target } ? target : null;
+        (Replicas, Finder) = Locate(moved.Replica, moved.Addresses);
+        if (leader is not null)
+            Finder.Hear(leader);
+        SubscribeToLeaders();
+    }
+
+    /// <summary>Polls more often after the loss of a member's node. It may return at another address, and others may follow.</summary>
+    public void OnConnectionLost(string node, TimeSpan now)
+    {
+        if (Finder.Candidates.Contains(node))
+            (_pollMembersAt, _pollFastUntil) = (now, now + FastPollingPeriod);
+    }
+
+    /// <summary>
+    /// Asks the leader for the member addresses if that is due. All other members can move while one leader stays. A proxy without a
+    /// local replica that did not poll would then know no valid address once that leader is lost.
+    /// </summary>
+    public void PollMembers(string leader, TimeSpan now)
+    {
+        if (_localReplica is not null || now < _pollMembersAt)
+            return;
+        SchedulePoll(now);
+        Replicas.At(leader)?.Tell(new DescribeGroup(_settings.Name), _proxy);
+    }
+
+    private void SchedulePoll(TimeSpan now) => _pollMembersAt = now + (_settings.RetryInterval * (now < _pollFastUntil ? 1 : 8));
+
+    private bool AddClusterNodes(IReadOnlyList<string> members)
+    {
+        if (_clusterNodes is not { } nodes)
+            return false;
+        _clusterNodes = null;
+        if (members.Contains(LocalAddress))
+            return false;
+        Finder.Learn(nodes, leader: null);
+        return true;
+    }
+
+    private (ReplicaRefs, LeaderFinder) Locate(IActorRef? localReplica, IEnumerable<string> addresses)
+    {
+        var own = localReplica is null ? null : _system.Provider.DefaultAddress.ToString();
+        (_localReplica, LocalAddress) = (localReplica, own);
+        return (new ReplicaRefs(address => address == own ? localReplica : _resolve(address)), new LeaderFinder(addresses, own));
+    }
+}

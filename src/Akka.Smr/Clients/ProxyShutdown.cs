@@ -1,0 +1,38 @@
+using Akka.Actor;
+using Akka.Smr.Replicas;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>
+/// The part of a <see cref="GroupProxy"/> in the shutdown of its node: it rejects new requests, and delays the shutdown until all pending
+/// requests are answered.
+/// </summary>
+internal sealed class ProxyShutdown(GroupSettings settings, IActorRef proxy)
+{
+    private IActorRef? _requester;
+
+    /// <summary>Whether the shutdown has started, so that new requests must be rejected.</summary>
+    public bool HasStarted { get; private set; }
+
+    /// <summary>Handles <see cref="PrepareToLeave"/>. Returns false if the proxy is set to keep serving; it then confirms at once.</summary>
+    public bool Start(IActorRef requester)
+    {
+        if (settings.AnswersWhileLeaving)
+        {
+            requester.Tell(ReadyToLeave.Instance, proxy);
+            return false;
+        }
+
+        (HasStarted, _requester) = (true, requester);
+        return true;
+    }
+
+    /// <summary>Confirms a requested shutdown, once, when no request is pending.</summary>
+    public void ConfirmIfDrained(int pendingRequests)
+    {
+        if (_requester is null || pendingRequests > 0)
+            return;
+        _requester.Tell(ReadyToLeave.Instance, proxy);
+        _requester = null;
+    }
+}
