@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Coordination;
+using Akka.Smr.Clients;
 
 namespace Akka.Smr.Coordination.Leases;
 
@@ -90,7 +91,7 @@ internal sealed class Holding(string lease, string owner, LeaseTimes times, ILea
         ILeaseSession? session = null;
         try
         {
-            for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+            for (var pause = FirstPause; ; pause = Backoff.Doubled(pause, 1, LongestPause))
             {
                 try
                 {

@@ -11,7 +11,7 @@ internal sealed class Backoff(TimeSpan first, TimeSpan most, Func<int, int> chan
     public TimeSpan Next(TimeSpan atMost)
     {
         var bound = atMost < most ? atMost : most;
-        var whole = Math.Min((long)Math.Max(1, first.TotalMilliseconds) << Math.Min(_doublings, 20), (long)Math.Max(1, bound.TotalMilliseconds));
+        var whole = Doubled((long)Math.Max(1, first.TotalMilliseconds), _doublings, (long)Math.Max(1, bound.TotalMilliseconds));
         if (_doublings < 20)
             _doublings++;
         var half = (int)Math.Min(int.MaxValue - 1, whole / 2);
@@ -19,4 +19,11 @@ internal sealed class Backoff(TimeSpan first, TimeSpan most, Func<int, int> chan
     }
 
     public void Reset() => _doublings = 0;
+
+    /// <summary>Returns a delay doubled 0 to 62 times, without jitter, and limited to <paramref name="max"/> if that is given.</summary>
+    public static TimeSpan Doubled(TimeSpan delay, int doublings, TimeSpan? max = null) =>
+        new(Doubled(delay.Ticks, doublings, max?.Ticks ?? long.MaxValue));
+
+    // Compares before it shifts, so that it cannot overflow.
+    private static long Doubled(long value, int doublings, long max) => value > max >> doublings ? max : value << doublings;
 }

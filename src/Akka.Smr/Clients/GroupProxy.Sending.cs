@@ -100,7 +100,7 @@ internal sealed partial class GroupProxy
     }
 
     /// <summary>How long a batch may be without a word: longer each time, for a group that is slow is not helped by copies.</summary>
-    private TimeSpan SilenceOf(Lane lane) => _settings.RetryInterval * (1 << Math.Min(lane.Silences, 3));
+    private TimeSpan SilenceOf(Lane lane) => Backoff.Doubled(_settings.RetryInterval, Math.Min(lane.Silences, 3));
 
     /// <summary>One timer, for whatever is due next, and none when nothing waits.</summary>
     private void Arm(TimeSpan now)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using Akka.Smr.Clients;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
@@ -159,7 +160,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private TimeSpan RestAfterFault()
     {
         _host.FaultsInARow = Math.Min(_host.FaultsInARow + 1, MaxFaultsInARow);
-        return _settings.JournalRestartInterval * (1 << (_host.FaultsInARow - 1));
+        return Backoff.Doubled(_settings.JournalRestartInterval, _host.FaultsInARow - 1);
     }
 
     private void BeingBorn(object message)

@@ -242,4 +242,14 @@ public sealed class RulesTests
     }
 
     private static HandledType Declared<T>(bool isQuery) => new(HandledType.NameOf(typeof(T)), isQuery);
+
+    [Theory]
+    [InlineData(10, 0, 50, 10)]
+    [InlineData(10, 2, 50, 40)]
+    [InlineData(25, 1, 51, 50)]
+    [InlineData(26, 1, 51, 51)]
+    [InlineData(60, 0, 50, 50)]
+    [InlineData(long.MaxValue / 2, 62, long.MaxValue, long.MaxValue)]
+    public void Doubled_delay_stops_at_the_maximum_without_overflow(long delay, int doublings, long max, long expected) =>
+        Assert.Equal(expected, Backoff.Doubled(new TimeSpan(delay), doublings, new TimeSpan(max)).Ticks);
 }

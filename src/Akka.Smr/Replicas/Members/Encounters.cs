@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Clients;
 
 namespace Akka.Smr.Replicas;
 
@@ -27,7 +28,7 @@ internal sealed class Encounters(TimeSpan firstPause, TimeSpan longestPause)
         foreach (var node in due)
         {
             node.AskAt = now + node.Pause;
-            node.Pause = Shorter(2 * node.Pause, longestPause);
+            node.Pause = Backoff.Doubled(node.Pause, 1, longestPause);
         }
 
         return due.ConvertAll(node => node.Address);
@@ -41,8 +42,6 @@ internal sealed class Encounters(TimeSpan firstPause, TimeSpan longestPause)
     }
 
     private Node? Find(Address address) => _nodes.Find(node => node.Address.Equals(address));
-
-    private static TimeSpan Shorter(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
     private sealed class Node(Address address)
     {
