@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Clients;
@@ -10,31 +9,24 @@ namespace Akka.Smr.Clients;
 /// again when nobody answers; a change is sent on only when a replica has said that it did not do it. So a change is not tried on
 /// others, who may be down: where a replica names no leader, as one does that waits to be added, all are asked whether they lead.
 /// </summary>
-internal sealed class AdministrationCall : UntypedActor
+internal sealed class AdministrationCall : ReplicaCall
 {
     private const int MaxHops = 4;
 
     // Catching a new member up may take a while.
     private static readonly TimeSpan PatienceWithChanges = TimeSpan.FromSeconds(60);
 
-    private readonly SteadyTimers _timers = new(Context);
     private readonly AdministrationRequest _request;
-    private readonly GroupSettings _settings;
-    private readonly IReadOnlyList<string> _addresses;
     private readonly IReadOnlyList<string> _mayLead;
     private readonly ReplicaRefs _replicas;
     private string? _asked;
-    private TimeSpan _tryUntil;
-    private int _next;
     private int _hops;
     private int _refusals;
-    private bool _isAnswered;
 
     public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas)
+        : base(request.Caller, settings, addresses)
     {
         _request = request;
-        _settings = settings;
-        _addresses = addresses;
         _mayLead = mayLead;
         _replicas = replicas;
     }
@@ -43,22 +35,17 @@ internal sealed class AdministrationCall : UntypedActor
     public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas) =>
         Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, mayLead, replicas));
 
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
-
     protected override void PreStart()
     {
-        if (_addresses.Count == 0)
+        if (Cursor.Count == 0)
         {
             Finish(Results.Rejected(SmrRejection.NoLeader, "The address of no replica is known."));
             return;
         }
 
-        _tryUntil = Now + _settings.RequestTimeout;
-        _timers.StartSingleTimer(End.Instance, End.Instance, _request.IsQuestion ? _settings.RequestTimeout : PatienceWithChanges);
+        StartDeadlines(_request.IsQuestion ? Settings.RequestTimeout : PatienceWithChanges);
         Begin();
     }
-
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -67,8 +54,8 @@ internal sealed class AdministrationCall : UntypedActor
             case Again:
                 Begin();
                 break;
-            case End:
-                Finish(OutOfTime("No replica answered in time."));
+            case TimedOut:
+                Finish(Unanswered("No replica answered in time."));
                 break;
             case StatusReport or DigestAnswer or LogDescription or BackupPart:
                 Finish(Results.Done(message, default));
@@ -85,12 +72,9 @@ internal sealed class AdministrationCall : UntypedActor
         }
     }
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        if (!_isAnswered)
-            Finish(OutOfTime("The proxy stopped before an answer came."));
-    }
+    protected override SmrResult<object?> Unanswered(string detail) => _request.IsQuestion
+        ? Results.Rejected(SmrRejection.Unavailable, detail)
+        : Results.Unknown(UnknownReason.TimedOut, $"{detail} It may have been done, and may yet be. Look at the group's status: its members, and who leads, say whether it was.");
 
     private void Begin()
     {
@@ -100,7 +84,7 @@ internal sealed class AdministrationCall : UntypedActor
         AskNext();
     }
 
-    private void BeginAgainLater() => _timers.StartSingleTimer(Again.Instance, Again.Instance, _settings.RetryInterval);
+    private void BeginAgainLater() => Timers.StartSingleTimer(Again.Instance, Again.Instance, Settings.RetryInterval);
 
     private void OnDone(AdministrationDone done)
     {
@@ -108,11 +92,11 @@ internal sealed class AdministrationCall : UntypedActor
             Finish(Results.Done(true, default));
         else if (done.IsUnknown)
             Finish(Results.Unknown(UnknownReason.LeadershipLost, done.Error));
-        else if (_request.IsQuestion && ++_refusals < _addresses.Count)
+        else if (_request.IsQuestion && ++_refusals < Cursor.Count)
             AskNext();
         else if (done.Leader is { } leader && leader != _asked && _hops++ < MaxHops && _replicas.At(leader) is not null)
             Ask(leader);
-        else if (done.TryAgain && Now + _settings.RetryInterval < _tryUntil)
+        else if (done.TryAgain && RetryTimeLeft > Settings.RetryInterval)
             AwaitLeader(isNamed: done.Leader is not null);
         else
             Finish(Results.Rejected(RejectionOf(done), done.Error));
@@ -124,15 +108,15 @@ internal sealed class AdministrationCall : UntypedActor
         if (isNamed || !_request.IsForLeader)
             return;
         foreach (var address in _mayLead.Where(address => address != _asked))
-            _replicas.At(address)?.Tell(new DescribeGroup(_settings.Name), Self);
+            _replicas.At(address)?.Tell(new DescribeGroup(Settings.Name), Self);
     }
 
     /// <summary>Only the leader's own word counts, for others may name one that is gone; and only between two tries, when the change is with nobody.</summary>
     private void OnDescribed(GroupDescription description)
     {
-        if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path) || !_timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
+        if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path) || !Timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
             return;
-        _timers.Cancel(Again.Instance);
+        Timers.Cancel(Again.Instance);
         Ask(leader);
     }
 
@@ -143,30 +127,18 @@ internal sealed class AdministrationCall : UntypedActor
         _ => SmrRejection.Unavailable,
     };
 
-    private void AskNext() => Ask(_addresses[_next++ % _addresses.Count]);
+    private void AskNext()
+    {
+        // There is no pause between rounds.
+        if (!Cursor.MoveNext())
+            Cursor.MoveNext();
+        Ask(Cursor.Current);
+    }
 
     private void Ask(string address)
     {
         _asked = address;
         _replicas.At(address)?.Tell(_request.Message, Self);
-    }
-
-    private SmrResult<object?> OutOfTime(string detail) => _request.IsQuestion
-        ? Results.Rejected(SmrRejection.Unavailable, detail)
-        : Results.Unknown(UnknownReason.TimedOut, $"{detail} It may have been done, and may yet be. Look at the group's status: its members, and who leads, say whether it was.");
-
-    private void Finish(in SmrResult<object?> result)
-    {
-        if (_isAnswered)
-            return;
-        _isAnswered = true;
-        _request.Caller.Answer(result);
-        Context.Stop(Self);
-    }
-
-    private sealed record End : ILocalMessage
-    {
-        public static End Instance { get; } = new();
     }
 
     private sealed record Again : ILocalMessage

@@ -66,23 +66,23 @@ internal sealed class NewsReader(GroupSettings settings) : UntypedActor
 
     private void Begin(NewsRequest request)
     {
-        var reading = new Reading(++_lastNumber, request, Now + settings.RequestTimeout);
-        _readings.Add(reading.Number, reading);
-
         // A replica on this node stands first, and costs nothing to ask.
         var hasOwn = request.Replicas is [{ Replica: IActorRefScope { IsLocal: true } }, ..];
+        var first = 0;
         for (var i = 0; i < request.Replicas.Count && !hasOwn; i++)
         {
             if (request.Replicas[i].Address == _lastServed)
-                reading.Next = i;
+                first = i;
         }
 
+        var reading = new Reading(++_lastNumber, request, first, Now + settings.RequestTimeout);
+        _readings.Add(reading.Number, reading);
         AskNext(reading);
     }
 
     private void AskNext(Reading reading)
     {
-        var replicas = reading.Request.Replicas;
+        var replicas = reading.Replicas;
         if (replicas.Count == 0 || Now >= reading.GiveUpAt)
         {
             End(reading, Results.Rejected(SmrRejection.Unavailable, $"No replica of the group \"{settings.Name}\" can {reading.Request.Purpose} at the moment."));
@@ -90,17 +90,13 @@ internal sealed class NewsReader(GroupSettings settings) : UntypedActor
         }
 
         // When all have been asked there is a rest.
-        if (reading.Tries == replicas.Count)
+        if (!replicas.MoveNext())
         {
-            (reading.Tries, reading.Asked) = (0, null);
             _timers.StartSingleTimer(reading.Number, new Silence(reading.Number), settings.RetryInterval);
             return;
         }
 
-        reading.Tries++;
-        var (address, replica) = replicas[reading.Next++ % replicas.Count];
-        reading.Asked = address;
-        replica?.Tell(reading.Request.Ask(reading.Number, LongestWait), Self);
+        replicas.Current.Replica?.Tell(reading.Request.Ask(reading.Number, LongestWait), Self);
         _timers.StartSingleTimer(reading.Number, new Silence(reading.Number), LongestWait + settings.RetryInterval);
     }
 
@@ -123,7 +119,7 @@ internal sealed class NewsReader(GroupSettings settings) : UntypedActor
         reading.Request.Caller.Answer(result);
     }
 
-    private sealed class Reading(long number, NewsRequest request, TimeSpan giveUpAt)
+    private sealed class Reading(long number, NewsRequest request, int first, TimeSpan giveUpAt)
     {
         public long Number => number;
 
@@ -131,14 +127,10 @@ internal sealed class NewsReader(GroupSettings settings) : UntypedActor
 
         public TimeSpan GiveUpAt => giveUpAt;
 
-        /// <summary>Which replica is asked next.</summary>
-        public int Next { get; set; }
-
-        /// <summary>How many were asked since the last rest.</summary>
-        public int Tries { get; set; }
+        public ReplicaCursor<(string Address, IActorRef? Replica)> Replicas { get; } = new(request.Replicas, first);
 
         /// <summary>The address of the one whose answer is awaited.</summary>
-        public string? Asked { get; set; }
+        public string? Asked => Replicas.HasCurrent ? Replicas.Current.Address : null;
     }
 
     private sealed record Silence(long Number) : ILocalMessage;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Serialization;
@@ -17,36 +16,29 @@ internal sealed record PastRequest(object Message, StateAt At, Caller Caller) : 
 /// Carries one query on a past state from replica to replica, this node's first, until one has answered it. Some may go back further than
 /// others; who is busy, or has not come so far yet, is asked again within <c>request-timeout</c>.
 /// </summary>
-internal sealed class PastCall : UntypedActor
+internal sealed class PastCall : ReplicaCall
 {
-    private readonly SteadyTimers _timers = new(Context);
     private readonly PastRequest _request;
-    private readonly GroupSettings _settings;
-    private readonly IReadOnlyList<string> _addresses;
     private readonly ReplicaRefs _replicas;
     private readonly PayloadForm _form;
     private readonly PendingRequest _pending;
     private ReadOnlyMemory<byte> _query;
-    private TimeSpan _tryUntil;
     private long _attempt;
-    private int _next;
     private bool _isWorthAnotherRound;
     private long? _first;
     private SmrRejection _reason = SmrRejection.Unavailable;
     private string _fault = "";
-    private bool _isAnswered;
 
     public PastCall(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadForm form)
+        : base(request.Caller, settings, addresses)
     {
-        (_request, _settings, _addresses, _replicas, _form) = (request, settings, addresses, replicas, form);
+        (_request, _replicas, _form) = (request, replicas, form);
         _pending = new PendingRequest(0, TimeSpan.MaxValue, null, Handling.Query, request.Caller) { Kind = RequestKind.Query };
     }
 
     /// <summary>The call of a request; the first of the addresses is asked first.</summary>
     public static Props Props(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadForm form) =>
         Actor.Props.Create(() => new PastCall(request, settings, addresses, replicas, form));
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart()
     {
@@ -66,12 +58,9 @@ internal sealed class PastCall : UntypedActor
             return;
         }
 
-        _tryUntil = Now + _settings.RequestTimeout;
-        _timers.StartSingleTimer(End.Instance, End.Instance, PastQuery.Patience);
+        StartDeadlines(PastQuery.Patience);
         AskNext();
     }
-
-    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {
@@ -79,7 +68,7 @@ internal sealed class PastCall : UntypedActor
         {
             case ReplyBatch { Replies.Count: 0 }:
                 // It is being done, and may take a while.
-                _timers.Cancel(Next.Instance);
+                Timers.Cancel(Next.Instance);
                 break;
             case ReplyBatch batch when batch.Replies[0].Id == _attempt || batch.Replies[0].Kind is ReplyKind.Done or ReplyKind.Failed:
                 OnReply(batch.Replies[0], batch);
@@ -89,10 +78,10 @@ internal sealed class PastCall : UntypedActor
                 break;
             case Next:
                 // After a pause nobody has been asked; else somebody was, and is silent.
-                _isWorthAnotherRound |= _next > 0 && _first is null;
+                _isWorthAnotherRound |= Cursor.HasCurrent && _first is null;
                 AskNext();
                 break;
-            case End:
+            case TimedOut:
                 GiveUp();
                 break;
             default:
@@ -101,12 +90,7 @@ internal sealed class PastCall : UntypedActor
         }
     }
 
-    protected override void PostStop()
-    {
-        _timers.CancelAll();
-        if (!_isAnswered)
-            Finish(Results.Rejected(SmrRejection.Unavailable, "The proxy stopped before an answer came."));
-    }
+    protected override SmrResult<object?> Unanswered(string detail) => Results.Rejected(SmrRejection.Unavailable, detail);
 
     private void OnReply(in Reply reply, ReplyBatch batch)
     {
@@ -139,22 +123,21 @@ internal sealed class PastCall : UntypedActor
 
     private void AskNext()
     {
-        if (_next == _addresses.Count)
+        if (!Cursor.MoveNext())
         {
-            _next = 0;
-            if (!_isWorthAnotherRound || Now + _settings.RetryInterval > _tryUntil)
+            if (!_isWorthAnotherRound || RetryTimeLeft < Settings.RetryInterval)
             {
                 GiveUp();
                 return;
             }
 
             _isWorthAnotherRound = false;
-            _timers.StartSingleTimer(Next.Instance, Next.Instance, _settings.RetryInterval);
+            Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
             return;
         }
 
-        _replicas.At(_addresses[_next++])?.Tell(new PastQuery(new Request(++_attempt, default(EntryKind), _query), _request.At), Self);
-        _timers.StartSingleTimer(Next.Instance, Next.Instance, _settings.RetryInterval);
+        _replicas.At(Cursor.Current)?.Tell(new PastQuery(new Request(++_attempt, default(EntryKind), _query), _request.At), Self);
+        Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
     }
 
     private void GiveUp() => Finish(_first is { } first
@@ -163,22 +146,8 @@ internal sealed class PastCall : UntypedActor
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
-    private void Finish(in SmrResult<object?> result)
-    {
-        if (_isAnswered)
-            return;
-        _isAnswered = true;
-        _request.Caller.Answer(result);
-        Context.Stop(Self);
-    }
-
     private sealed record Next : ILocalMessage
     {
         public static Next Instance { get; } = new();
-    }
-
-    private sealed record End : ILocalMessage
-    {
-        public static End Instance { get; } = new();
     }
 }

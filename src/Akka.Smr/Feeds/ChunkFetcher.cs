@@ -17,11 +17,10 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
     private readonly IActorRef _self = context.Self;
     private readonly ArrayBufferWriter<byte> _events = new();
-    private IReadOnlyList<IActorRef> _replicas = [];
+    private ReplicaCursor<IActorRef> _replicas = new([]);
     private FeedChunk? _wanted;
     private long _question;
     private long _next;
-    private int _asked;
     private int _rounds;
 
     /// <summary>Fetches this one next; null for none.</summary>
@@ -38,7 +37,8 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     /// <summary>The others are known.</summary>
     public void Meet(IReadOnlyList<IActorRef> replicas)
     {
-        (_replicas, _asked) = (replicas, 0);
+        _replicas = new ReplicaCursor<IActorRef>(replicas);
+        _replicas.MoveNext();
         if (_wanted is not null)
             AskFromStart();
     }
@@ -76,7 +76,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     /// <summary>A rest is over, or nobody has answered.</summary>
     public void TimeIsUp()
     {
-        if (_asked < _replicas.Count)
+        if (_replicas.HasCurrent)
             AskNext();
         else
             Begin();
@@ -85,7 +85,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     private void Begin()
     {
         // Whoever is known already is asked at once.
-        if (_replicas.Count > 0 && _asked < _replicas.Count)
+        if (_replicas.HasCurrent)
             AskFromStart();
         else
             context.Parent.Tell(WhoElse.Instance, _self);
@@ -93,7 +93,9 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
     private void AskNext()
     {
-        _asked++;
+        // Only Meet starts a round, so that each round uses the current members.
+        if (_replicas.HasCurrent)
+            _replicas.MoveNext();
         AskFromStart();
     }
 
@@ -101,7 +103,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     {
         _events.ResetWrittenCount();
         _next = _wanted!.Value.First;
-        if (_asked < _replicas.Count)
+        if (_replicas.HasCurrent)
         {
             Ask();
             return;
@@ -116,7 +118,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
     private void Ask()
     {
-        _replicas[_asked].Tell(new ReadEvents(++_question, _next - 1, TimeSpan.Zero), _self);
+        _replicas.Current.Tell(new ReadEvents(++_question, _next - 1, TimeSpan.Zero), _self);
         WakeAfter(2 * settings.RetryInterval);
     }
 

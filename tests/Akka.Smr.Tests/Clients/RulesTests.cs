@@ -1,4 +1,5 @@
 using Akka.Smr.Clients;
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
@@ -252,4 +253,17 @@ public sealed class RulesTests
     [InlineData(long.MaxValue / 2, 62, long.MaxValue, long.MaxValue)]
     public void Doubled_delay_stops_at_the_maximum_without_overflow(long delay, int doublings, long max, long expected) =>
         Assert.Equal(expected, Backoff.Doubled(new TimeSpan(delay), doublings, new TimeSpan(max)).Ticks);
+
+    [Theory]
+    [InlineData("abc", 0, "abc-abc-")]
+    [InlineData("abc", 2, "cab-cab-")]
+    [InlineData("a", 0, "a-a-")]
+    [InlineData("", 0, "--")]
+    public void Cursor_visits_each_replica_once_per_round_and_reports_the_end_of_a_round(string replicas, int first, string expected)
+    {
+        var cursor = new ReplicaCursor<char>([.. replicas], first);
+
+        Assert.False(cursor.HasCurrent);
+        Assert.Equal(expected, string.Concat(expected.Select(_ => cursor.MoveNext() ? cursor.Current : '-')));
+    }
 }
