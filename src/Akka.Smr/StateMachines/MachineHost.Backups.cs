@@ -15,8 +15,6 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 internal sealed partial class MachineHost
 {
-    // What has come so far; null for a group that has its state.
-    private MemoryStream? _backup;
     private SessionOptions? _agreedSessions;
 
     /// <summary>The indexes that this group never has.</summary>
@@ -25,7 +23,7 @@ internal sealed partial class MachineHost
     /// <summary>A group that does not begin at the first index is to be filled from a backup.</summary>
     private void AwaitBackup(SnapshotMeta founding)
     {
-        _backup = founding.Id.Index > LogIndex.Zero ? new MemoryStream() : null;
+        _mode = founding.Id.Index > LogIndex.Zero ? new MachineMode.AwaitingBackup(new MemoryStream()) : new MachineMode.Running();
         _agreedSessions = founding.Configuration.Sessions;
         _lost = default;
         TellBackup(fault: null);
@@ -33,8 +31,8 @@ internal sealed partial class MachineHost
 
     private void TellBackup(string? fault)
     {
-        if (_backup is not null)
-            _replica.Tell(new BackupAwaited(_backup.Length, fault), _self);
+        if (_mode is MachineMode.AwaitingBackup awaiting)
+            _replica.Tell(new BackupAwaited(awaiting.Received.Length, fault), _self);
     }
 
     private Outcome TakePart(Entry entry)
@@ -47,7 +45,8 @@ internal sealed partial class MachineHost
         }
 
         // What comes twice is passed over: another leader may have begun where this one was.
-        if (!RestorePart.TryDecode(entry.Payload, out var part) || _backup is not { } backup || part.Offset != backup.Length)
+        if (!RestorePart.TryDecode(entry.Payload, out var part)
+            || _mode is not MachineMode.AwaitingBackup { Received: var backup } || part.Offset != backup.Length)
             return nothingToSay;
         backup.Write(part.Bytes.Span);
         if (!part.IsLast)
@@ -91,7 +90,7 @@ internal sealed partial class MachineHost
         _entries.Agenda.Feed.Load(_entries.Agenda.Feed.State.BeginAnew());
         _versions.Current.Commands.Forget();
         _entries.Agenda.Forget();
-        (_backup, _lost) = (null, new LostRange(last, entry.Index.Value));
+        (_mode, _lost) = (new MachineMode.Running(), new LostRange(last, entry.Index.Value));
         BeginRollbackLog(TakeBase(entry.Index));
         _log.Info("Group {0} is restored as of index {1} of its backup, and goes on at {2}.", _settings.Name, last, entry.Index);
         TellVersion();

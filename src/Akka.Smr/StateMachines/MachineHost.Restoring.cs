@@ -8,7 +8,6 @@ namespace Akka.Smr.StateMachines;
 internal sealed partial class MachineHost
 {
     private readonly Queue<object> _waiting = new();
-    private SnapshotRestorer? _restorer;
 
     // The batch whose last command threw, while the state that it is rolled back to is read.
     private Batch? _interrupted;
@@ -30,7 +29,6 @@ internal sealed partial class MachineHost
         _versions.Restore(1);
         _entries.Reset(new Position(founding.Id, founding.ClusterTimeTicks, 0), founding.Configuration.Sessions);
         BeginRollbackLog(_versions.Present?.BeginAnew(founding.Id.Index));
-        _restorer = null;
         AwaitBackup(founding);
         AnswerRestored();
     }
@@ -50,13 +48,14 @@ internal sealed partial class MachineHost
 
     private void BeginReading(SnapshotMeta snapshot, IActorRef store, bool isRollback)
     {
-        _restorer = new SnapshotRestorer(snapshot, store, _versions, _settings) { IsRollback = isRollback };
-        store.Tell(_restorer.Request, _self);
+        var restorer = new SnapshotRestorer(snapshot, store, _versions, _settings) { IsRollback = isRollback };
+        _mode = new MachineMode.Restoring(restorer);
+        store.Tell(restorer.Request, _self);
     }
 
     private void Take(SnapshotRead read)
     {
-        if (_restorer is not { } restorer || !restorer.IsExpected(read))
+        if (_mode is not MachineMode.Restoring { Restorer: var restorer } || !restorer.IsExpected(read))
             return;
         try
         {
@@ -76,7 +75,7 @@ internal sealed partial class MachineHost
             throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {thrown.Message}", thrown);
         }
 
-        _restorer = null;
+        _mode = new MachineMode.Running();
         if (restorer.IsRollback)
         {
             RunAgain();
@@ -85,7 +84,7 @@ internal sealed partial class MachineHost
         }
 
         _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.Agenda);
-        (_backup, _lost) = (null, restorer.Header.Lost);
+        _lost = restorer.Header.Lost;
         BeginRollbackLog(restorer.Checkpoint);
         if (restorer.Checkpoint is null)
         {
@@ -98,7 +97,7 @@ internal sealed partial class MachineHost
 
     private void Refuse(SnapshotUnreadable unreadable)
     {
-        if (_restorer is not { } restorer || restorer.Snapshot.Id != unreadable.Id)
+        if (_mode is not MachineMode.Restoring { Restorer: var restorer } || restorer.Snapshot.Id != unreadable.Id)
             return;
 
         // What a rollback misses may be only out of date: the next life reads what it can't do without.
@@ -124,7 +123,7 @@ internal sealed partial class MachineHost
             Continue(batch);
         }
 
-        while (_restorer is null && _waiting.TryDequeue(out var message))
+        while (_mode is not MachineMode.Restoring && _waiting.TryDequeue(out var message))
             Handle(message);
     }
 }

@@ -20,7 +20,7 @@ internal sealed partial class MachineHost
             return;
         }
 
-        if (_backup is not null)
+        if (_mode is MachineMode.AwaitingBackup)
         {
             Abandon(request.Store, request.Snapshot.Id, "The group is being filled from a backup.");
             return;
@@ -106,7 +106,7 @@ internal sealed partial class MachineHost
         _rollback.Advance(snapshot, taker.Store);
 
         // A rollback under way reads the older one, and what was to be run again upon that has just been forgotten.
-        if (_restorer is { IsRollback: true })
+        if (_mode is MachineMode.Restoring { Restorer.IsRollback: true })
             BeginReading(snapshot, taker.Store, isRollback: true);
     }
 }

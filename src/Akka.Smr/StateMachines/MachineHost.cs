@@ -11,7 +11,7 @@ namespace Akka.Smr.StateMachines;
 
 /// <summary>
 /// What stands between the replica and the user's handlers: takes the replica's messages in order, and answers them. While the
-/// state is being read from the store, whatever needs it waits.
+/// state is being read from the store, whatever needs it waits. See <see cref="MachineMode"/>.
 /// </summary>
 internal sealed partial class MachineHost
 {
@@ -22,7 +22,7 @@ internal sealed partial class MachineHost
     private readonly ILoggingAdapter _log;
     private readonly EntryRunner _entries;
     private (int Version, bool AwaitsBackup) _told;
-    private bool _isFailed;
+    private MachineMode _mode = new MachineMode.Running();
 
     public MachineHost(VersionLine versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
     {
@@ -40,18 +40,19 @@ internal sealed partial class MachineHost
     /// <summary>Tells the replica which version is in force, if it has not heard it, and by what its commands are read.</summary>
     public void TellVersion()
     {
-        var present = (_versions.InForce, _backup is not null);
+        var awaitsBackup = _mode is MachineMode.AwaitingBackup;
+        var present = (_versions.InForce, awaitsBackup);
         if (_told == present)
             return;
         _told = present;
-        var machine = _backup is null ? _versions.Present : null;
+        var machine = awaitsBackup ? null : _versions.Present;
         _replica.Tell(
             new MachineStarted(machine?.Definition.Handlers.Describe() ?? [])
             {
                 Reader = machine?.NewReader(),
                 Version = _versions.InForce,
                 Newest = _versions.Newest.Definition.Version,
-                AwaitsBackup = _backup is not null,
+                AwaitsBackup = awaitsBackup,
                 Lost = _lost,
             },
             _self);
@@ -62,7 +63,7 @@ internal sealed partial class MachineHost
     {
         if (message is not ILocalMessage)
             return false;
-        if (_isFailed)
+        if (_mode is MachineMode.Failed)
             return true;
 
         try
@@ -80,7 +81,7 @@ internal sealed partial class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeAgenda when _restorer is not null:
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeAgenda when _mode is MachineMode.Restoring:
                 // The replica bounds what it has under way, so this queue is as short as that.
                 _waiting.Enqueue(message);
                 return true;
@@ -170,7 +171,7 @@ internal sealed partial class MachineHost
     }
 
     private Outcome Answer(in PendingQuery query) =>
-        _backup is not null ? new Outcome(ReplyKind.Refused, _entries.Position.At, default) // It is as good as not there yet.
+        _mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default) // There is no state yet.
         : query.Refusal is { } refusal
             ? _entries.Recall(query.Payload) ?? CommandRunner.Said(ReplyKind.Invalid, EntryId.Zero, refusal)
             : _versions.Current.Commands.Query(query.Payload, _entries.Position);
@@ -209,10 +210,9 @@ internal sealed partial class MachineHost
     /// <summary>Nothing more is applied here. The replica stops, and starts another machine when what was missing is back.</summary>
     private void Fail(Exception cause)
     {
-        _isFailed = true;
+        _mode = new MachineMode.Failed();
         AbandonTaking("The state machine has failed.");
         _waiting.Clear();
-        _restorer = null;
         _interrupted = null;
         _replica.Tell(new MachineFailed(_entries.Position.At.Index.Next, cause) { BlamesCheckpoint = cause is UselessCheckpointException }, _self);
     }

@@ -1,0 +1,30 @@
+using Akka.Smr.Snapshots;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>The mode of a <see cref="MachineHost"/>, with the data that exists only in that mode.</summary>
+/// <remarks>
+/// A host starts <see cref="Running"/>. A snapshot to install leads from any mode but <see cref="Failed"/> to <see cref="Restoring"/>, or,
+/// if it is the empty snapshot of a new group, to <see cref="Running"/> or <see cref="AwaitingBackup"/>. A rollback that needs a stored
+/// snapshot also leads to <see cref="Restoring"/>. Both waiting modes end in <see cref="Running"/>.
+/// </remarks>
+internal abstract record MachineMode
+{
+    private MachineMode()
+    {
+    }
+
+    /// <summary>The state is complete. Entries are applied and queries are answered.</summary>
+    public sealed record Running : MachineMode;
+
+    /// <summary>A snapshot is being read from the store. Messages that need the state are queued.</summary>
+    /// <param name="Restorer">The reader of that snapshot.</param>
+    public sealed record Restoring(SnapshotRestorer Restorer) : MachineMode;
+
+    /// <summary>The state arrives through the log, in parts of a backup. Queries and snapshots are refused.</summary>
+    /// <param name="Received">The parts so far.</param>
+    public sealed record AwaitingBackup(MemoryStream Received) : MachineMode;
+
+    /// <summary>The state is unusable and all messages are ignored. This mode is final.</summary>
+    public sealed record Failed : MachineMode;
+}
