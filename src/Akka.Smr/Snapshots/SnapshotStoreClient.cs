@@ -7,8 +7,9 @@ using Akka.Smr.Serialization;
 namespace Akka.Smr.Snapshots;
 
 /// <summary>
-/// The one place that speaks to Akka.Persistence's snapshot store, by an entry that is public only in part. The store's answers do
-/// not all say what they answer, so each call is an actor of its own, a <see cref="SnapshotStoreCall"/>.
+/// A client of Akka.Persistence's snapshot store, whose protocol is only partly public. Not every reply of the store identifies its
+/// request, so each call is an actor of its own, a <see cref="SnapshotStoreCall"/>. The actors that keep high-water marks and the list of
+/// storage owners do not use this client: they send to the store directly.
 /// </summary>
 internal sealed class SnapshotStoreClient
 {
