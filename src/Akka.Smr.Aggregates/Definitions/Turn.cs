@@ -12,7 +12,7 @@ internal sealed class Turn(AggregateDefinition definition)
 {
     private static readonly ImmutableSortedSet<string> None = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    private MachineDefinition? _shard;
+    private StateMachineApi? _shard;
     private ApplyContext? _apply;
     private ReplicatedEffects? _effects;
     private string? _id;
@@ -30,7 +30,7 @@ internal sealed class Turn(AggregateDefinition definition)
     public Plans Plans { get; private set; }
 
     /// <summary>The shard that holds the aggregates begins to use their class.</summary>
-    public void Serve(MachineDefinition shard, ApplyContext apply, ReplicatedEffects effects) => (_shard, _apply, _effects) = (shard, apply, effects);
+    public void Serve(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) => (_shard, _apply, _effects) = (shard, apply, effects);
 
     /// <summary>It is an aggregate's turn.</summary>
     public void Begin(string id, Plans plans, bool isOfPast) => (_id, Plans, _isOfPast) = (id, plans, isOfPast);
@@ -46,14 +46,14 @@ internal sealed class Turn(AggregateDefinition definition)
         if (_isOfPast)
             return;
         var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
-        Shard.Agenda.StartTimer(TimerName(Id, key), timer, delay, interval);
+        Shard.StartTimer(TimerName(Id, key), timer, delay, interval);
         Plans = Plans with { Timers = (Plans.Timers ?? None).Add(key) };
     }
 
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return !_isOfPast && Shard.Agenda.IsTimerActive(TimerName(Id, key));
+        return !_isOfPast && Shard.IsTimerActive(TimerName(Id, key));
     }
 
     public void CancelTimer(string key)
@@ -61,7 +61,7 @@ internal sealed class Turn(AggregateDefinition definition)
         ArgumentException.ThrowIfNullOrEmpty(key);
         if (_isOfPast)
             return;
-        Shard.Agenda.CancelTimer(TimerName(Id, key));
+        Shard.CancelTimer(TimerName(Id, key));
         Plans = Plans.Without(key);
     }
 
@@ -70,7 +70,7 @@ internal sealed class Turn(AggregateDefinition definition)
         if (_isOfPast)
             return;
         foreach (var key in Plans.Timers ?? None)
-            Shard.Agenda.CancelTimer(TimerName(Id, key));
+            Shard.CancelTimer(TimerName(Id, key));
         Plans = Plans with { Timers = null };
     }
 
@@ -81,11 +81,11 @@ internal sealed class Turn(AggregateDefinition definition)
             throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType().Name}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (_isOfPast)
             return;
-        Shard.Agenda.Call(new AggregateCall(Id, message, Plans.Born));
+        Shard.StartEffect(new AggregateCall(Id, message, Plans.Born));
         Plans = Plans with { Calls = Plans.Calls + 1 };
     }
 
-    private MachineDefinition Shard => _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
+    private StateMachineApi Shard => _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
 
     // The length tells the id from the key, whatever is in them.
     private static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";

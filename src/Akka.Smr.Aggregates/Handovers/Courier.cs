@@ -93,8 +93,8 @@ internal sealed class Courier : UntypedActor
         var (shard, question) = _errand.Next;
 
         // A shard whose table of sessions is full is one that has to split.
-        object asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : new RepeatableCommand(question);
-        (shard == _what.From ? _giver : _taker).Tell(new ClientRequest(asked, Handling.None, new Listener(Self, question)), ActorRefs.NoSender);
+        object asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : ProxyApi.Idempotent(question);
+        (shard == _what.From ? _giver : _taker).Submit(asked, Handling.None, new Listener(Self, question));
     }
 
     private void Report(HandedOver outcome)

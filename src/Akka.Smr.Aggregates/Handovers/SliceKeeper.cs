@@ -18,14 +18,14 @@ namespace Akka.Smr.Aggregates.Handovers;
 /// for good, whether it has them. The giver lets go of them, or serves them again, on that word about that very leg and on nothing else. Any message may come
 /// twice, or years late.
 /// </remarks>
-internal sealed class SliceKeeper(MachineDefinition shard, ApplyContext apply, AggregateStore store, LifeCodec codec, ShardOptions options)
+internal sealed class SliceKeeper(StateMachineApi shard, ApplyContext apply, AggregateStore store, LifeCodec codec, ShardOptions options)
 {
     // The cargo that was read last, as one piece. It is this replica's own, and no part of the state.
     private (CargoPiece Whole, UInt128 Mark)? _packed;
 
     public Holdings Holdings { get; private set; } = Holdings.Untouched;
 
-    private SessionTable Sessions => shard.Runner!.Sessions;
+    private SessionTable Sessions => shard.Sessions;
 
     public void Restore(Holdings holdings) => (Holdings, _packed) = (holdings, null);
 
@@ -97,32 +97,32 @@ internal sealed class SliceKeeper(MachineDefinition shard, ApplyContext apply, A
     /// <summary>Takes slices out of service. An answer to one of their calls is not heard from now on: whoever serves them next calls again, under the same key.</summary>
     private void Halt(LegId id, int to, int[] slices)
     {
-        var (agenda, now) = (shard.Agenda, apply.ClusterTime.Ticks);
-        var timers = agenda.Timers.Where(timer => Goes(timer.Command)).ToList();
-        var calls = agenda.Calls.Where(call => Goes(call.Message)).ToList();
-        var prefix = CallKeys.PrefixOf(shard.Runner!.Group);
+        var now = apply.ClusterTime.Ticks;
+        var timers = shard.Timers.Where(timer => Goes(timer.Command)).ToList();
+        var calls = shard.Effects.Where(call => Goes(call.Message)).ToList();
+        var prefix = CallKeys.PrefixOf(shard.Group);
         var leg = new Leg(
             id,
             to,
             slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(PastOf(slice))),
             [.. timers.Select(timer => new HaltedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
-            [.. calls.Select(call => CarrierCodec.KeepKey(call.Message, CallKeys.Of(prefix, call.Origin)))]);
-        timers.ForEach(timer => agenda.CancelTimer(timer.Key));
-        calls.ForEach(call => agenda.Close(call.Origin));
+            [.. calls.Select(call => CarrierCodec.KeepKey(call.Message, CallKeys.Of(prefix, call.Id)))]);
+        timers.ForEach(timer => shard.CancelTimer(timer.Key));
+        calls.ForEach(call => shard.RemoveEffect(call.Id));
         Holdings = Holdings with { Leaving = leg, Come = Holdings.Come.RemoveRange(slices), Gone = GoneTo(0, leg) };
 
         bool Goes(ReadOnlyMemory<byte> carrier) => CarrierCodec.SliceOf(carrier) is { } slice && slices.Contains(slice);
 
-        SlicePast UntilNow(SlicePast past) => new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, agenda.Feed.State.Last)]);
+        SlicePast UntilNow(SlicePast past) => new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, shard.LastEvent)]);
     }
 
     /// <summary>Puts slices into service whose aggregates and sessions are here.</summary>
     private void Serve(Leg leg)
     {
         foreach (var timer in leg.Timers)
-            shard.Agenda.AddTimer(timer.Key, timer.Command, timer.LeftTicks, timer.IntervalTicks);
+            shard.ImportTimer(timer.Key, timer.Command, timer.LeftTicks, timer.IntervalTicks);
         foreach (var call in leg.Calls)
-            shard.Agenda.AddCall(call);
+            shard.ImportEffect(call);
         Holdings = Holdings with
         {
             Come = Holdings.Come.SetItems(leg.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),

@@ -89,7 +89,7 @@ internal sealed class Janitor(RegionGroups groups, RegionPlan plan, int shard) :
     {
         try
         {
-            Context.Watch(Context.ActorBeside(EraserActor.Props((ExtendedActorSystem)Context.System, groups.ForReplica(plan.Find(shard)!, plan))));
+            Context.Watch(Context.ActorBeside(Smr.Get(Context.System).EraserOf(groups.ForReplica(plan.Find(shard)!, plan))));
         }
         catch (Configuration.ConfigurationException refused)
         {

@@ -101,7 +101,7 @@ internal sealed class Mover(RegionGroups groups) : UntypedActor
     }
 
     private void Ask(ISmrMessage message, string? at) =>
-        _group.Tell(new AdministrationRequest(message, new Listener(Self, message)) { At = at }, ActorRefs.NoSender);
+        _group.SubmitAdmin(message, new Listener(Self, message), at);
 
     private void Fail(string why) => _asker.Tell(new Status.Failure(new InvalidOperationException(why)));
 }

@@ -27,13 +27,13 @@ internal sealed class PlanRequest(IActorRef keepers, object message, Handling ha
     private SmrResult<object?>? _unreadable;
 
     public static void Send(IActorRef keepers, object message, Handling handling, Caller asker) =>
-        keepers.Tell(new ClientRequest(message, handling, new PlanRequest(keepers, message, handling, asker)), ActorRefs.NoSender);
+        keepers.Submit(message, handling, new PlanRequest(keepers, message, handling, asker));
 
     public static Task<SmrResult<T>> Ask<T>(SmrClient keepers, object message, Handling handling, CancellationToken cancellationToken = default)
     {
-        var asker = keepers.NewCaller<T>(cancellationToken);
-        Send(keepers.Proxy, message, handling, asker);
-        return asker.Result;
+        var (proxy, asker, result) = keepers.NewCall<T>(cancellationToken);
+        Send(proxy, message, handling, asker);
+        return result;
     }
 
     /// <summary>Whether a request was done, and its reply could not be told.</summary>
@@ -70,7 +70,7 @@ internal sealed class PlanRequest(IActorRef keepers, object message, Handling ha
         // After a command the plan must show what it has done. A query keeps the consistency with which it was asked.
         var read = new ReadPlan(_bytes.Count, _pageBytes);
         object question = handling == Handling.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
-        keepers.Tell(new ClientRequest(question, Handling.Query, this), ActorRefs.NoSender);
+        keepers.Submit(question, Handling.Query, this);
     }
 
     private void Take(PlanPage page, in SmrResult<object?> result)

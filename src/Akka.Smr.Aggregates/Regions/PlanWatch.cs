@@ -46,7 +46,7 @@ internal sealed class PlanWatch
         if (!_hasAggregates)
             return;
         if (_mayKeep && !plan.IsFounded)
-            _keepers.Tell(new AdministrationRequest(GetStatus.Instance, new Listener(_region, GetStatus.Instance)) { At = _address }, ActorRefs.NoSender);
+            _keepers.SubmitAdmin(GetStatus.Instance, new Listener(_region, GetStatus.Instance), _address);
         else
             Enlist(plan, isKeeper: false);
     }

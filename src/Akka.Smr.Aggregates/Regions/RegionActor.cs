@@ -45,7 +45,7 @@ internal sealed class RegionActor : UntypedActor
     private RegionPlan Plan => _routes.Plan;
 
     /// <summary>Whoever has sent the message in hand; null for nobody.</summary>
-    private ActorCaller? Asker => Sender.IsNobody() || Sender.Equals(Context.System.DeadLetters) ? null : new ActorCaller(Sender, Self);
+    private Caller? Asker => ProxyApi.CallerFor(Sender, Context);
 
     /// <summary>The region of a node.</summary>
     /// <param name="settings">Complete and checked.</param>
@@ -67,10 +67,10 @@ internal sealed class RegionActor : UntypedActor
 
     protected override bool AroundReceive(Receive receive, object message)
     {
-        if (message is not TracedMessage traced)
+        if (!ProxyApi.TryUnwrapSpan(ref message, out var span))
             return !_timers.Admit(ref message) || base.AroundReceive(receive, message);
-        _span = traced.Caller;
-        var isHandled = AroundReceive(receive, traced.Message);
+        _span = span;
+        var isHandled = AroundReceive(receive, message);
         _span = default;
         return isHandled;
     }
@@ -156,7 +156,7 @@ internal sealed class RegionActor : UntypedActor
     {
         // Who only asks learns from no command of its own where the plan is kept by now.
         if (_lodgings is null && plan.IsFounded)
-            _keepers.Tell(new MembersKnown(plan.AddressesOf(0)), ActorRefs.NoSender);
+            _keepers.UpdateMembers(plan.AddressesOf(0));
         _lodgings?.Follow(Plan, plan);
         _routes.Follow(plan, Now);
         _scales?.Begin(plan, Now);

@@ -69,7 +69,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             : smr.StartProxy(groups.ForKeepers());
         var lodgings = actors is null ? null : new Lodgings(smr, settings, groups, actors);
         var props = RegionActor.Props(settings, new AddressReader(extractor), groups, keepers, lodgings);
-        var region = system.SystemActorOf(props.OnThreadsOf(settings.Group).WithMailbox(TracedMailbox.Id), $"smr-region-{settings.Name}");
+        var region = system.SystemActorOf(props.OnThreadsOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
         return new Running(region, asked, settings, isProxy);
     }
 

@@ -27,7 +27,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     public IActorRef Meet(int number, IReadOnlyList<string> addresses)
     {
         var group = Proxy(number, addresses);
-        group.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
+        group.UpdateMembers(addresses);
         return group;
     }
 

@@ -24,7 +24,7 @@ internal sealed class RollCall(int asked)
     {
         var roll = new RollCall(members.Count);
         foreach (var address in members)
-            group.Tell(new AdministrationRequest(GetStatus.Instance, new Listener(asker, roll)) { At = address }, ActorRefs.NoSender);
+            group.SubmitAdmin(GetStatus.Instance, new Listener(asker, roll), address);
         return roll;
     }
 

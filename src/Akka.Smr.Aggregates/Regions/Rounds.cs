@@ -51,10 +51,10 @@ internal sealed class Rounds(IActorRef region, string address, RegionSettings se
         return true;
     }
 
-    private void Tell(object command, Visit visit) => keepers.Tell(new ClientRequest(command, Handling.Command, new Listener(region, visit)), ActorRefs.NoSender);
+    private void Tell(object command, Visit visit) => keepers.Submit(command, Handling.Command, new Listener(region, visit));
 
     private void Ask(Visit visit, ISmrMessage message) =>
-        groups.Proxy(visit.Group, [address]).Tell(new AdministrationRequest(message, new Listener(region, visit)) { At = address }, ActorRefs.NoSender);
+        groups.Proxy(visit.Group, [address]).SubmitAdmin(message, new Listener(region, visit), address);
 
     /// <summary>A question to the replica of a group.</summary>
     private sealed record Visit(int Group, string Heir);

@@ -41,8 +41,7 @@ internal sealed class Routes(IActorRef region, SteadyTimers timers, RegionGroups
         if (route.Shard == 0 || route.IsSought)
             return false;
         route.UsedUntil = now + _settings.RequestTimeout;
-        var request = new ClientRequest(letter.Message, Handling.None, letter);
-        ShardOf(route.Shard).Tell(letter.Span == default ? request : new TracedMessage(request, letter.Span), ActorRefs.NoSender);
+        ShardOf(route.Shard).Submit(letter.Message, Handling.None, letter, letter.Span);
         return true;
     }
 
@@ -55,7 +54,7 @@ internal sealed class Routes(IActorRef region, SteadyTimers timers, RegionGroups
         {
             var addresses = plan.AddressesOf(number);
             if (!addresses.SequenceEqual(before.AddressesOf(number)))
-                shard.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
+                shard.UpdateMembers(addresses);
         }
 
         for (var slice = 0; slice < plan.Slices.Count; slice++)
@@ -88,7 +87,7 @@ internal sealed class Routes(IActorRef region, SteadyTimers timers, RegionGroups
     {
         ref var route = ref _routes[search.Slice];
         route.IsSought = true;
-        ShardOf(route.Shard).Tell(new ClientRequest(new WhereIs(search.Slice), Handling.Command, new Listener(region, search)), ActorRefs.NoSender);
+        ShardOf(route.Shard).Submit(new WhereIs(search.Slice), Handling.Command, new Listener(region, search));
     }
 
     private bool IsAheadOfPlan(int slice) => Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);

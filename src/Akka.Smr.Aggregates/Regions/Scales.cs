@@ -74,7 +74,7 @@ internal sealed class Scales(IActorRef region, RegionSettings settings, Func<int
     private void Ask(IActorRef group, object question, object about)
     {
         _unheard++;
-        group.Tell(new ClientRequest(question, Handling.None, new Listener(region, about)), ActorRefs.NoSender);
+        group.Submit(question, Handling.None, new Listener(region, about));
     }
 
     private sealed record Weighing(int Shard);

@@ -23,13 +23,13 @@ internal sealed partial class ShardActor
     // Before the aggregate's handlers: a proxy goes by the first type that fits, and an aggregate may handle any object.
     private void DeclareHandovers()
     {
-        Definition.Redirect = payload => CarrierCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null;
+        _api.DeclareRedirect(payload => CarrierCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
         DeclareOwn<Give>(_slices.Give);
         DeclareOwn<CargoPiece>(_slices.Take);
         DeclareOwn<RefuseLeg>(_slices.Refuse);
         DeclareOwn<WhereIs>(question => new Elsewhere(_slices.ShardOf(question.Slice)));
-        Definition.Add(new Handler<ReadCargo>(_slices.Read, isQuery: true));
-        Definition.Add(new Handler<WeighShard>(_ => Weigh(), isQuery: true));
+        _api.Declare(new Handler<ReadCargo>(_slices.Read, isQuery: true));
+        _api.Declare(new Handler<WeighShard>(_ => Weigh(), isQuery: true));
     }
 
     private Elsewhere? Redirect(int slice) => _slices.Serves(slice) ? null : new Elsewhere(_slices.ShardOf(slice));
@@ -45,7 +45,7 @@ internal sealed partial class ShardActor
 
     private ShardWeight Weigh()
     {
-        var sessions = Definition.Runner!.Sessions;
+        var sessions = _api.Sessions;
         var bytes = _store.Weigh() + sessions.ReplyBytes + ((long)sessions.Count * BytesOfSession);
         return new ShardWeight(Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands, Apply.ClusterTime);
     }

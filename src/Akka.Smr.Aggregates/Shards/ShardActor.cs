@@ -5,8 +5,6 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Histories;
-using Akka.Smr.Feeds;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -19,6 +17,7 @@ internal sealed partial class ShardActor : StateMachineBase
 {
     private const int LogEvery = 1000;
 
+    private readonly StateMachineApi _api;
     private readonly AggregateBase _aggregate;
     private readonly AggregateDefinition _definition;
     private readonly AggregateStore _store;
@@ -32,17 +31,18 @@ internal sealed partial class ShardActor : StateMachineBase
     }
 
     private ShardActor(AggregateBase aggregate, ShardOptions options, NextLife next)
-        : base(new MachineDefinition { Accept = next.Accept })
+        : base(next.Accept)
     {
         (_aggregate, _definition, _next) = (aggregate, aggregate.Definition, next);
-        Definition.Describe(aggregate.GetType());
-        aggregate.Turn.Serve(Definition, Apply, Effects);
+        _api = new StateMachineApi(this);
+        _api.DeclareVersionOf(aggregate.GetType());
+        aggregate.Turn.Serve(_api, Apply, Effects);
         var codec = new LifeCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
         Pitfalls = [.. Definitions.Pitfalls.Of(_definition, FirstStateReadBack(codec))];
         foreach (var pitfall in Pitfalls.Where(pitfall => options.WarnedOf.TryAdd(pitfall, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, pitfall);
         next.Store = _store = new AggregateStore(codec, options.MostAwake, WarnOfNotRested);
-        _slices = new SliceKeeper(Definition, Apply, _store, codec, options);
+        _slices = new SliceKeeper(_api, Apply, _store, codec, options);
         DeclareHandovers();
         DeclareHandlers();
         DeclareState(codec, options);
@@ -85,16 +85,16 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareHandlers()
     {
         var handlers = _definition.Handlers;
-        Definition.Add(new CarrierHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
-        Definition.Add(new CarrierHandler<AggregateQuery>(handlers, Answer, isQuery: true));
-        Definition.Add(new CarrierHandler<AggregateTimer>(handlers, GoOff, isQuery: false));
-        Definition.Add(new CarrierHandler<AggregateAnswer>(handlers, answer => TakeAnswer(answer.Id, answer.Born, answer.Message), isQuery: false));
-        Definition.Add(new Handler<EffectGivenUp>(GiveUp, isQuery: false));
-        DeclareOwn<FeedOrder>(order => Definition.Agenda.Do(order));
+        _api.Declare(new CarrierHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
+        _api.Declare(new CarrierHandler<AggregateQuery>(handlers, Answer, isQuery: true));
+        _api.Declare(new CarrierHandler<AggregateTimer>(handlers, GoOff, isQuery: false));
+        _api.Declare(new CarrierHandler<AggregateAnswer>(handlers, answer => TakeAnswer(answer.Id, answer.Born, answer.Message), isQuery: false));
+        _api.Declare(new Handler<EffectGivenUp>(GiveUp, isQuery: false));
+        _api.DeclareFeedCommands(_next.Clear);
     }
 
     /// <summary>A command to the shard itself. What a failed command has left of an aggregate's next life must not be accepted with it.</summary>
-    private void DeclareOwn<T>(Func<T, object?> run) => Definition.Add(new Handler<T>(
+    private void DeclareOwn<T>(Func<T, object?> run) => _api.Declare(new Handler<T>(
         command =>
         {
             _next.Clear();
@@ -104,22 +104,22 @@ internal sealed partial class ShardActor : StateMachineBase
 
     private void DeclareState(LifeCodec codec, ShardOptions options)
     {
-        Definition.Declare(new SnapshotInParts<IShardPart>(
+        _api.DeclareSnapshot<IShardPart>(
             () => Moved.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)),
             () =>
             {
                 _store.Clear();
                 _slices.Restore(Holdings.Untouched);
             },
-            part => Take(part, static life => life.ToArray())));
-        Definition.Declare(destination =>
+            part => Take(part, static life => life.ToArray()));
+        _api.DeclareDigest(destination =>
         {
             ShardParts.Digest(_store.View(), codec, _definition, destination);
             foreach (var holdings in Moved)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(holdings));
         });
         if (_definition.Upgrade is { } upgrade)
-            Definition.Declare(new DeclaredUpgrade(ShardMachine.Props(upgrade.Before, options), part => Take((IShardPart)part!, LifeCodec.AsOfVersionBefore)));
+            _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part => Take((IShardPart)part!, LifeCodec.AsOfVersionBefore));
     }
 
     private object? Run(string id, object message)

@@ -59,7 +59,7 @@ internal static class ShardParts
         {
             return codec.Upgrade(life);
         }
-        catch (Exception thrown) when (!OneSidedFailure.InHandler(thrown))
+        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
         {
             throw new InvalidOperationException($"The aggregate {id} can't be upgraded: {thrown.Message} Mend Upgrade, and start the nodes again: nothing is lost.", thrown);
         }

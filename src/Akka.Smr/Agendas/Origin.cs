@@ -1,8 +1,11 @@
+using Akka.Smr.Groups;
+
 namespace Akka.Smr.Agendas;
 
 /// <summary>Which command has asked for something, and as its how manieth: the same on every replica, and never used twice in a group.</summary>
 /// <param name="Index">Of the command's entry.</param>
 /// <param name="Ordinal">Counts what the command has asked for, from 1.</param>
+[ExtensionApi]
 internal readonly record struct Origin(long Index, int Ordinal) : IComparable<Origin>
 {
     public int CompareTo(Origin other) => Index != other.Index ? Index.CompareTo(other.Index) : Ordinal.CompareTo(other.Ordinal);

@@ -1,6 +1,9 @@
+using Akka.Smr.Groups;
+
 namespace Akka.Smr.Clients;
 
 /// <summary>Who waits for a request's outcome. It is told exactly once.</summary>
+[ExtensionApi]
 internal abstract class Caller
 {
     /// <summary>The type of the reply that it asked for; null if it takes whatever comes.</summary>

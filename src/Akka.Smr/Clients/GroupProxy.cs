@@ -153,7 +153,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 Unhandled(message);
                 break;
             default:
-                Accept(message, Handling.None, IsSomebody(Sender) ? new ActorCaller(Sender, Self) : null);
+                Accept(message, Handling.None, ProxyApi.CallerFor(Sender, Context));
                 break;
         }
     }
@@ -167,8 +167,6 @@ internal sealed partial class GroupProxy : UntypedActor
         CloseSession();
         _metrics.Dispose();
     }
-
-    private static bool IsSomebody(IActorRef sender) => !sender.IsNobody() && !sender.Equals(Context.System.DeadLetters);
 
     private void Accept(object message, Handling intent, Caller? caller)
     {

@@ -1,8 +1,10 @@
+using Akka.Smr.Groups;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Clients;
 
 /// <summary>The outcomes as values, before they are given their caller's type.</summary>
+[ExtensionApi]
 internal static class Results
 {
     public static SmrResult<object?> Done(object? value, EntryId at) =>

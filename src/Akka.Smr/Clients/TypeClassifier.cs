@@ -1,9 +1,11 @@
 using Akka.Smr.Feeds;
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Clients;
 
 /// <summary>What the state machine does with messages of a type.</summary>
+[ExtensionApi]
 internal enum Handling : byte
 {
     None = 0,

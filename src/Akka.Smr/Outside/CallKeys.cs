@@ -1,9 +1,11 @@
 using Akka.Smr.Agendas;
+using Akka.Smr.Groups;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Outside;
 
 /// <summary>How <see cref="StateMachines.EffectCall.Key"/> is made. Other systems keep these keys, so it never changes.</summary>
+[ExtensionApi]
 internal static class CallKeys
 {
     /// <summary>What all keys of a group begin with.</summary>

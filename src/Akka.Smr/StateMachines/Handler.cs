@@ -1,8 +1,10 @@
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.StateMachines;
 
 /// <summary>What a state machine does with messages of one type.</summary>
+[ExtensionApi]
 internal abstract class Handler(Type type, bool isQuery)
 {
     public Type Type { get; } = type;
@@ -25,6 +27,7 @@ internal abstract class Handler(Type type, bool isQuery)
 }
 
 /// <inheritdoc />
+[ExtensionApi]
 internal sealed class Handler<T>(Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
 {
     public override object? Run(object message) => run((T)message);

@@ -1,9 +1,11 @@
 using Akka.Smr.Feeds;
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.StateMachines;
 
 /// <summary>The handlers in the order of their declaration: the first whose type a message is an instance of decides.</summary>
+[ExtensionApi]
 internal sealed class HandlerTable
 {
     // Types can be constructed without end from the text of a hostile message, so the cache has a bound.

@@ -1,9 +1,12 @@
+using Akka.Smr.Groups;
+
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
 /// A command that carries another one to a part of the state machine. Whether all members can run it depends on what it carries: on the type, and on
 /// the serializer and manifest of the bytes.
 /// </summary>
+[ExtensionApi]
 internal interface ICarrier
 {
     /// <summary>What is carried.</summary>

@@ -1,3 +1,4 @@
+using Akka.Smr.Groups;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 
@@ -9,6 +10,7 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 /// <param name="serialization">The actor system's.</param>
 /// <param name="type">What the state machine's snapshot declares.</param>
+[ExtensionApi]
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
     /// <summary>Makes the bytes of an object.</summary>
@@ -62,6 +64,7 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
 }
 
 /// <summary>A part of a user's state stands there as bytes, and its serializer does not make the object of them again.</summary>
+[ExtensionApi]
 internal sealed class UnreadablePartException(Type type, string trouble, Exception? cause = null)
     : Exception($"{type} can't be read back from what its serializer wrote: {trouble.TrimEnd('.')}.", cause)
 {

@@ -22,6 +22,13 @@ public abstract partial class StateMachineBase : ActorBase
     private MachineHost? _host;
     private long _refused;
 
+    /// <summary>Creates a state machine that declares itself through <see cref="StateMachineApi"/> and is never rolled back.</summary>
+    /// <param name="accept">Applies the changes of the last command, which has succeeded. Handlers must not change the state.</param>
+    private protected StateMachineBase(Action accept)
+        : this(new MachineDefinition { Accept = accept })
+    {
+    }
+
     private protected StateMachineBase(MachineDefinition definition)
     {
         Definition = definition;

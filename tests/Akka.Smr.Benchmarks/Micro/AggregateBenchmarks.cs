@@ -41,7 +41,7 @@ public class AggregateBenchmarks
             _shard.Run(command);
 
         // A replica stores it.
-        _shard.Agenda.Feed.TakeNews();
+        _shard.Runner.Versions.Agenda.Feed.TakeNews();
     }
 
     private sealed record Count(int By);

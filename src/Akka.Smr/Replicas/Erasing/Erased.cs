@@ -1,7 +1,9 @@
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Replicas.Erasing;
 
 /// <summary>From an <see cref="EraserActor"/> to its parent, once.</summary>
 /// <param name="Failure">Why something may be left; null if nothing is.</param>
+[ExtensionApi]
 internal sealed record Erased(string? Failure) : ILocalMessage;

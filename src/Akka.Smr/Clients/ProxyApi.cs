@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Smr.Groups;
+using Akka.Smr.Protocol;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>
+/// Requests to a group's proxy that complete a <see cref="Caller"/> instead of replying to a sender, and support for actors that forward
+/// users' requests to proxies. Each caller is completed exactly once.
+/// </summary>
+[ExtensionApi]
+internal static class ProxyApi
+{
+    /// <summary>Submits a command or query.</summary>
+    /// <param name="proxy">The group's ref.</param>
+    /// <param name="message">The message, bare or in a wrapper such as <see cref="SmrCommand"/> or <see cref="SmrQuery"/>.</param>
+    /// <param name="intent">The expected kind of message, or <see cref="Handling.None"/> for either.</param>
+    /// <param name="caller">Receives the result.</param>
+    /// <param name="span">The parent of the request's span, if it is not the current activity.</param>
+    public static void Submit(this IActorRef proxy, object message, Handling intent, Caller caller, ActivityContext span = default)
+    {
+        var request = new ClientRequest(message, intent, caller);
+        proxy.Tell(span == default ? request : new TracedMessage(request, span), ActorRefs.NoSender);
+    }
+
+    /// <summary>Wraps an idempotent command so that it is submitted without a session, and runs even if the session table is full.</summary>
+    public static object Idempotent(object command) => new RepeatableCommand(command);
+
+    /// <summary>Submits an admin request to the replica at an address or, if that is null, to whichever replica can handle it.</summary>
+    public static void SubmitAdmin(this IActorRef proxy, ISmrMessage message, Caller caller, string? address) =>
+        proxy.Tell(new AdministrationRequest(message, caller) { At = address }, ActorRefs.NoSender);
+
+    /// <summary>Gives the proxy member addresses that are newer than its settings.</summary>
+    public static void UpdateMembers(this IActorRef proxy, IReadOnlyList<string> addresses) =>
+        proxy.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
+
+    /// <summary>Returns a caller that replies to an actor or an <c>Ask</c>; null if the message had no sender.</summary>
+    public static Caller? CallerFor(IActorRef sender, IActorContext context) =>
+        sender.IsNobody() || sender.Equals(context.System.DeadLetters) ? null : new ActorCaller(sender, context.Self);
+
+    /// <summary>Returns the client's proxy, and a caller with the task that it completes. The token only ends the wait.</summary>
+    public static (IActorRef Proxy, Caller Caller, Task<SmrResult<T>> Result) NewCall<T>(
+        this SmrClient client, CancellationToken cancellationToken)
+    {
+        var caller = client.NewCaller<T>(cancellationToken);
+        return (client.Proxy, caller, caller.Result);
+    }
+
+    /// <summary>Gives an actor the mailbox that records the sender's span. The actor must call <see cref="TryUnwrapSpan"/>.</summary>
+    public static Props WithSenderSpans(this Props props) => props.WithMailbox(TracedMailbox.Id);
+
+    /// <summary>Separates a message from its sender's span. Returns false, and leaves the message as it is, if it has none.</summary>
+    public static bool TryUnwrapSpan(ref object message, out ActivityContext span)
+    {
+        var traced = message as TracedMessage;
+        (message, span) = traced is null ? (message, default) : (traced.Message, traced.Caller);
+        return traced is not null;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Buffers;
+using Akka.Actor;
+using Akka.Smr.Agendas;
+using Akka.Smr.Feeds;
+using Akka.Smr.Groups;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Snapshots;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>
+/// The internals of a state machine, for one that hosts many entities and moves them between groups. Declarations belong in the state
+/// machine's constructor, and all other members in its handlers.
+/// </summary>
+[ExtensionApi]
+internal sealed class StateMachineApi(StateMachineBase machine)
+{
+    private readonly MachineDefinition _definition = machine.Definition;
+
+    /// <summary>The id of the group. Available once the state machine has started.</summary>
+    public GroupId Group => _definition.Runner!.Group;
+
+    /// <summary>The group's client sessions. Available once the state machine has started.</summary>
+    public SessionTable Sessions => _definition.Runner!.Sessions;
+
+    /// <summary>The sequence number of the last published event.</summary>
+    public long LastEvent => Agenda.Feed.State.Last;
+
+    /// <summary>The pending timers with their serialized commands, ordered by due time.</summary>
+    public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
+        Agenda.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));
+
+    /// <summary>The effects without a result, with their serialized messages, oldest first.</summary>
+    public IEnumerable<(Origin Id, ReadOnlyMemory<byte> Message)> Effects =>
+        Agenda.Calls.Select(static call => (call.Origin, call.Message));
+
+    // Not cached: the definition's agenda is replaced by the one that all versions of the state machine share.
+    private Agenda Agenda => _definition.Agenda;
+
+    /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
+    public static bool IsNonDeterministic(Exception thrown) => OneSidedFailure.InHandler(thrown);
+
+    /// <summary>Takes the state machine's version from the <see cref="StateMachineVersionAttribute"/> of another class.</summary>
+    public void DeclareVersionOf(Type type) => _definition.Describe(type);
+
+    /// <summary>Declares the handler of a command or query.</summary>
+    public void Declare(Handler handler) => _definition.Add(handler);
+
+    /// <summary>Declares the handler of the built-in commands that control the event feed.</summary>
+    /// <param name="before">Runs before each such command.</param>
+    public void DeclareFeedCommands(Action before) => Declare(new Handler<FeedOrder>(
+        order =>
+        {
+            before();
+            return Agenda.Do(order);
+        },
+        isQuery: false));
+
+    /// <summary>Declares a snapshot that consists of parts. A restore calls <paramref name="clear"/> first.</summary>
+    public void DeclareSnapshot<TPart>(Func<IEnumerable<TPart>> take, Action clear, Action<TPart> restore) =>
+        _definition.Declare(new SnapshotInParts<TPart>(take, clear, restore));
+
+    /// <summary>Declares how to write the state in a form that is the same on every replica.</summary>
+    public void DeclareDigest(Action<IBufferWriter<byte>> write) => _definition.Declare(write);
+
+    /// <summary>Declares the previous version of the state machine, and how to take over each part of its snapshot.</summary>
+    public void DeclareUpgrade(Props previous, Action<object?> take) => _definition.Declare(new DeclaredUpgrade(previous, take));
+
+    /// <inheritdoc cref="MachineDefinition.Redirect" />
+    public void DeclareRedirect(Func<ReadOnlyMemory<byte>, object?> redirect) => _definition.Redirect = redirect;
+
+    /// <summary>Starts or replaces a timer. An interval of zero means that it fires once.</summary>
+    public void StartTimer(string key, object command, TimeSpan delay, TimeSpan interval) =>
+        Agenda.StartTimer(key, command, delay, interval);
+
+    /// <summary>Starts a timer that was taken from <see cref="Timers"/>, possibly of another group.</summary>
+    public void ImportTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks) =>
+        Agenda.AddTimer(key, command, delayTicks, intervalTicks);
+
+    /// <summary>Whether a timer is pending.</summary>
+    public bool IsTimerActive(string key) => Agenda.IsTimerActive(key);
+
+    /// <summary>Cancels a timer if it is pending.</summary>
+    public void CancelTimer(string key) => Agenda.CancelTimer(key);
+
+    /// <summary>Starts an effect.</summary>
+    public void StartEffect(object message) => Agenda.Call(message);
+
+    /// <summary>Starts an effect that was taken from <see cref="Effects"/>, possibly of another group.</summary>
+    public void ImportEffect(ReadOnlyMemory<byte> message) => Agenda.AddCall(message);
+
+    /// <summary>Removes an effect, so that its result is ignored. This is not undone if the command fails.</summary>
+    public void RemoveEffect(Origin id) => Agenda.Close(id);
+}

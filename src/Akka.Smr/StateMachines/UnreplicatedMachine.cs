@@ -1,0 +1,95 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Agendas;
+using Akka.Smr.Feeds;
+using Akka.Smr.Groups;
+using Akka.Smr.Protocol;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Serialization;
+
+namespace Akka.Smr.StateMachines;
+
+/// <summary>
+/// Runs a state machine without a replica, on the caller's thread, with the same handlers and serialization as a replica. The caller
+/// supplies the log entries and the time. Each run returns either the reply or the reason why there is none.
+/// </summary>
+[ExtensionApi]
+internal sealed class UnreplicatedMachine
+{
+    private readonly Akka.Serialization.Serialization _serialization;
+    private long _lastTakenEvent;
+
+    /// <summary>Creates the state machine in all its versions. Call it inside an actor: Akka.NET constructs actors nowhere else.</summary>
+    public UnreplicatedMachine(Props machine, Akka.Serialization.Serialization serialization)
+    {
+        _serialization = serialization;
+        Versions = new VersionLine((StateMachineBase)machine.NewActor(), serialization, static older => older.NewActor());
+    }
+
+    /// <summary>The versions themselves, for tests that inspect internals.</summary>
+    public VersionLine Versions { get; }
+
+    /// <summary>The state machine of the active version.</summary>
+    public StateMachineBase Current => Versions.Current.Machine;
+
+    /// <summary>The newest version that it can run.</summary>
+    public int NewestVersion => Versions.Newest.Definition.Version;
+
+    /// <summary>The cluster time, in ticks, at which the first timer is due; null if there is no timer.</summary>
+    public long? NextTimerDue => Agenda.Describe().Due.Span is [var first, ..] ? first : null;
+
+    /// <summary>The messages of the effects without a result, oldest first.</summary>
+    public IEnumerable<object> PendingEffects => Agenda.Describe().Opened.Select(call => Decode(call.Message)!);
+
+    private Agenda Agenda => Versions.Agenda;
+
+    /// <summary>Activates a version without transferring the state.</summary>
+    public void Restore(int version) => Versions.Restore(version);
+
+    /// <summary>Upgrades the state to a later version and activates that.</summary>
+    public void Upgrade(int version) => Versions.Switch(version);
+
+    /// <summary>Runs the command in an entry.</summary>
+    public (object? Reply, string? WhyNot) RunCommand(Entry entry) =>
+        Decode(Versions.Current.Commands.Command(entry, entry.Payload, read: null));
+
+    /// <summary>Runs a query as of an entry and its times.</summary>
+    public (object? Reply, string? WhyNot) RunQuery(ReadOnlyMemory<byte> query, EntryId at, long clusterTimeTicks, long utcTicks) =>
+        Decode(Versions.Current.Commands.Query(query, new Position(at, clusterTimeTicks, utcTicks)));
+
+    /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
+    public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => Agenda.TakeDue(clusterTimeTicks)!.Command;
+
+    /// <summary>Removes the oldest effect without a result and returns its message; null if there is none.</summary>
+    public object? TakeEffect()
+    {
+        if (Agenda.Describe().Opened is not [var call, ..])
+            return null;
+        Agenda.Close(call.Origin);
+        return Decode(call.Message);
+    }
+
+    /// <summary>Returns the events that were published since the last call.</summary>
+    public List<object> TakeEvents()
+    {
+        var news = Agenda.Feed.TakeNews();
+        var events = new List<object>();
+        var sequence = news?.Closed is [{ Chunk.First: var first }, ..] ? first : Agenda.Feed.State.Open.First;
+        foreach (var chunk in (news?.Closed ?? []).Select(static filled => filled.Events).Append(Agenda.Feed.State.Open.Events))
+        {
+            for (var rest = chunk; EventBytes.TryRead(ref rest, out _, out var payload); sequence++)
+            {
+                if (sequence > _lastTakenEvent)
+                    events.Add(Decode(payload)!);
+            }
+        }
+
+        _lastTakenEvent = Agenda.Feed.State.Last;
+        return events;
+    }
+
+    private object? Decode(ReadOnlyMemory<byte> payload) => UserPayload.Decode(_serialization, payload);
+
+    private (object? Reply, string? WhyNot) Decode(in Outcome outcome) =>
+        outcome.Kind == ReplyKind.Done ? (Decode(outcome.Payload), null) : (null, Encoding.UTF8.GetString(outcome.Payload.Span));
+}

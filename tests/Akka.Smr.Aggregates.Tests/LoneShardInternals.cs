@@ -1,0 +1,18 @@
+using Akka.Smr.Agendas;
+using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Tests;
+
+/// <summary>The internals of Akka.Smr in a shard, which tests inspect but the package itself must not use.</summary>
+internal static class LoneShardInternals
+{
+    extension(LoneShard shard)
+    {
+        public VersionLine Versions => shard.Runner.Versions;
+
+        public MachineCopy Copy => shard.Versions.Current;
+
+        public Agenda Agenda => shard.Versions.Agenda;
+    }
+}
