@@ -128,7 +128,7 @@ public sealed class Smr : IExtension
     /// <summary>Tells this node's replica of a group where the members are now.</summary>
     internal void Relist(GroupSettings settings) => Running(settings.Name).Relist(settings.Members);
 
-    /// <summary>Returns the props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
+    /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
 
     internal void StartDeclaredGroups()

@@ -30,7 +30,8 @@ internal sealed class Turn(AggregateDefinition definition)
     public Plans Plans { get; private set; }
 
     /// <summary>The shard that holds the aggregates begins to use their class.</summary>
-    public void Serve(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) => (_shard, _apply, _effects) = (shard, apply, effects);
+    public void Serve(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) =>
+        (_shard, _apply, _effects) = (shard, apply, effects);
 
     /// <summary>It is an aggregate's turn.</summary>
     public void Begin(string id, Plans plans, bool isOfPast) => (_id, Plans, _isOfPast) = (id, plans, isOfPast);
@@ -85,7 +86,8 @@ internal sealed class Turn(AggregateDefinition definition)
         Plans = Plans with { Calls = Plans.Calls + 1 };
     }
 
-    private StateMachineApi Shard => _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
+    private StateMachineApi Shard =>
+        _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
 
     // The length tells the id from the key, whatever is in them.
     private static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";

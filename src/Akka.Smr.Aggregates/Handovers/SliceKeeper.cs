@@ -113,7 +113,8 @@ internal sealed class SliceKeeper(StateMachineApi shard, ApplyContext apply, Agg
 
         bool Goes(ReadOnlyMemory<byte> carrier) => CarrierCodec.SliceOf(carrier) is { } slice && slices.Contains(slice);
 
-        SlicePast UntilNow(SlicePast past) => new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, shard.LastEvent)]);
+        SlicePast UntilNow(SlicePast past) =>
+            new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, shard.LastEvent)]);
     }
 
     /// <summary>Puts slices into service whose aggregates and sessions are here.</summary>

@@ -114,7 +114,8 @@ internal sealed class AdministrationCall : ReplicaCall
     /// <summary>Only the leader's own word counts, for others may name one that is gone; and only between two tries, when the change is with nobody.</summary>
     private void OnDescribed(GroupDescription description)
     {
-        if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path) || !Timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
+        if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path)
+            || !Timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
             return;
         Timers.Cancel(Again.Instance);
         Ask(leader);

@@ -183,7 +183,11 @@ internal sealed partial class GroupProxy
 
         // The group has said no, and says no to all who wait for it.
         foreach (var request in _commands.TakeUnnumbered())
-            Finish(request, result.IsDone ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session without a number.", _routing.LeaderName) : result);
+        {
+            Finish(request, result.IsDone
+                ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session without a number.", _routing.LeaderName)
+                : result);
+        }
     }
 
     private void CloseSession()

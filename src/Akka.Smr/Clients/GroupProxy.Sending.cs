@@ -95,7 +95,8 @@ internal sealed partial class GroupProxy
     {
         if (request.Kind != RequestKind.Query)
             return _commands;
-        var isFirst = request is { Bound: not null, WasSent: false } && _routing.LocalAddress is not null && Now >= _atOnce.NearestShunnedUntil;
+        var isFirst = request is { Bound: not null, WasSent: false } && _routing.LocalAddress is not null
+            && Now >= _atOnce.NearestShunnedUntil;
         return isFirst ? _atOnce : _queries[(int)request.Consistency];
     }
 

@@ -291,14 +291,16 @@ internal sealed partial class GroupProxy : UntypedActor
         var length = bytes.Length - request.RoomForSession;
         if (length > _description.MaxPayloadBytes)
         {
-            Reject(request, SmrRejection.TooLarge, $"{type} has {length} bytes; {_description.MaxPayloadBytes} are the most, see max-command-bytes.");
+            Reject(request, SmrRejection.TooLarge,
+                $"{type} has {length} bytes; {_description.MaxPayloadBytes} are the most, see max-command-bytes.");
             return false;
         }
 
         if (!_pending.TryWeigh(request, length))
         {
             Finish(request, Results.Rejected(
-                SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.", _routing.LeaderName, _settings.RetryInterval));
+                SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.",
+                _routing.LeaderName, _settings.RetryInterval));
             return false;
         }
 

@@ -24,7 +24,7 @@ internal static class ProxyApi
         proxy.Tell(span == default ? request : new TracedMessage(request, span), ActorRefs.NoSender);
     }
 
-    /// <summary>Wraps an idempotent command so that it is submitted without a session, and runs even if the session table is full.</summary>
+    /// <summary>Wraps an idempotent command so that it needs no session, and runs even if the session table is full.</summary>
     public static object Idempotent(object command) => new RepeatableCommand(command);
 
     /// <summary>Submits an admin request to the replica at an address or, if that is null, to whichever replica can handle it.</summary>

@@ -51,7 +51,7 @@ internal sealed class ProxyRouting
     /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
     public int MaxFlights(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;
 
-    /// <summary>The addresses to try for an admin request. A known leader comes first for a request that others would only redirect.</summary>
+    /// <summary>The addresses to try for an admin request. A known leader comes first if other replicas would only redirect.</summary>
     public IReadOnlyList<string> AddressesFor(AdministrationRequest request)
     {
         if (request.At is { } only)

@@ -14,7 +14,7 @@ internal sealed class ProxyShutdown(GroupSettings settings, IActorRef proxy)
     /// <summary>Whether the shutdown has started, so that new requests must be rejected.</summary>
     public bool HasStarted { get; private set; }
 
-    /// <summary>Handles <see cref="PrepareToLeave"/>. Returns false if the proxy is set to keep serving; it then confirms at once.</summary>
+    /// <summary>Handles <see cref="PrepareToLeave"/>. Returns false if the proxy keeps serving and has confirmed at once.</summary>
     public bool Start(IActorRef requester)
     {
         if (settings.AnswersWhileLeaving)

@@ -9,7 +9,8 @@ using Akka.Smr.Replicas.Requests;
 namespace Akka.Smr.Replicas.Past;
 
 /// <summary>Queries on past states, one at a time: each takes memory for another state, and the time of a start.</summary>
-internal sealed class PastStates(IReplicaIncarnation life, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryDesk queries)
+internal sealed class PastStates(
+    IReplicaIncarnation life, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryDesk queries)
 {
     private readonly ReplicaHost _host = life.Host;
     private IActorRef? _copy;
