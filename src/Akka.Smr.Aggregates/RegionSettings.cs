@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Regions;
 
 namespace Akka.Smr.Aggregates;
@@ -55,7 +56,8 @@ public sealed record RegionSettings
     public GrowthSettings Growth { get; init; } = new();
 
     /// <summary>The settings of each shard. Its name, members and beginning are the region's business.</summary>
-    public required GroupSettings Group { get; init; }
+    /// <remarks>All events are retained unless <see cref="GroupSettings.Feed"/> is set.</remarks>
+    public required GroupSettings Group { get; init => field = RegionRetention.UnlessSet(value); }
 
     /// <summary>The embedded reference configuration.</summary>
     internal static Config Reference { get; } = ConfigurationFactory.FromResource<RegionSettings>("Akka.Smr.Aggregates.reference.conf");

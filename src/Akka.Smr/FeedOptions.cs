@@ -6,7 +6,10 @@ namespace Akka.Smr;
 /// </summary>
 public sealed record FeedOptions
 {
-    /// <summary>The most bytes, on the disk of every member.</summary>
+    /// <summary>The instance in <see cref="GroupSettings.Feed"/> until that property is set.</summary>
+    internal static FeedOptions Unset { get; } = new();
+
+    /// <summary>The most bytes, on the disk of every member; zero for no limit.</summary>
     public long MaxBytes { get; init; } = 1L << 30;
 
     /// <summary>The most events; zero for any number.</summary>

@@ -112,7 +112,13 @@ public sealed record GroupSettings
     public int StateMachineVersionLimit { get; init; }
 
     /// <summary>How long published events are kept. The settings of the leader count.</summary>
-    public FeedOptions Feed { get; init; } = new();
+    public FeedOptions Feed { get; init; } = FeedOptions.Unset;
+
+    /// <summary>
+    /// While a timer is pending, the leader writes the cluster time to the log at least this often. It bounds the elapsed time that
+    /// timers lose when all members stop. Zero disables these writes.
+    /// </summary>
+    public TimeSpan TimerCheckpointInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Time-outs and limits of the Raft protocol.</summary>
     public RaftOptions Raft { get; init; } = new() { CommitNewsDelay = TimeSpan.FromMilliseconds(10) };

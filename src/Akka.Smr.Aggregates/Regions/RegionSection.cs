@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -44,7 +45,7 @@ internal static class RegionSection
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             Growth = Growth(reader.Section("growth")),
-            Group = OfRegion(GroupSection.Read(name, whole.GetString("akka.smr.node-name", ""), group)),
+            Group = RegionRetention.UnlessSet(OfRegion(GroupSection.Read(name, whole.GetString("akka.smr.node-name", ""), group)), section),
         };
     }
 

@@ -8,12 +8,13 @@ internal static class FeedRetention
     {
         var upTo = 0L;
         var bytes = state.ClosedBytes + state.Open.Events.Length;
+        var maxBytes = options.MaxBytes > 0 ? options.MaxBytes : long.MaxValue;
         var slowest = state.Subscriptions.IsEmpty ? long.MaxValue : state.Subscriptions.Values.Min();
         foreach (var chunk in state.Closed)
         {
             var isOld = options.MaxAge > TimeSpan.Zero && nowTicks - chunk.EndedAtTicks >= options.MaxAge.Ticks;
             var isDue = isOld || (options.MaxEvents > 0 && state.Last - chunk.Last >= options.MaxEvents) || (options.TrimPassed && slowest < long.MaxValue);
-            if (bytes <= options.MaxBytes && !(isDue && chunk.Last <= slowest))
+            if (bytes <= maxBytes && !(isDue && chunk.Last <= slowest))
             {
                 // One that is held up by a subscription is looked at when that goes on.
                 return (upTo, isOld || options.MaxAge == TimeSpan.Zero ? TimeSpan.MaxValue : new TimeSpan(chunk.EndedAtTicks + options.MaxAge.Ticks - nowTicks));

@@ -26,7 +26,14 @@ internal sealed class AgendaKeeper(IReplicaIncarnation life, IActorRef machine)
     private bool _isKept;
     private bool _hasCalls;
 
+    // In cluster time. The log may hold a later time than _persistedTicks: it is read only when a checkpoint seems due.
+    private long _leaderSinceTicks;
+    private long _persistedTicks;
+
     private TimeSpan Patience => 4 * _host.Settings.Raft.HeartbeatInterval;
+
+    private long NextCheckpoint =>
+        TimeCheckpoints.Next(_persistedTicks, _due.Span[0], _leaderSinceTicks, _host.Settings.TimerCheckpointInterval);
 
     /// <summary>The leader is ready: what is on the agenda is its business now.</summary>
     public void TakeOver() => machine.Tell(DescribeAgenda.Instance, _host.Me);
@@ -64,6 +71,8 @@ internal sealed class AgendaKeeper(IReplicaIncarnation life, IActorRef machine)
         // What was asked for before the whole agenda is said stands in that.
         if (life.Role != RoleKind.Leader || !(_isKept || news.IsWhole))
             return;
+        if (!_isKept)
+            (_leaderSinceTicks, _persistedTicks) = (life.Core.ClusterTimeAt(_host.Now).Ticks, 0);
         _isKept = true;
         if (news is { IsWhole: true, IsResting: false })
             Answer(new AdministrationDone(true, false, "", null));
@@ -96,10 +105,31 @@ internal sealed class AgendaKeeper(IReplicaIncarnation life, IActorRef machine)
         var wait = due < _due.Length ? Longest(_due.Span[due] - now) : Patience;
         if (due > 0 && Patience < wait)
             wait = Patience;
+        var needsCheckpoint = due == 0 && TakeCheckpoint(now);
+        if (due == 0 && NextCheckpoint - now < wait.Ticks)
+            wait = new TimeSpan(NextCheckpoint - now);
         var signal = ReplicaSignals.TimerDue.Instance;
         _host.Timers.StartSingleTimer(signal, signal, wait);
-        if (due > _underWay)
+
+        // An entry for which no timer is due changes nothing but the cluster time.
+        if (needsCheckpoint)
+            LetPass(1);
+        else if (due > _underWay)
             LetPass(due - _underWay);
+    }
+
+    /// <summary>Returns whether the cluster time must be written now, and if so counts it as written.</summary>
+    private bool TakeCheckpoint(long now)
+    {
+        if (now < NextCheckpoint)
+            return false;
+        var last = life.Core.LastEntry.Index;
+        if (last > life.Core.SnapshotId.Index)
+            _persistedTicks = Math.Max(_persistedTicks, life.Core.Read(last, last, 1).Span[0].ClusterTimeTicks);
+        if (now < NextCheckpoint)
+            return false;
+        _persistedTicks = now;
+        return true;
     }
 
     private void LetPass(int timers)

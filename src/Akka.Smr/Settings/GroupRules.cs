@@ -47,6 +47,8 @@ internal static class GroupRules
         CheckSessions(settings.Sessions, complaints);
         CheckEffects(settings.Effects, complaints);
         CheckFeed(settings.Feed, complaints);
+        if (settings.TimerCheckpointInterval != TimeSpan.Zero)
+            complaints.Between("timer-checkpoint-interval", settings.TimerCheckpointInterval, Second, TimeSpan.FromDays(1));
         CheckTimes(settings.Raft, complaints);
         complaints.Require(
             settings.Raft.MaxLogBytes >= 2 * settings.MaxCommandBytes, "raft.max-log-bytes", settings.Raft.MaxLogBytes,
@@ -120,7 +122,8 @@ internal static class GroupRules
 
     private static void CheckFeed(FeedOptions feed, Complaints complaints)
     {
-        complaints.Between("feed.max-bytes", feed.MaxBytes, 64 * KiB, 64 * GiB);
+        if (feed.MaxBytes != 0)
+            complaints.Between("feed.max-bytes", feed.MaxBytes, 64 * KiB, 64 * GiB);
         complaints.Between("feed.max-events", feed.MaxEvents, 0, long.MaxValue);
         complaints.Between("feed.max-age", feed.MaxAge, TimeSpan.Zero, TimeSpan.FromDays(36_500));
     }

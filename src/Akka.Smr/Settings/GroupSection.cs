@@ -53,6 +53,7 @@ internal static class GroupSection
         Sessions = ReadSessions(reader.Section("sessions")),
         Effects = ReadEffects(reader.Section("effects")),
         Feed = ReadFeed(reader.Section("feed")),
+        TimerCheckpointInterval = reader.Time("timer-checkpoint-interval"),
         Raft = ReadRaft(reader.Section("raft")),
         SnapshotChunkBytes = reader.Bytes("snapshot-chunk-bytes"),
         SnapshotWindowChunks = reader.Count("snapshot-window-chunks"),

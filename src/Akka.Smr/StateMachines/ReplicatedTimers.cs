@@ -8,11 +8,11 @@ namespace Akka.Smr.StateMachines;
 /// <remarks>
 /// <para>
 /// They go by <see cref="ApplyContext.ClusterTime"/>: never early; late by the time that the group was without a leader, and a few
-/// milliseconds. When all members were stopped, time goes on from the last entry of the log.
+/// milliseconds. A stop of all members delays them further by at most <see cref="GroupSettings.TimerCheckpointInterval"/>.
 /// </para>
 /// <para>
 /// A timer belongs to the state. If the command that starts or cancels it fails, it is as it was before; once cancelled or started anew it never
-/// goes off as it was, even if its time had come. It costs its message's bytes, and nothing while it waits.
+/// goes off as it was, even if its time had come. It costs its message's bytes.
 /// </para>
 /// <para>
 /// What a timer runs is declared as any command is. Nobody waits for its reply; if its handler throws, the state stays as it was, and each

@@ -37,6 +37,25 @@ public sealed class SettingsTests
         Assert.DoesNotContain(expected, Read($"akka.smr.regions.others {{ {line} }}"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", 0, 0)]
+    [InlineData("akka.smr.regions.orders.group.feed.max-age = 7 d", 7, 0)]
+    [InlineData("akka.smr.region.group.feed.max-bytes = 1 GiB", 0, 1)]
+    [InlineData("akka.smr.group.feed { max-age = 3 d, max-bytes = 2 GiB }", 3, 2)]
+    public void A_region_has_only_the_retention_limits_that_are_set(string hocon, int days, long gibibytes)
+    {
+        var feed = RegionSettings.Create("orders", ConfigurationFactory.ParseString(hocon).WithFallback(SmrSettings.Reference)).Group.Feed;
+        Assert.Equal((TimeSpan.FromDays(days), gibibytes << 30), (feed.MaxAge, feed.MaxBytes));
+    }
+
+    [Fact]
+    public void Region_settings_made_in_code_retain_all_events_unless_the_feed_is_set()
+    {
+        var settings = new RegionSettings { Name = "orders", Group = new GroupSettings { Name = "orders" } };
+        Assert.Equal(new FeedOptions { MaxBytes = 0, MaxAge = TimeSpan.Zero }, settings.Group.Feed);
+        Assert.Equal(new FeedOptions(), (settings with { Group = settings.Group with { Feed = new FeedOptions() } }).Group.Feed);
+    }
+
     [Fact]
     public void What_no_region_says_is_as_for_all_groups() =>
         Assert.Contains("RequestTimeout = 00:00:17", Read("akka.smr.group.request-timeout = 17 s"), StringComparison.Ordinal);

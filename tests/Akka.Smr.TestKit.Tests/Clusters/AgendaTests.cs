@@ -69,6 +69,29 @@ public sealed class AgendaTests
         Assert.Equal(1, cluster.Ask<Books>(new GetBooks()).Expired);
     }, WithCashier);
 
+    [Theory]
+    [InlineData(40, 30, 1, 16, "0 s")]
+    [InlineData(40, 30, 1, 16, "2 s")]
+    [InlineData(600, 45, 10, 230, "2 s")]
+    public void A_timer_of_an_idle_group_keeps_its_elapsed_time_when_all_nodes_restart(
+        int delay, int uptime, int restarts, int remainingAtMost, string sleepAfter) => SimulatedCluster.Run<Hotel>(seeds: 1, cluster =>
+    {
+        Assert.True(cluster.Ask<bool>(new Book(1, delay)));
+        for (var i = 0; i < restarts; i++)
+        {
+            cluster.RunFor(TimeSpan.FromSeconds(uptime));
+            foreach (var node in cluster.Nodes)
+                cluster.Kill(node);
+            foreach (var node in cluster.Nodes)
+                cluster.Restart(node);
+            cluster.Leader();
+        }
+
+        Assert.Equal(0, cluster.Ask<Books>(new GetBooks()).Expired);
+        cluster.RunFor(TimeSpan.FromSeconds(remainingAtMost));
+        Assert.True(cluster.Ask<Books>(new GetBooks()) is { Expired: 1, Wrong: null });
+    }, WithCashier with { Config = WithCashier.Config!.WithFallback($"akka.smr.group.raft.sleep-after = {sleepAfter}") });
+
     [Fact]
     public void A_timer_goes_off_though_the_leader_that_took_it_is_gone_for_good() => SimulatedCluster.Run<Hotel>(seeds: 5, cluster =>
     {

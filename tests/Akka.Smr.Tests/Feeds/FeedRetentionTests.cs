@@ -14,6 +14,7 @@ public sealed class FeedRetentionTests
     {
         var (feed, now) = (Feed(), 10 * Hour);
         Assert.Equal((0, TimeSpan.MaxValue), Judge(feed, All, now));
+        Assert.Equal((0, TimeSpan.MaxValue), Judge(feed, All with { MaxBytes = 0 }, now));
         Assert.Equal((30, TimeSpan.MaxValue), Judge(feed, All with { MaxBytes = 7 * OpenChunk.MostBytes }, now));
         Assert.Equal((40, TimeSpan.MaxValue), Judge(feed, All with { MaxEvents = 60 }, now));
         Assert.Equal((50, Hour / 2), Judge(feed, All with { MaxAge = 4.5 * Hour }, now));

@@ -145,7 +145,8 @@ internal sealed class EraserActor : UntypedActor
     private IEnumerable<Action> Events(SnapshotIds ids)
     {
         yield return LoadHighest(ids.Events);
-        foreach (var chunk in Bounds(ChunkStore.ChunkOf(_stored.Number), _settings.Feed.MaxBytes / OpenChunk.MostBytes, StepChunks))
+        var reach = _settings.Feed.MaxBytes > 0 ? _settings.Feed.MaxBytes / OpenChunk.MostBytes : long.MaxValue;
+        foreach (var chunk in Bounds(ChunkStore.ChunkOf(_stored.Number), reach, StepChunks))
             yield return DeleteUpTo(ids.Events, ChunkStore.LastNumberOf(chunk));
         yield return DeleteUpTo(ChunkStore.ListOf(ids.Events));
     }
