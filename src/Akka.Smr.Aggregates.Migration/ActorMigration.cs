@@ -4,7 +4,6 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Histories;
-using Akka.Streams;
 
 namespace Akka.Smr.Aggregates.Migration;
 
@@ -23,28 +22,49 @@ public sealed class ActorMigration
 
     private readonly IActorRef _region;
     private readonly IPastAdapter _adapter;
-    private readonly ICurrentEventsByPersistenceIdQuery _journal;
+    private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
-    private readonly IMaterializer _materializer;
 
     // Up to which event the aggregates have the past of each actor.
     private readonly ConcurrentDictionary<string, long> _arrived = new(StringComparer.Ordinal);
 
-    /// <summary>Moves nothing yet.</summary>
+    /// <summary>Moves nothing yet. The event adapters are those of the journal that the read journal's <c>write-plugin</c> names.</summary>
     /// <param name="system">An actor system that can read the old journal and snapshots, and on which the region was started, if only as a proxy.</param>
     /// <param name="region">The region's ref.</param>
     /// <param name="adapter">Says what the actors are as aggregates.</param>
     /// <param name="journal">Reads the old journal, as <c>PersistenceQuery.Get(system).ReadJournalFor&lt;SqlReadJournal&gt;(...)</c> does.</param>
     /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's own.</param>
     public ActorMigration(ActorSystem system, IActorRef region, IPastAdapter adapter, ICurrentEventsByPersistenceIdQuery journal, string snapshotPlugin = "")
+        : this(system, region, adapter, journal, snapshotPlugin, journalPlugin: null)
+    {
+    }
+
+    /// <summary>Creates a migration that replays events through a given journal plugin, with that plugin's event adapters.</summary>
+    /// <param name="system">An actor system that can read the old data, and on which the region was started, if only as a proxy.</param>
+    /// <param name="region">The region's ref.</param>
+    /// <param name="adapter">Converts ids, events and snapshots.</param>
+    /// <param name="journal">The read journal of the old journal.</param>
+    /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's default.</param>
+    /// <param name="journalPlugin">
+    /// The configuration path of the old journal; empty for the actor system's default, and null for the read journal's
+    /// <c>write-plugin</c>.
+    /// </param>
+    /// <exception cref="ArgumentException">The journal plugin is not given, and several plugins with different adapters fit.</exception>
+    public ActorMigration(
+        ActorSystem system,
+        IActorRef region,
+        IPastAdapter adapter,
+        ICurrentEventsByPersistenceIdQuery journal,
+        string snapshotPlugin,
+        string? journalPlugin)
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(region);
         ArgumentNullException.ThrowIfNull(adapter);
         ArgumentNullException.ThrowIfNull(journal);
-        (_region, _adapter, _journal) = (region, adapter, journal);
+        (_region, _adapter) = (region, adapter);
+        _journal = new JournalReader(system, journal, journalPlugin ?? JournalPlugins.FindAdapting(system, journal));
         _snapshots = new SnapshotReader(system, snapshotPlugin);
-        _materializer = system.Materializer();
     }
 
     /// <summary>
@@ -90,6 +110,8 @@ public sealed class ActorMigration
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         if (_adapter.AggregateIdOf(persistenceId) is not { } id)
             return 0;
+        if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
+            return ended;
         if (!_arrived.TryGetValue(persistenceId, out var arrived))
             arrived = await Tell(id, new History(0, []), cancellationToken).ConfigureAwait(false);
 
@@ -106,9 +128,33 @@ public sealed class ActorMigration
                 arrived = await Take(found, id, arrived, cancellationToken).ConfigureAwait(false);
         }
 
-        if (isLast)
-            arrived = await Tell(id, new History(arrived, []) { IsWhole = true }, cancellationToken).ConfigureAwait(false);
+        if (!isLast)
+            return _arrived[persistenceId] = arrived;
+
+        // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
+        if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
+            return endedMeanwhile;
+        arrived = await Tell(id, new History(arrived, []) { IsWhole = true }, cancellationToken).ConfigureAwait(false);
         return _arrived[persistenceId] = arrived;
+    }
+
+    /// <summary>Returns the last imported event number if the actor was imported and its aggregate has ended since.</summary>
+    private async Task<long?> FindEnded(string persistenceId, string id, CancellationToken cancellationToken)
+    {
+        var query = new SmrQuery(GetEndedImport.Instance, ReadConsistency.Linearizable);
+        var imported = await Insist(id, query, cancellationToken).ConfigureAwait(false);
+        if (imported == 0)
+            return null;
+        if (await _journal.ReadAfter(persistenceId, imported, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)
+            || await _snapshots.FindBehind(persistenceId, imported, cancellationToken).ConfigureAwait(false) is not null)
+        {
+            throw new SmrCommandFailedException(
+                $"{id} was imported up to event {imported} and has ended, but {persistenceId} has persisted events elsewhere since. " +
+                "They are not imported. Stop the old actor on all nodes.",
+                index: 0);
+        }
+
+        return _arrived[persistenceId] = imported;
     }
 
     private async Task<long> Take(SelectedSnapshot? found, string id, long arrived, CancellationToken cancellationToken) => found is null
@@ -118,9 +164,11 @@ public sealed class ActorMigration
     private async Task<long> TakeEvents(string persistenceId, string id, long arrived, CancellationToken cancellationToken)
     {
         var events = new List<PastEvent>(MostEventsAtOnce);
-        var stored = _journal.CurrentEventsByPersistenceId(persistenceId, arrived + 1, long.MaxValue).RunAsAsyncEnumerable(_materializer);
-        await foreach (var envelope in stored.WithCancellation(cancellationToken).ConfigureAwait(false))
+        await foreach (var envelope in _journal.ReadAfter(persistenceId, arrived, cancellationToken).ConfigureAwait(false))
         {
+            // A full batch is sent only now, when the reader has shown that the batch's last event has no further parts.
+            if (events.Count == MostEventsAtOnce)
+                arrived = await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
             var expected = arrived + events.Count + 1;
             if (envelope.SequenceNr < expected)
                 continue;
@@ -134,9 +182,10 @@ public sealed class ActorMigration
                     continue;
             }
 
-            events.Add(new PastEvent(_adapter.Event(envelope.Event), UtcTicksOf(envelope.Timestamp)));
-            if (events.Count == MostEventsAtOnce)
-                arrived = await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
+            var converted = envelope.Events is [var only]
+                ? _adapter.Event(only)
+                : new EventGroup([.. envelope.Events.Select(_adapter.Event)]);
+            events.Add(new PastEvent(converted, UtcTicksOf(envelope.Timestamp)));
         }
 
         return await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
@@ -156,7 +205,8 @@ public sealed class ActorMigration
     {
         try
         {
-            return await Insist(id, history, cancellationToken).ConfigureAwait(false);
+            object command = history.Events.Any(static past => past.Event is EventGroup) ? new AdaptedHistory(history) : history;
+            return await Insist(id, command, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge && history.Events.Count > 1)
         {
@@ -172,13 +222,13 @@ public sealed class ActorMigration
     }
 
     /// <summary>What is told twice is taken once, so whatever may pass is tried again.</summary>
-    private async Task<long> Insist(string id, History history, CancellationToken cancellationToken)
+    private async Task<long> Insist(string id, object message, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                return await _region.Ask<long>(new ShardingEnvelope(id, history), Patience, cancellationToken).ConfigureAwait(false);
+                return await _region.Ask<long>(new ShardingEnvelope(id, message), Patience, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception passing) when (passing is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
             {

@@ -8,7 +8,7 @@ public interface IPastAdapter
 
     /// <summary>
     /// The event that one from the journal is here. It is one for one, so that each keeps its number: what means nothing any more becomes an event that changes
-    /// nothing.
+    /// nothing. The journal's event adapters run first, as in recovery, and this method is called for each event that they return.
     /// </summary>
     object Event(object persisted);
 

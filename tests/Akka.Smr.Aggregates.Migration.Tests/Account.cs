@@ -2,6 +2,7 @@ namespace Akka.Smr.Aggregates.Migration.Tests;
 
 public sealed record Deposit(decimal Amount);
 public sealed record Deposited(decimal Amount, string Remark = "");
+public sealed record Close;
 public sealed record GetBalance;
 public sealed record AccountState(decimal Balance, string Remark = "");
 
@@ -10,6 +11,7 @@ public sealed class Account : Aggregate<AccountState>
     public Account()
     {
         Command<Deposit>((_, c) => Persist(new Deposited(c.Amount)).Reply(s => s.Balance));
+        Command<Close>((state, _) => Persist(new Deposited(-state.Balance)).Reply(state.Balance).End());
         Event<Deposited>((state, e) => new AccountState(state.Balance + e.Amount));
         Query<GetBalance>(state => state.Balance);
     }

@@ -6,13 +6,15 @@ using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
 using Akka.Smr.Cluster.Tests;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Migration.Tests;
 
 /// <summary>Persistent actors on SQLite, and a region to which they are moved.</summary>
-public sealed class ActorMigrationTests : IAsyncLifetime
+public abstract class ActorMigrationTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -22,11 +24,12 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     private readonly IActorRef _accounts;
     private readonly ActorMigration _migration;
 
-    public ActorMigrationTests()
+    protected ActorMigrationTests(string journalSettings)
     {
         var sqlite = ConfigurationFactory.ParseString($$"""
             akka.persistence {
               journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old.db" }
+              journal.sql { {{journalSettings}} }
               query.journal.sql { write-plugin = akka.persistence.journal.sql, provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old.db" }
               snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old-snapshots.db" }
             }
@@ -110,6 +113,28 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_repeated_migration_does_not_revive_an_ended_aggregate()
+    {
+        var (ann, bob) = (Start("ann"), Start("bob"));
+        await PutIn(ann, times: 2);
+        await PutIn(bob, times: 2);
+        await Ask(bob, new CleanUp());
+        foreach (var id in new[] { "ann", "bob" })
+        {
+            await _migration.Finish($"account-{id}");
+            Assert.Equal(0.02m, await Ask<decimal>(id, new Close()));
+
+            Assert.Equal(2, await Moving.Of(_new, _accounts).Copy($"account-{id}"));
+            Assert.Equal(2, await _migration.Finish($"account-{id}"));
+            Assert.Equal(0m, await Ask<decimal>(id, new Close()));
+        }
+
+        await PutIn(ann, times: 1);
+        var late = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
+        Assert.Contains("elsewhere since", late.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Events_that_are_missing_are_named()
     {
         var ann = Start("ann");
@@ -117,40 +142,6 @@ public sealed class ActorMigrationTests : IAsyncLifetime
         await Ask(ann, new LoseEvents());
         var missing = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Copy("account-ann"));
         Assert.StartsWith("Events 1 to 3 of account-ann", missing.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Events_that_do_not_fit_one_command_go_in_several()
-    {
-        await PutIn(Start("ann"), times: 57);
-
-        Assert.Equal(57, await Wordy(letters: 30_000).Finish("account-ann"));
-
-        Assert.Equal(0.57m, await Balance("ann"));
-    }
-
-    [Fact]
-    public async Task What_fits_no_command_is_named()
-    {
-        var (ann, bob) = (Start("ann"), Start("bob"));
-        await PutIn(ann, times: 3);
-        await PutIn(bob, times: 2);
-        await Ask(bob, new CleanUp());
-
-        var events = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-ann"));
-        var snapshot = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-bob"));
-
-        Assert.Equal((SmrRejection.TooLarge, SmrRejection.TooLarge), (events.Reason, snapshot.Reason));
-        Assert.Contains("Event 1 of ann", events.Message, StringComparison.Ordinal);
-        Assert.Contains("The snapshot of bob", snapshot.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_manual_shows_the_code_that_is_run()
-    {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "src", "Akka.Smr.Aggregates.Migration", "README.md"));
-        var code = File.ReadAllText(Path.Combine(Folder(), "Moving.cs"));
-        Assert.Contains($"```csharp\n{code[code.IndexOf("public sealed class", StringComparison.Ordinal)..]}```", manual, StringComparison.Ordinal);
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
@@ -183,6 +174,94 @@ public sealed class ActorMigrationTests : IAsyncLifetime
     private Task<decimal> Balance(string id) => Ask<decimal>(id, new GetBalance());
 
     private Task<T> Ask<T>(string id, object message) => _accounts.Ask<T>(new ShardingEnvelope(id, message), Patience);
+
+    /// <summary>Events are read through the read journal.</summary>
+    public sealed class WithoutEventAdapters() : ActorMigrationTests("")
+    {
+        [Fact]
+        public async Task Events_that_do_not_fit_one_command_go_in_several()
+        {
+            await PutIn(Start("ann"), times: 57);
+
+            Assert.Equal(57, await Wordy(letters: 30_000).Finish("account-ann"));
+
+            Assert.Equal(0.57m, await Balance("ann"));
+        }
+
+        [Fact]
+        public async Task What_fits_no_command_is_named()
+        {
+            var (ann, bob) = (Start("ann"), Start("bob"));
+            await PutIn(ann, times: 3);
+            await PutIn(bob, times: 2);
+            await Ask(bob, new CleanUp());
+
+            var events = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-ann"));
+            var snapshot = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-bob"));
+
+            Assert.Equal((SmrRejection.TooLarge, SmrRejection.TooLarge), (events.Reason, snapshot.Reason));
+            Assert.Contains("Event 1 of ann", events.Message, StringComparison.Ordinal);
+            Assert.Contains("The snapshot of bob", snapshot.Message, StringComparison.Ordinal);
+        }
+
+        [Fact]
+        public void The_manual_shows_the_code_that_is_run()
+        {
+            var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "src", "Akka.Smr.Aggregates.Migration", "README.md"));
+            var code = File.ReadAllText(Path.Combine(Folder(), "Moving.cs"));
+            var shown = code[code.IndexOf("public sealed class", StringComparison.Ordinal)..];
+            Assert.Contains($"```csharp\n{shown}```", manual, StringComparison.Ordinal);
+        }
+    }
+
+    /// <summary>Events are replayed by the journal plugin.</summary>
+    public sealed class WithEventAdapters() : ActorMigrationTests($$"""
+        event-adapters.legacy = "{{typeof(LegacyAmounts).FullName}}, {{typeof(LegacyAmounts).Assembly.GetName().Name}}"
+        event-adapter-bindings { "{{typeof(WasPutIn).FullName}}, {{typeof(WasPutIn).Assembly.GetName().Name}}" = legacy }
+        """)
+    {
+        [Fact]
+        public async Task Converted_split_and_dropped_events_give_the_state_that_the_actor_recovers()
+        {
+            var ann = Start("ann");
+            foreach (var cents in new[] { LegacyAmounts.Dropped, LegacyAmounts.Converted, LegacyAmounts.Split, LegacyAmounts.Dropped })
+                await Ask(ann, new PutIn(cents));
+            await _migration.Copy("account-ann");
+            foreach (var cents in new[] { 5, LegacyAmounts.Dropped, LegacyAmounts.Split })
+                await Ask(ann, new PutIn(cents));
+            await ann.GracefulStop(Patience);
+
+            Assert.Equal(7, await _migration.Finish("account-ann"));
+
+            Assert.Equal((70_465, 704.65m), (await Ask(Start("ann"), new PutIn(0)), await Balance("ann")));
+            var published = await Smr.Get(_new).AggregateEvents("accounts").Take(6)
+                .RunWith(Sink.Seq<RegionEvent>(), _new.Materializer()).WaitAsync(Patience);
+            Assert.Equal([2, 3, 3, 5, 7, 7], published.Select(read => read.Happened.Sequence));
+            Assert.All(published, read => Assert.NotEqual(DateTimeOffset.UnixEpoch, read.Happened.At));
+        }
+
+        [Fact]
+        public async Task A_read_journal_of_an_unknown_plugin_fails_on_split_events_until_the_plugin_is_named()
+        {
+            await Ask(Start("ann"), new PutIn(LegacyAmounts.Split));
+            var journal = new Wrapped(PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
+            const string Snapshots = "akka.persistence.snapshot-store.sql";
+
+            var unknown = new ActorMigration(_new, _accounts, new AccountsPast(), journal, Snapshots);
+            var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => unknown.Finish("account-ann"));
+            Assert.Contains("journalPlugin", failure.Message, StringComparison.Ordinal);
+
+            var named = new ActorMigration(_new, _accounts, new AccountsPast(), journal, Snapshots, "akka.persistence.journal.sql");
+            await named.Finish("account-ann");
+            Assert.Equal(2.30m, await Balance("ann"));
+        }
+    }
+
+    private sealed class Wrapped(SqlReadJournal journal) : ICurrentEventsByPersistenceIdQuery
+    {
+        public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
+            journal.CurrentEventsByPersistenceId(persistenceId, fromSequenceNr, toSequenceNr);
+    }
 
     private sealed class WordyPast(string remark) : IPastAdapter
     {

@@ -101,8 +101,12 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     private static HandlerTable WithHistory()
     {
         var handlers = new HandlerTable();
-        handlers.Add(new Handler<History>(static _ => throw new InvalidOperationException("The shard takes histories itself."), isQuery: false));
+        handlers.Add(new Handler<History>(HandledByShard, isQuery: false));
+        handlers.Add(new Handler<AdaptedHistory>(HandledByShard, isQuery: false));
+        handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         return handlers;
+
+        static object HandledByShard(object _) => throw new InvalidOperationException("The shard takes histories itself.");
     }
 
     private void ThrowIfClosed()

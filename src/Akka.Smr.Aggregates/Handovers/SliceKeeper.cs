@@ -157,7 +157,10 @@ internal sealed class SliceKeeper(StateMachineApi shard, ApplyContext apply, Agg
         var sessions = new ArrayBufferWriter<byte>();
         var goes = leg.Slices.ContainsKey;
         Sessions.Export(name => SessionNames.MayBeOf(name, goes), mark, sessions);
-        var aggregates = new ShardPart([.. ShardParts.Of(store.View(leg.Slices.Keys), codec).SelectMany(static part => part.Aggregates)]);
+        var aggregates = new ShardPart([.. ShardParts.Of(store.View(leg.Slices.Keys), codec).SelectMany(static part => part.Aggregates)])
+        {
+            EndedImports = store.EndedImports.View(leg.Slices.Keys),
+        };
         var bytes = new Cargo(apply.Version, leg, aggregates, sessions.WrittenMemory).Write();
         return new CargoPiece(leg.Id, Cargo.HashOf(bytes), bytes.Length, 0, bytes);
     }
@@ -177,6 +180,8 @@ internal sealed class SliceKeeper(StateMachineApi shard, ApplyContext apply, Agg
         var mark = Sessions.Import(cargo.Sessions.Span, apply.ClusterTime.Ticks);
         foreach (var (aggregate, life) in cargo.Aggregates.Aggregates)
             store.Add(aggregate, life.ToArray());
+        foreach (var ended in cargo.Aggregates.EndedImports)
+            store.EndedImports.Add(ended);
         Serve(cargo.Leg);
         return new Verdict(id, null, mark);
     }

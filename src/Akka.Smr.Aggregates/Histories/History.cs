@@ -22,4 +22,23 @@ internal sealed record History(long After, IReadOnlyList<PastEvent> Events)
 /// <summary>An event that has happened elsewhere.</summary>
 /// <param name="Event">What it is here.</param>
 /// <param name="UtcTicks">When it has happened.</param>
-internal readonly record struct PastEvent(object Event, long UtcTicks);
+internal readonly record struct PastEvent(object Event, long UtcTicks)
+{
+    /// <summary>The events that have this one's number.</summary>
+    public IReadOnlyList<object> Parts => Event is EventGroup group ? group.Events : [Event];
+}
+
+/// <summary>The events into which an event adapter has split one stored event; none if it has dropped the event.</summary>
+internal sealed record EventGroup(IReadOnlyList<object> Events);
+
+/// <summary>
+/// A history that contains an <see cref="EventGroup"/>. Version 1.0.0 cannot apply that, and does not know this type, so the command does
+/// not enter the log while a member of that version objects.
+/// </summary>
+internal sealed record AdaptedHistory(History History);
+
+/// <summary>A query for the last imported event number of an imported aggregate that has ended. The reply is zero for other ids.</summary>
+internal sealed record GetEndedImport
+{
+    public static GetEndedImport Instance { get; } = new();
+}

@@ -13,7 +13,12 @@ namespace Akka.Smr.Aggregates.Histories;
 ///   bool is_whole = 4;
 ///   bool starts_no_plans = 5;
 /// }
-/// message PastEvent { bytes event = 1; fixed64 utc_ticks = 2; }
+/// message PastEvent {
+///   bytes event = 1;
+///   fixed64 utc_ticks = 2;
+///   repeated bytes parts = 3;   // in place of event, if is_group; only in an AdaptedHistory
+///   bool is_group = 4;
+/// }
 /// </code>
 /// </summary>
 internal static class HistoryCodec
@@ -26,10 +31,13 @@ internal static class HistoryCodec
         writer.Int64(1, history.After);
         foreach (var past in history.Events)
         {
-            var payload = Encode(past.Event, serialization);
-            var start = writer.Begin(2, payload.Length + 16);
-            writer.Bytes(1, payload);
+            var isGroup = past.Event is EventGroup;
+            var payloads = past.Parts.Select(part => Encode(part, serialization)).ToList();
+            var start = writer.Begin(2, payloads.Sum(static payload => payload.Length) + 16);
+            foreach (var payload in payloads)
+                writer.Bytes(isGroup ? 3 : 1, payload);
             writer.Fixed64(2, past.UtcTicks);
+            writer.Bool(4, isGroup);
             writer.End(start);
         }
 
@@ -74,12 +82,17 @@ internal static class HistoryCodec
     {
         object? happened = null;
         var utcTicks = 0UL;
+        var parts = new List<object>();
         while (reader.Next())
         {
             if (reader.Field == 1)
                 happened = UserPayload.Decode(serialization, reader.Bytes());
             else if (reader.Field == 2)
                 utcTicks = reader.Fixed64();
+            else if (reader.Field == 3)
+                parts.Add(UserPayload.Decode(serialization, reader.Bytes()) ?? throw ProtoReader.Malformed("a past event is null"));
+            else if (reader.Field == 4 && reader.Bool())
+                happened = new EventGroup(parts);
         }
 
         return happened is not null && utcTicks <= (ulong)DateTime.MaxValue.Ticks ? new PastEvent(happened, (long)utcTicks) : throw ProtoReader.Malformed("a past event is none");

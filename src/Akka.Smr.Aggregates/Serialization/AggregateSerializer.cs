@@ -24,6 +24,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Event = "e1";
     private const string Part = "p1";
     private const string Past = "h1";
+    private const string AdaptedPast = "h2";
+    private const string EndedImportQuery = "i1";
 
     private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>("Akka.Smr.Aggregates.serialization.conf");
 
@@ -53,6 +55,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEvent => Event,
         ShardPart => Part,
         History => Past,
+        AdaptedHistory => AdaptedPast,
+        GetEndedImport => EndedImportQuery,
         _ => throw Unknown(o),
     };
 
@@ -67,6 +71,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 AggregateEvent happened => EventCodec.Write(happened, system.Serialization),
                 ShardPart part => PartCodec.Write(part),
                 History history => HistoryCodec.Write(history, system.Serialization),
+                AdaptedHistory adapted => HistoryCodec.Write(adapted.History, system.Serialization),
+                GetEndedImport => [],
                 _ => throw Unknown(obj),
             };
         }
@@ -87,6 +93,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
                 Past => HistoryCodec.Read(bytes, system.Serialization),
+                AdaptedPast => new AdaptedHistory(HistoryCodec.Read(bytes, system.Serialization)),
+                EndedImportQuery => GetEndedImport.Instance,
                 _ => throw new SerializationException($"No form of an aggregate's is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
             };
         }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -27,6 +28,8 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     // Those that are awake, from the one that was spoken to last to the one that rests next.
     private Awake? _newest;
     private Awake? _oldest;
+
+    public EndedImports EndedImports { get; } = new();
 
     /// <summary>How many there are.</summary>
     public int Count => _slices.Values.Sum(static slice => slice.Count);
@@ -72,6 +75,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     /// <summary>All aggregates of a slice are gone.</summary>
     public void Drop(int slice)
     {
+        EndedImports.Drop(slice);
         if (!_slices.Remove(slice, out var aggregates))
             return;
         foreach (var known in aggregates.Values)
@@ -88,6 +92,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     public void Clear()
     {
         _slices.Clear();
+        EndedImports.Clear();
         (_newest, _oldest, AwakeCount, _restingBytes) = (null, null, 0, 0);
     }
 
@@ -118,7 +123,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     /// </summary>
     public long Weigh()
     {
-        var (bytes, unknown) = (_restingBytes + ((long)Count * BytesBeside), 0L);
+        var (bytes, unknown) = (_restingBytes + ((long)(Count + EndedImports.Count) * BytesBeside), 0L);
         var measured = new List<int>();
         for (var awake = _oldest; awake is not null; awake = awake.Newer)
         {

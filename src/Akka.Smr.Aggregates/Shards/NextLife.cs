@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Histories;
+
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>What the command at hand makes of its aggregate, until it is certain that it has succeeded.</summary>
@@ -5,14 +7,15 @@ internal sealed class NextLife
 {
     private string? _id;
     private Life? _life;
+    private long _imported;
 
     public AggregateStore? Store { get; set; }
 
     /// <summary>The aggregate will be like this.</summary>
-    public void Put(string id, Life life) => (_id, _life) = (id, life);
+    public void Put(string id, Life life) => (_id, _life, _imported) = (id, life, 0);
 
-    /// <summary>The aggregate will be gone.</summary>
-    public void Remove(string id) => (_id, _life) = (id, null);
+    /// <summary>The aggregate will be gone. It leaves a tombstone if it has imported events.</summary>
+    public void Remove(string id, long imported) => (_id, _life, _imported) = (id, null, imported);
 
     /// <summary>Nothing will change.</summary>
     public void Clear() => (_id, _life) = (null, null);
@@ -26,6 +29,8 @@ internal sealed class NextLife
             Store!.Remove(_id);
         else
             Store!.Put(_id, _life);
+        if (_imported > 0)
+            Store.EndedImports.Add(new EndedImport(_id, _imported));
         Clear();
     }
 }

@@ -27,7 +27,12 @@ internal sealed partial class ShardActor
             if (history.After > sequence)
                 return sequence;
             foreach (var past in history.Events.Skip((int)Math.Min(sequence - history.After, int.MaxValue)))
-                Happen(id, ++sequence, past.Event, new DateTimeOffset(past.UtcTicks, TimeSpan.Zero), isLast: false);
+            {
+                sequence++;
+                foreach (var happened in past.Parts)
+                    Happen(id, sequence, happened, new DateTimeOffset(past.UtcTicks, TimeSpan.Zero), isLast: false);
+            }
+
             if (sequence > 0)
                 _next.Put(id, new Life(sequence, plans with { IsArriving = !history.IsWhole, Arrived = sequence }, _aggregate.State));
             return sequence;

@@ -105,7 +105,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareState(LifeCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
-            () => Moved.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)),
+            () => Moved.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)).Concat(ShardParts.Of(_store.EndedImports.View())),
             () =>
             {
                 _store.Clear();
@@ -128,7 +128,7 @@ internal sealed partial class ShardActor : StateMachineBase
         if (Enter(id) is { } elsewhere)
             return elsewhere;
         _commands++;
-        if (message is History history)
+        if ((message is AdaptedHistory adapted ? adapted.History : message) is History history)
             return TakeHistory(id, history);
 
         var life = _store.Find(id);
@@ -147,7 +147,7 @@ internal sealed partial class ShardActor : StateMachineBase
                 Happen(id, ++sequence, decision.Events[i], Apply.UtcNow, isLast: decision.IsEnd && i == decision.Events.Count - 1);
             var reply = decision.ReplyTo(_aggregate.State);
             if (decision.IsEnd)
-                End(id);
+                End(id, plans.Arrived);
             else if (decision.Events.Count > 0 || _aggregate.Turn.Plans != plans)
                 _next.Put(id, new Life(sequence, _aggregate.Turn.Plans, _aggregate.State));
             return reply;
@@ -164,16 +164,18 @@ internal sealed partial class ShardActor : StateMachineBase
         Publish(new AggregateEvent(id, sequence, happened) { At = at, Tags = _definition.TagsOf(happened), IsLast = isLast, Follows = _past.Trail });
     }
 
-    private void End(string id)
+    private void End(string id, long imported)
     {
         _aggregate.Turn.CancelAllTimers();
-        _next.Remove(id);
+        _next.Remove(id, imported);
     }
 
     private object? Answer(AggregateQuery query)
     {
         if (Enter(query.Id) is { } elsewhere)
             return elsewhere with { IsQuery = true };
+        if (query.Message is GetEndedImport)
+            return _store.EndedImports.Find(query.Id);
         var life = _store.Find(query.Id);
         Begin(query.Id, life, life?.Plans ?? default);
         try
@@ -229,6 +231,8 @@ internal sealed partial class ShardActor : StateMachineBase
 
         foreach (var (id, life) in ((ShardPart)part).Aggregates)
             _store.Add(id, keep(life.Span));
+        foreach (var ended in ((ShardPart)part).EndedImports)
+            _store.EndedImports.Add(ended);
     }
 
     /// <summary>A state that can't be read back would be found out when it is too late.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -32,6 +33,9 @@ internal static class ShardParts
         if (part.Count > 0)
             yield return new ShardPart(part);
     }
+
+    public static IEnumerable<ShardPart> Of(EndedImport[] tombstones) =>
+        tombstones.Chunk(MostAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
     /// <summary>Writes what is the same on every replica: all aggregates in the order of their ids, and their states if the user has said how.</summary>
     public static void Digest(KeyValuePair<string, object>[] view, LifeCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol;
@@ -39,6 +40,23 @@ public sealed class HandoverRules
         Assert.Equal(new Elsewhere(2), _one.Run("a", new Deposit(1)));
         Assert.Equal(6, _two.Run("a", new Deposit(1)));
         Assert.Equal((1, 1), (_one.Lone.Machine.Count.All, _two.Lone.Machine.Count.All));
+    }
+
+    [Fact]
+    public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
+    {
+        _one.Run("a", new History(0, [new PastEvent(new Deposited(5), 1), new PastEvent(new Deposited(1), 1)]) { IsWhole = true });
+        _one.Run("native", new Deposit(1));
+        _one.Restart();
+        Assert.Equal(0L, _one.Ask("a", GetEndedImport.Instance));
+
+        _one.Run("a", new Close());
+        _one.Run("native", new Close());
+        _one.Restart();
+        Assert.Equal((2L, 0L), (_one.Ask("a", GetEndedImport.Instance), _one.Ask("native", GetEndedImport.Instance)));
+
+        Finish(Begin("a"));
+        Assert.Equal(2L, _two.Ask("a", GetEndedImport.Instance));
     }
 
     [Theory]
