@@ -25,6 +25,12 @@ public sealed record RegionEvent(int Shard, long Offset, AggregateEvent Happened
     /// </summary>
     public IReadOnlyDictionary<int, long> Places { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 
+    /// <summary>
+    /// The timestamp, in UTC ticks, of the event at each of the <see cref="Places"/>. A stream that resumes with both fails if a shard has
+    /// another event at its position, as after the region was recreated. It does not count when two events are compared.
+    /// </summary>
+    public IReadOnlyDictionary<int, long> PlaceTimestamps { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
+
     /// <inheritdoc />
     public bool Equals(RegionEvent? other) => other is not null && (Shard, Offset, Happened) == (other.Shard, other.Offset, other.Happened);
 

@@ -1,30 +1,45 @@
 using Akka.Persistence.Query;
-using Akka.Streams;
+using Akka.Smr.Feeds;
 using Akka.Streams.Dsl;
-using Akka.Util;
 
 namespace Akka.Smr.Events;
 
 /// <summary>What the state machine of a group has published, as a stream: <c>Smr.Get(system).Events("accounts")</c>.</summary>
 /// <remarks>
 /// The events come in order, each of them once, from any replica; when that one fails the stream goes on with another. It ends only with its
-/// materializer, or with <see cref="SmrEventsGoneException"/> for who comes too late. In the envelopes, <see cref="EventEnvelope.Offset"/> is a
+/// materializer, or with <see cref="SmrEventsGoneException"/>, <see cref="SmrInvalidPositionException"/> or
+/// <see cref="SmrUnreadableEventException"/>, after all earlier events. In the envelopes, <see cref="EventEnvelope.Offset"/> is a
 /// <see cref="Sequence"/>, the persistence id is the group's name, and the time stamp is the wall clock of the leader that logged the command.
 /// </remarks>
 public static class SmrEvents
 {
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
+    internal static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The events behind a place that the reader has kept itself, best beside what it has made of them.</summary>
     /// <param name="smr">That of the actor system, on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
     /// <param name="from">The offset of the last event that is known; null or <see cref="NoOffset"/> for the first event that is left.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
-    public static Source<EventEnvelope, NotUsed> Events(this Smr smr, string group, Offset? from = null)
+    public static Source<EventEnvelope, NotUsed> Events(this Smr smr, string group, Offset? from = null) =>
+        Events(smr, group, from, EventStreamOptions.Default);
+
+    /// <inheritdoc cref="Events(Smr, string, Offset?)" />
+    /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
+    /// <param name="group">The group's name.</param>
+    /// <param name="from">The offset of the reader's last event; null or <see cref="NoOffset"/> to start from the beginning.</param>
+    /// <param name="options">Controls the handling of trimmed and unreadable events.</param>
+    /// <param name="timestamp">
+    /// The <see cref="EventEnvelope.Timestamp"/> of the reader's last event, if it was stored. The stream fails with
+    /// <see cref="SmrInvalidPositionException"/> if the feed has another event at that offset.
+    /// </param>
+    public static Source<EventEnvelope, NotUsed> Events(
+        this Smr smr, string group, Offset? from, EventStreamOptions options, long? timestamp = null)
     {
         ArgumentNullException.ThrowIfNull(smr);
+        ArgumentNullException.ThrowIfNull(options);
         var client = smr.Client(group);
-        return From(client, from is null or NoOffset ? Place.FirstLeft : new Place(SequenceOf(from)));
+        var start = from is null or NoOffset ? FeedPosition.Beginning(options) : new(SequenceOf(from)) { Timestamp = timestamp };
+        return From(client, start, options);
     }
 
     /// <summary>The events behind the last one that a named subscription has passed, as <see cref="CommitEvents"/> has said. A new one begins with the first event that is left.</summary>
@@ -32,11 +47,20 @@ public static class SmrEvents
     /// <param name="group">The group's name.</param>
     /// <param name="subscription">Its name, of at most 256 bytes.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
-    public static Source<EventEnvelope, NotUsed> EventsFor(this Smr smr, string group, string subscription)
+    public static Source<EventEnvelope, NotUsed> EventsFor(this Smr smr, string group, string subscription) =>
+        EventsFor(smr, group, subscription, EventStreamOptions.Default);
+
+    /// <inheritdoc cref="EventsFor(Smr, string, string)" />
+    /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
+    /// <param name="group">The group's name.</param>
+    /// <param name="subscription">The subscription's name, of at most 256 bytes.</param>
+    /// <param name="options">Controls the handling of trimmed and unreadable events.</param>
+    public static Source<EventEnvelope, NotUsed> EventsFor(this Smr smr, string group, string subscription, EventStreamOptions options)
     {
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        return From(smr.Client(group), new Place(null) { Subscription = subscription });
+        ArgumentNullException.ThrowIfNull(options);
+        return From(smr.Client(group), new FeedPosition(After: null) { Subscription = subscription }, options);
     }
 
     /// <summary>
@@ -58,46 +82,21 @@ public static class SmrEvents
             await Task.Delay(Rest, cancellationToken).ConfigureAwait(false);
     }
 
-    private static Source<EventEnvelope, NotUsed> From(SmrClient client, Place start) => Source
-        .UnfoldAsync(start, place => Read(client, place))
+    private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options) =>
+        new FeedReader(client, options).From(start)
+            .Where(static entry => entry.Event is not null || entry.Failure is not null)
+            .Select(entry => (Envelope(client.Group, entry), entry.Failure))
+            .Via(FeedReader.Deliver<EventEnvelope>());
 
-        // What a task throws comes wrapped, and is to be caught by its own type.
-        .SelectError(static thrown => thrown is AggregateException several ? several.Flatten().InnerExceptions[0] : thrown)
-
-        // The next page is on its way while this one is worked on.
-        .Buffer(1, OverflowStrategy.Backpressure)
-        .SelectMany(static page => page);
-
-    private static async Task<Option<(Place, IEnumerable<EventEnvelope>)>> Read(SmrClient client, Place place)
-    {
-        try
-        {
-            if (place.Subscription is { } subscription)
-            {
-                var known = await client.Subscribe(subscription).ConfigureAwait(false);
-                return IsDone(known) ? (new Place(known.Value), []) : throw new SmrRejectedException(SmrRejection.Unavailable, known.Detail ?? "");
-            }
-
-            var events = await client.ReadEvents(place.After).ConfigureAwait(false);
-            return events.Count == 0 ? (place, []) : (new Place(events[^1].Sequence), events.Select(happened => Envelope(client.Group, happened)));
-        }
-        catch (SmrRejectedException rejected) when (IsPassing(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
-        {
-            // Of a node that leaves the stream ends with its materializer.
-            await Task.Delay(Rest).ConfigureAwait(false);
-            return (place, []);
-        }
-    }
-
-    private static EventEnvelope Envelope(string group, PublishedEvent happened) =>
-        new(new Sequence(happened.Sequence), group, happened.Sequence, happened.Event, happened.PublishedAt.UtcTicks, []);
+    private static EventEnvelope? Envelope(string group, FeedEntry entry) =>
+        entry.Event is null ? null : new(new Sequence(entry.Sequence), group, entry.Sequence, entry.Event, entry.UtcTicks, []);
 
     private static long SequenceOf(Offset offset) => offset is Sequence { Value: >= 0 } sequence
         ? sequence.Value
         : throw new ArgumentException($"The offset of a group's event is a {nameof(Sequence)} from 0, and not {offset}.", nameof(offset));
 
     /// <summary>False for what is worth trying again; throws for what is not.</summary>
-    private static bool IsDone(in SmrResult<long> result) => result.Outcome switch
+    internal static bool IsDone(in SmrResult<long> result) => result.Outcome switch
     {
         SmrOutcome.Done => true,
         SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
@@ -105,14 +104,6 @@ public static class SmrEvents
         _ => false,
     };
 
-    private static bool IsPassing(SmrRejection reason) => reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable;
-
-    /// <summary>How far a stream has come; null before its first event.</summary>
-    private sealed record Place(long? After)
-    {
-        public static Place FirstLeft { get; } = new((long?)null);
-
-        /// <summary>Whose place is to be found out first.</summary>
-        public string? Subscription { get; init; }
-    }
+    internal static bool IsPassing(SmrRejection reason) =>
+        reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable;
 }

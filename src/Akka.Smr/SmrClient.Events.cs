@@ -1,8 +1,8 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr;
 
@@ -13,16 +13,23 @@ public sealed partial class SmrClient
     /// Reads the next events that the state machine has published, in order and without a gap, from any replica. It waits a moment if there are
     /// none, and then gives none: ask again.
     /// </summary>
-    /// <param name="after">The sequence of the last event that is known; zero for none, and null for the first event that is left.</param>
+    /// <param name="after">The sequence of the last event that is known; zero for none. Null starts at the oldest retained event,
+    /// and logs a warning if earlier events were trimmed.</param>
     /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SmrEventsGoneException">The next event is not kept any more.</exception>
+    /// <exception cref="SmrInvalidPositionException"><paramref name="after"/> is beyond the end of the feed.</exception>
+    /// <exception cref="SmrUnreadableEventException">
+    /// The next event cannot be deserialized. The previous call returned the events before it.
+    /// </exception>
     /// <exception cref="SmrRejectedException">No replica could serve it within <c>request-timeout</c>. It may be asked again.</exception>
     public async Task<IReadOnlyList<PublishedEvent>> ReadEvents(long? after, CancellationToken cancellationToken = default)
     {
         if (after is { } sequence)
             ArgumentOutOfRangeException.ThrowIfNegative(sequence, nameof(after));
-        var page = await News<EventsPage>(caller => new EventsRequest(after ?? Protocol.ReadEvents.FromFirstLeft, caller), cancellationToken).ConfigureAwait(false);
-        return page.Kind == EventsAnswer.Trimmed ? throw new SmrEventsGoneException(Group, after ?? 0, page.First) : Decode(page);
+        var entries = await ReadEntries(after, cancellationToken).ConfigureAwait(false);
+        if (entries is [{ Failure: { } failure }, ..])
+            throw failure;
+        return [.. entries.TakeWhile(static entry => entry.Failure is null).Select(static entry => entry.ToEvent())];
     }
 
     /// <summary>
@@ -50,6 +57,40 @@ public sealed partial class SmrClient
     public Task<SmrResult<long>> Unsubscribe(string subscription, CancellationToken cancellationToken = default) =>
         Order(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
+    /// <summary>As <see cref="ReadEvents"/>, but returns unreadable events as entries with a failure.</summary>
+    internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default)
+    {
+        var position = after ?? Protocol.ReadEvents.FromFirstLeft;
+        var page = await News<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken).ConfigureAwait(false);
+        if (page.Kind == EventsAnswer.Trimmed)
+            throw new SmrEventsGoneException(Group, after ?? 0, page.First);
+        if (page.Kind == EventsAnswer.BeyondEnd)
+            throw new SmrInvalidPositionException(Group, position, $"the feed ends at {page.First - 1}");
+        if (after is null && !page.Events.IsEmpty)
+            WarnIfTrimmed(page.First);
+        return FeedEntry.Decode(Group, page, System.Serialization);
+    }
+
+    /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>
+    internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(string subscription = "")
+    {
+        var page = await News<EventsPage>(
+            caller => new EventsRequest(Protocol.ReadEvents.FromFirstLeft, caller) { IsImmediate = true, Subscription = subscription },
+            CancellationToken.None).ConfigureAwait(false);
+        return (page.First, page.Kind == EventsAnswer.NotSubscribed);
+    }
+
+    internal void WarnIfTrimmed(long first)
+    {
+        if (first > 1)
+        {
+            Logging.GetLogger(System, typeof(SmrClient)).Warning(
+                "Group {0}: a reader starts from the beginning of the feed, but the events before {1} are no longer retained, so its " +
+                "result may be incomplete. To fail instead, read after position 0 or set EventStreamOptions.FailIfTrimmed.",
+                Group, first);
+        }
+    }
+
     /// <summary>Asks what any replica answers as soon as there is something to tell.</summary>
     private async Task<T> News<T>(Func<Caller, NewsRequest> ask, CancellationToken cancellationToken)
         where T : INewsAnswer
@@ -67,18 +108,5 @@ public sealed partial class SmrClient
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         return Ask<long>(new FeedOrder(action, subscription, sequence), Handling.Command, cancellationToken);
-    }
-
-    private List<PublishedEvent> Decode(EventsPage page)
-    {
-        var read = new List<PublishedEvent>();
-        var (rest, sequence) = (page.Events, page.First);
-        while (EventBytes.TryRead(ref rest, out var utcTicks, out var payload))
-        {
-            var at = new DateTimeOffset(Math.Clamp(utcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
-            read.Add(new PublishedEvent(sequence++, at, UserPayload.Decode(System.Serialization, payload)!));
-        }
-
-        return read;
     }
 }

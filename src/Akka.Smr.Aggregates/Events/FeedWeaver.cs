@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Smr.Feeds;
 
 namespace Akka.Smr.Aggregates.Events;
 
@@ -8,10 +9,18 @@ namespace Akka.Smr.Aggregates.Events;
 /// </summary>
 /// <param name="after">For each shard, the last event that the reader has had.</param>
 /// <param name="isWanted">Which events are told. The others keep their order all the same, so that what has passed is a place where any reader may go on.</param>
-internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted)
+/// <param name="timestamps">See <see cref="RegionEvent.PlaceTimestamps"/>.</param>
+internal sealed class FeedWeaver(
+    IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted, IReadOnlyDictionary<int, long>? timestamps = null)
 {
     private readonly ImmutableSortedDictionary<int, long>.Builder _passed = after.ToImmutableSortedDictionary().ToBuilder();
+    private readonly ImmutableSortedDictionary<int, long>.Builder _timestamps =
+        timestamps?.ToImmutableSortedDictionary().ToBuilder() ?? ImmutableSortedDictionary.CreateBuilder<int, long>();
+
     private readonly List<FeedPage> _stopped = [];
+
+    /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
+    public Exception? Failure { get; private set; }
 
     /// <summary>Takes a shard's next page, when the one before has passed. Returns what may be told now, of any shard.</summary>
     public List<RegionEvent> Add(FeedPage page)
@@ -38,15 +47,25 @@ internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after, Predicate
     {
         while (page.Events.TryPeek(out var next))
         {
-            foreach (var place in next.Happened.Follows)
+            var (shard, entry) = next;
+            var happened = (AggregateEvent?)entry.Event;
+            foreach (var place in happened?.Follows ?? [])
             {
                 if (_passed.GetValueOrDefault(place.Shard) < place.Offset)
                     return;
             }
 
-            _passed[next.Shard] = next.Offset;
-            if (isWanted(page.Events.Dequeue()))
-                told.Add(next with { Places = _passed.ToImmutable() });
+            page.Events.Dequeue();
+            if (entry.Failure is not null)
+            {
+                Failure ??= entry.Failure;
+                return;
+            }
+
+            // A skipped event advances the position too: events in other shards may be waiting for it.
+            (_passed[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
+            if (happened is not null && new RegionEvent(shard, entry.Sequence, happened) is var read && isWanted(read))
+                told.Add(read with { Places = _passed.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() });
         }
 
         page.Passed.TrySetResult(page);
@@ -56,14 +75,14 @@ internal sealed class FeedWeaver(IReadOnlyDictionary<int, long> after, Predicate
 /// <summary>Events that follow each other in one shard's feed.</summary>
 internal sealed class FeedPage
 {
-    public Queue<RegionEvent> Events { get; } = new();
+    public Queue<(int Shard, FeedEntry Entry)> Events { get; } = new();
 
     /// <summary>Ends with the page, which is empty by then, when all were told. Nothing more is taken from the shard until then, so a feed that is stopped costs a page.</summary>
     public TaskCompletionSource<FeedPage> Passed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public FeedPage With(RegionEvent next)
+    public FeedPage With(int shard, FeedEntry next)
     {
-        Events.Enqueue(next);
+        Events.Enqueue((shard, next));
         return this;
     }
 }

@@ -22,22 +22,34 @@ internal sealed class ShardsOfRegion
         _keepers = smr.Client(_groups.NameOf(0));
     }
 
-    /// <summary>The number of each shard, once. Its group is known on this node when it comes.</summary>
-    public Source<int, NotUsed> Numbers => Source.UnfoldAsync(new RegionPlan(), Next)
+    /// <summary>
+    /// The number of each shard, once: first all of the present plan, then those that are added. Their groups are known on this node.
+    /// </summary>
+    /// <param name="expected">
+    /// Shards that the reader has positions in. If the local plan lacks one, the latest plan is read instead.
+    /// </param>
+    public Source<IReadOnlyList<int>, NotUsed> Numbers(IReadOnlyCollection<int> expected) => Source
+        .UnfoldAsync((Plan: new RegionPlan(), Read: ReadConsistency.Local), known => Next(known.Plan, known.Read, expected))
         .Throttle(MostLooks, TimeSpan.FromSeconds(1), MostLooks, ThrottleMode.Shaping)
-        .SelectMany(static numbers => numbers);
+        .Where(static numbers => numbers.Count > 0);
 
     /// <summary>What the group of a shard is called.</summary>
     public string NameOf(int number) => _groups.NameOf(number);
 
-    private async Task<Option<(RegionPlan, IReadOnlyList<int>)>> Next(RegionPlan known)
+    private async Task<Option<((RegionPlan, ReadConsistency), IReadOnlyList<int>)>> Next(
+        RegionPlan known, ReadConsistency read, IReadOnlyCollection<int> expected)
     {
         try
         {
-            var question = new SmrQuery(new GetPlan(known.Version), ReadConsistency.Local);
+            var question = new SmrQuery(new GetPlan(known.Version), read);
             var answer = await PlanRequest.Ask<PlanNews>(_keepers, question, Handling.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
-                return (plan, Meet(plan, known));
+            {
+                return !known.IsFounded && read == ReadConsistency.Local && expected.Except(Used(plan)).Any()
+                    ? ((known, ReadConsistency.Linearizable), [])
+                    : ((plan, ReadConsistency.Local), Meet(plan, known));
+            }
+
             if (answer.IsDone)
                 await _keepers.WaitForNews(answer.Index).ConfigureAwait(false);
         }
@@ -46,7 +58,7 @@ internal sealed class ShardsOfRegion
             // No replica can say at the moment.
         }
 
-        return (known, []);
+        return ((known, read), []);
     }
 
     private List<int> Meet(RegionPlan plan, RegionPlan known)

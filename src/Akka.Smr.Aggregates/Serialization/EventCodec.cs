@@ -1,4 +1,6 @@
+using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Feeds;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 
@@ -81,8 +83,14 @@ internal static class EventCodec
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event is of no time");
-        var happened = UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing");
-        return new AggregateEvent(id, sequence, Today(happened)) { At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero), Tags = tags ?? (IReadOnlyList<string>)[], IsLast = isLast, Follows = follows };
+        var happened = Decode(body, id, sequence, serialization);
+        return new AggregateEvent(id, sequence, happened)
+        {
+            At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
+            Tags = tags ?? (IReadOnlyList<string>)[],
+            IsLast = isLast,
+            Follows = follows,
+        };
     }
 
     /// <summary>An event as what it is today.</summary>
@@ -91,6 +99,19 @@ internal static class EventCodec
         while (happened is IFormerEvent former)
             happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} does not say what it is today.");
         return happened;
+    }
+
+    private static object Decode(ReadOnlyMemory<byte> body, string id, long sequence, Akka.Serialization.Serialization serialization)
+    {
+        try
+        {
+            return Today(UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing"));
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            var message = $"Event {sequence} of aggregate \"{id}\" cannot be deserialized: {cause.Message}";
+            throw EventTypeName.Attach(new SerializationException(message, cause), body);
+        }
     }
 
     private static FeedPlace ReadPlace(ProtoReader reader)

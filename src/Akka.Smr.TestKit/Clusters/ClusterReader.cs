@@ -61,7 +61,8 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
 
     private void Take(EventsPage page)
     {
-        if (page.Kind == EventsAnswer.Trimmed)
+        // This reader's position is always valid. A refusal of it is recorded as a step back, which the judge reports.
+        if (page.Kind is EventsAnswer.Trimmed or EventsAnswer.BeyondEnd)
         {
             _read.Add((Last = page.First - 1, null));
             return;

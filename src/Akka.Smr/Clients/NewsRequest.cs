@@ -26,7 +26,14 @@ internal sealed record EventsRequest(long After, Caller Caller) : NewsRequest(Ca
 {
     public override string Purpose => "serve its events";
 
-    public override ISmrMessage Ask(long number, TimeSpan wait) => new ReadEvents(number, After, wait);
+    /// <summary>Whether the replica answers at once if there are no events.</summary>
+    public bool IsImmediate { get; init; }
+
+    /// <inheritdoc cref="ReadEvents.Subscription" />
+    public string Subscription { get; init; } = "";
+
+    public override ISmrMessage Ask(long number, TimeSpan wait) =>
+        new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait) { ChecksPosition = true, Subscription = Subscription };
 }
 
 /// <summary>Whether more than this index was applied.</summary>

@@ -7,6 +7,12 @@ namespace Akka.Smr.Protocol;
 internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMessage
 {
     public const long FromFirstLeft = -1;
+
+    /// <summary>Whether the asker understands <see cref="EventsAnswer.BeyondEnd"/>. Version 1.0.0 neither sets nor reads it.</summary>
+    public bool ChecksPosition { get; init; }
+
+    /// <summary>If not empty, the answer is <see cref="EventsAnswer.NotSubscribed"/> unless this subscription exists.</summary>
+    public string Subscription { get; init; } = "";
 }
 
 /// <summary>What a replica says to <see cref="ReadEvents"/>.</summary>
@@ -20,6 +26,12 @@ internal enum EventsAnswer : byte
 
     /// <summary>This replica can't say: another one may.</summary>
     NotHere = 2,
+
+    /// <summary>The group has not published the asker's last event. <see cref="EventsPage.First"/> is the next to be published.</summary>
+    BeyondEnd = 3,
+
+    /// <summary>The subscription does not exist. <see cref="EventsPage.First"/> is the oldest retained event.</summary>
+    NotSubscribed = 4,
 }
 
 /// <summary>From a replica: some events.</summary>

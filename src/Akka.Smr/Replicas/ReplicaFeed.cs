@@ -19,6 +19,8 @@ namespace Akka.Smr.Replicas;
 /// </summary>
 internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, RequestDesk requests, ReplicaSnapshots snapshots)
 {
+    private const int MostChecks = 4096;
+
     // Schedulers take no wait of more than some weeks.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
@@ -29,6 +31,9 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
     private TimeSpan _trimmedAt;
     private LogIndex _heardUpTo;
     private int _uncounted;
+
+    // Reads that are answered when the state machine has applied a read index, in the order of those indexes.
+    private readonly Queue<(LogIndex Index, ServeEvents Reader)> _checks = [];
 
     /// <summary>Whether it is not known yet which events of the last snapshot are missing here.</summary>
     public bool IsCounting => _uncounted > 0 || (!life.IsWitness && _heardUpTo < life.Core.SnapshotId.Index);
@@ -42,8 +47,13 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
     public void Hear(EntriesApplied applied)
     {
         _heardUpTo = applied.UpTo;
-        if (applied.Feed is not { } news)
-            return;
+        if (applied.Feed is { } news)
+            Hear(news);
+        FinishChecks();
+    }
+
+    private void Hear(FeedNews news)
+    {
         if (news.IsRestored)
             _uncounted++;
         var mayBeDue = news.Closed.Count > 0 || news.IsRestored || news.State.Subscriptions != _state.Subscriptions;
@@ -59,11 +69,50 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
     /// <summary>Somebody asks for events.</summary>
     public void Read(ReadEvents question)
     {
+        var reader = new ServeEvents(question, _host.Sender, life.Leader is not null && life.OwnGroup != default);
         if (life.IsWitness)
-            _host.Sender.Tell(new EventsPage(question.Id, EventsAnswer.NotHere, 0, default), _host.Me);
+            SendElsewhere(reader);
+        else if (ObjectionTo(question) is null)
+            Actor.Tell(reader, _host.Me);
+        else if (reader.IsFollowing && _checks.Count < MostChecks)
+            requests.Queries.WhenCurrent(index => Check(reader, index));
         else
-            Actor.Tell(new ServeEvents(question, _host.Sender, life.Leader is not null && life.OwnGroup != default), _host.Me);
+            SendElsewhere(reader);
     }
+
+    /// <summary>This replica may lag, so the objection holds only after it has applied all that was committed before the read.</summary>
+    private EventsPage? ObjectionTo(ReadEvents question)
+    {
+        if (question.ChecksPosition && question.After > _state.Last)
+            return new EventsPage(question.Id, EventsAnswer.BeyondEnd, _state.Last + 1, default);
+        return question.Subscription.Length > 0 && !_state.Subscriptions.ContainsKey(question.Subscription)
+            ? new EventsPage(question.Id, EventsAnswer.NotSubscribed, _state.First, default)
+            : null;
+    }
+
+    private void Check(ServeEvents reader, LogIndex? readIndex)
+    {
+        if (readIndex is { } index)
+            _checks.Enqueue((index, reader));
+        else
+            SendElsewhere(reader);
+        FinishChecks();
+    }
+
+    private void FinishChecks()
+    {
+        while (_checks.TryPeek(out var check) && check.Index <= _heardUpTo)
+        {
+            _checks.Dequeue();
+            if (ObjectionTo(check.Reader.Question) is { } objection)
+                check.Reader.Asker.Tell(objection, _host.Me);
+            else
+                Actor.Tell(check.Reader, _host.Me);
+        }
+    }
+
+    private void SendElsewhere(ServeEvents reader) =>
+        reader.Asker.Tell(new EventsPage(reader.Question.Id, EventsAnswer.NotHere, 0, default), _host.Me);
 
     /// <summary>
     /// A snapshot is on the disk. It names chunks, and takes the place of the log, of which they could be made again: so they must be there before it

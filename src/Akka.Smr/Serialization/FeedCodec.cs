@@ -61,12 +61,23 @@ internal static class FeedCodec
             : new FeedOrder((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
     }
 
-    public static byte[] Write(ReadEvents request) => new Proto.ReadEvents { Id = request.Id, After = request.After, WaitTicks = request.Wait.Ticks }.ToByteArray();
+    public static byte[] Write(ReadEvents request) => new Proto.ReadEvents
+    {
+        Id = request.Id,
+        After = request.After,
+        WaitTicks = request.Wait.Ticks,
+        ChecksPosition = request.ChecksPosition,
+        Subscription = request.Subscription,
+    }.ToByteArray();
 
     public static ReadEvents ReadRequest(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.ReadEvents.Parser.Read(bytes);
-        return new ReadEvents(message.Id, message.After, new TimeSpan(Count(message.WaitTicks)));
+        return new ReadEvents(message.Id, message.After, new TimeSpan(Count(message.WaitTicks)))
+        {
+            ChecksPosition = message.ChecksPosition,
+            Subscription = message.Subscription,
+        };
     }
 
     public static byte[] Write(EventsPage page) => new Proto.EventsPage
@@ -80,7 +91,8 @@ internal static class FeedCodec
     public static EventsPage ReadPage(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.EventsPage.Parser.Read(bytes);
-        return new EventsPage(message.Id, (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotHere), Count(message.First), message.Events.Memory);
+        var kind = (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotSubscribed);
+        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory);
     }
 
     public static byte[] Write(AwaitIndex request) => new Proto.AwaitIndex { Id = request.Id, After = request.After, WaitTicks = request.Wait.Ticks }.ToByteArray();

@@ -1,5 +1,7 @@
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Feeds;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
@@ -98,6 +100,20 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
 
         Assert.Equal(new Dictionary<int, long> { [1] = 5, [2] = 1, [3] = 9 }, told.Places.ToDictionary());
         Assert.Equal(wanted, told);
+    }
+
+    [Fact]
+    public void A_skipped_event_releases_the_events_that_wait_for_it_and_a_failure_waits_for_them()
+    {
+        var weaver = new FeedWeaver(new Dictionary<int, long>(), static _ => true);
+        var moved = new RegionEvent(2, 1, new AggregateEvent("moved", 2, new Added(1)) { Follows = [new FeedPlace(1, 1)] });
+        var failure = new InvalidDataException();
+
+        Assert.Empty(weaver.Add(new FeedPage().With(moved).With(2, FeedEntry.Failed(failure))));
+        Assert.Null(weaver.Failure);
+
+        Assert.Equal([moved], weaver.Add(new FeedPage().With(1, new FeedEntry(1, 0, null, null))));
+        Assert.Same(failure, weaver.Failure);
     }
 
     [Theory]

@@ -220,6 +220,8 @@ internal static class Samples
         new SnapshotManifest(Snapshot, [default, new PieceSummary(int.MaxValue, 1)]),
         new ReadEvents(3, ReadEvents.FromFirstLeft, TimeSpan.FromSeconds(1)),
         new ReadEvents(0, 0, TimeSpan.Zero),
+        new ReadEvents(4, 9, TimeSpan.Zero) { ChecksPosition = true, Subscription = "mailer" },
+        new EventsPage(4, EventsAnswer.NotSubscribed, 12, default),
         new EventsPage(3, EventsAnswer.Trimmed, 12, new byte[20]),
         new EventsPage(0, EventsAnswer.Events, 0, default),
         new AwaitIndex(3, 12, TimeSpan.FromSeconds(1)),

@@ -1,0 +1,118 @@
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Events;
+using Akka.Smr.Feeds;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>Reads the feeds of all shards of a region as one stream.</summary>
+internal sealed class RegionReader
+{
+    private const int PageEvents = 512;
+
+    private readonly Smr _smr;
+    private readonly ShardsOfRegion _shards;
+    private readonly EventStreamOptions _options;
+    private readonly Dictionary<int, long> _after;
+    private readonly Dictionary<int, long> _timestamps;
+
+    public RegionReader(
+        Smr smr,
+        string region,
+        IReadOnlyDictionary<int, long>? after,
+        EventStreamOptions options,
+        IReadOnlyDictionary<int, long>? timestamps)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        ArgumentNullException.ThrowIfNull(options);
+        (_smr, _shards, _options) = (smr, new ShardsOfRegion(smr, region), options);
+        _after = after?.ToDictionary() ?? [];
+        _timestamps = timestamps?.Where(pair => _after.ContainsKey(pair.Key)).ToDictionary() ?? [];
+        foreach (var position in _after.Values)
+            ArgumentOutOfRangeException.ThrowIfNegative(position, nameof(after));
+    }
+
+    /// <summary>Only a reader without any position may start after trimmed events.</summary>
+    private bool AcceptsTrimmed => _after.Count == 0 && !_options.FailIfTrimmed;
+
+    private int[] ShardsWithPosition => [.. _after.Where(static pair => pair.Value > 0).Select(static pair => pair.Key).Order()];
+
+    public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
+        .Lazily(() => ReadOnce(isWanted))
+        .MapMaterializedValue(static _ => NotUsed.Instance)
+        .Via(FeedReader.Deliver<RegionEvent>());
+
+    private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
+    {
+        // Created for the first plan, before any feed is read.
+        FeedWeaver? weaver = null;
+        return _shards.Numbers(ShardsWithPosition)
+            .SelectAsync(1, async numbers =>
+            {
+                if (weaver is not null)
+                    return numbers.Select(number => Feed(number, acceptsTrimmed: false));
+                weaver = new FeedWeaver(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
+                return ShardsWithPosition.Except(numbers).ToList() is [var unknown, ..]
+                    ? [UnknownShard(unknown)]
+                    : numbers.Select(number => Feed(number, AcceptsTrimmed));
+            })
+            .SelectMany(static feeds => feeds)
+            .MergeMany(Slices.Count, static feed => feed)
+            .SelectMany(page => Weave(weaver!, page));
+    }
+
+    /// <summary>
+    /// A resumed reader needs all events of each shard that its positions do not name. The positions of a reader that starts after trimmed
+    /// events therefore name the trimmed shards from its first event on.
+    /// </summary>
+    private async Task<Dictionary<int, long>> StartPositions(IReadOnlyList<int> numbers)
+    {
+        if (!AcceptsTrimmed)
+            return _after;
+        var trimmedTo = await Task.WhenAll(numbers.Select(TrimmedTo)).ConfigureAwait(false);
+        return numbers.Zip(trimmedTo).Where(static shard => shard.Second > 0).ToDictionary();
+    }
+
+    private async Task<long> TrimmedTo(int shard)
+    {
+        try
+        {
+            return (await ClientOf(shard).ProbeFeed().ConfigureAwait(false)).First - 1;
+        }
+        catch (SmrRejectedException)
+        {
+            // An unavailable shard must not block the others. It gets a position with its first event.
+            return 0;
+        }
+    }
+
+    private Source<FeedPage, NotUsed> Feed(int shard, bool acceptsTrimmed)
+    {
+        var start = new FeedPosition(acceptsTrimmed ? null : _after.GetValueOrDefault(shard))
+        {
+            Timestamp = _timestamps.TryGetValue(shard, out var timestamp) ? timestamp : null,
+        };
+        return Pages(shard, new FeedReader(ClientOf(shard), _options).From(start));
+    }
+
+    private Source<FeedPage, NotUsed> UnknownShard(int shard)
+    {
+        var failure = new SmrInvalidPositionException(_shards.NameOf(shard), _after[shard], $"the region has no shard {shard}");
+        return Pages(shard, Source.Single(FeedEntry.Failed(failure)));
+    }
+
+    private SmrClient ClientOf(int shard) => _smr.Client(_shards.NameOf(shard));
+
+    /// <summary>A shard's feed in pages, each when the one before has passed.</summary>
+    private static Source<FeedPage, NotUsed> Pages(int shard, Source<FeedEntry, NotUsed> feed) => feed
+        .Batch(PageEvents, first => new FeedPage().With(shard, first), (page, next) => page.With(shard, next))
+        .SelectMany(static page => new[] { Task.FromResult(page), page.Passed.Task })
+        .SelectAsync(1, static page => page);
+
+    private static List<(RegionEvent?, Exception?)> Weave(FeedWeaver weaver, FeedPage page)
+    {
+        var woven = weaver.Add(page).ConvertAll(static read => ((RegionEvent?)read, (Exception?)null));
+        return weaver.Failure is { } failure ? [.. woven, (null, failure)] : woven;
+    }
+}

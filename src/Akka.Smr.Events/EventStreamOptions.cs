@@ -1,0 +1,19 @@
+namespace Akka.Smr.Events;
+
+/// <summary>Controls what a stream of events does about events that it cannot deliver.</summary>
+public sealed record EventStreamOptions
+{
+    internal static EventStreamOptions Default { get; } = new();
+
+    /// <summary>
+    /// Whether a stream that starts from the beginning, or with a new subscription, fails with <see cref="SmrEventsGoneException"/> if
+    /// events were trimmed. By default it logs a warning and starts at the oldest retained event. A resumed stream always fails.
+    /// </summary>
+    public bool FailIfTrimmed { get; init; }
+
+    /// <summary>
+    /// Called for each event that cannot be deserialized. If it returns true, the stream logs a warning and skips the event. Otherwise,
+    /// and by default, the stream delivers the earlier events and then fails. It may be called ahead of delivery, and from several threads.
+    /// </summary>
+    public Func<SmrUnreadableEventException, bool>? SkipUnreadable { get; init; }
+}

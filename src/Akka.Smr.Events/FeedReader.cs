@@ -1,0 +1,133 @@
+using System.Runtime.ExceptionServices;
+using Akka.Event;
+using Akka.Smr.Feeds;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Akka.Streams.Supervision;
+using Akka.Util;
+
+namespace Akka.Smr.Events;
+
+/// <summary>Reads the feed of one group page by page, and retries while no replica can serve it.</summary>
+/// <remarks>
+/// A failed stream discards the elements in its buffers. A failure therefore travels as the last entry, and <see cref="Deliver"/> throws it
+/// in the last stage, after all earlier events.
+/// </remarks>
+internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
+{
+    public Source<FeedEntry, NotUsed> From(FeedPosition start) => Source
+        .UnfoldAsync<FeedPosition?, List<FeedEntry>>(start, Next)
+
+        // The next page is on its way while this one is worked on.
+        .Buffer(1, OverflowStrategy.Backpressure)
+        .SelectMany(static page => page);
+
+    /// <summary>The last stage of a stream. A resuming supervision strategy of the application must not swallow the failure.</summary>
+    public static Flow<(T? Event, Exception? Failure), T, NotUsed> Deliver<T>()
+        where T : class => Flow.Create<(T? Event, Exception? Failure)>()
+        .Select(static next =>
+        {
+            if (next.Failure is { } failure)
+                ExceptionDispatchInfo.Throw(failure);
+            return next.Event!;
+        })
+        .WithAttributes(ActorAttributes.CreateSupervisionStrategy(Deciders.StoppingDecider));
+
+    private async Task<Option<(FeedPosition?, List<FeedEntry>)>> Next(FeedPosition? position)
+    {
+        if (position is null)
+            return Option<(FeedPosition?, List<FeedEntry>)>.None;
+        try
+        {
+            if (position.Subscription is { } subscription)
+                return (await Subscribe(subscription).ConfigureAwait(false), []);
+            if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
+                return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
+            return Screen(await client.ReadEntries(position.After).ConfigureAwait(false), position);
+        }
+        catch (SmrRejectedException rejected) when (SmrEvents.IsPassing(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
+        {
+            // Of a node that leaves the stream ends with its materializer.
+            await Task.Delay(SmrEvents.Rest).ConfigureAwait(false);
+            return (position, []);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return (null, [FeedEntry.Failed(failure)]);
+        }
+    }
+
+    private async Task<FeedPosition> Subscribe(string subscription)
+    {
+        var (first, isNew) = await client.ProbeFeed(subscription).ConfigureAwait(false);
+        var needsAll = isNew && options.FailIfTrimmed;
+        if (needsAll && first > 1)
+            throw new SmrEventsGoneException(client.Group, 0, first);
+        if (isNew)
+            client.WarnIfTrimmed(first);
+
+        // A commit of zero creates the subscription at zero even if the feed was trimmed since the probe, so the first read fails then.
+        var known = await (needsAll ? client.CommitEvents(subscription, 0) : client.Subscribe(subscription)).ConfigureAwait(false);
+        return SmrEvents.IsDone(known)
+            ? new FeedPosition(known.Value)
+            : throw new SmrRejectedException(SmrRejection.Unavailable, known.Detail ?? "");
+    }
+
+    /// <summary>Compares the reader's last event with the feed's. Returns false if the replica does not have that event yet.</summary>
+    private async Task<bool> Verify(long after, long timestamp)
+    {
+        try
+        {
+            if (await client.ReadEntries(after - 1).ConfigureAwait(false) is [var found, ..])
+            {
+                return found.UtcTicks == timestamp ? true : throw new SmrInvalidPositionException(
+                    client.Group, after, $"the event there has the timestamp {found.UtcTicks}, but the reader expects {timestamp}");
+            }
+        }
+        catch (SmrEventsGoneException)
+        {
+            // There is nothing to compare. The next read fails if later events were trimmed too.
+            return true;
+        }
+        catch (SmrInvalidPositionException invalid) when (invalid.Position != after)
+        {
+            // The read below reports it with the reader's own position.
+        }
+
+        await client.ReadEntries(after).ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>Ends a page at its first unreadable event that must not be skipped. Returns no next position then.</summary>
+    private (FeedPosition?, List<FeedEntry>) Screen(List<FeedEntry> page, FeedPosition position)
+    {
+        for (var i = 0; i < page.Count; i++)
+        {
+            if (page[i].Failure is not SmrUnreadableEventException unreadable)
+                continue;
+            page[i] = page[i] with { Failure = FailureOf(unreadable) };
+            if (page[i].Failure is not null)
+                return (null, page[..(i + 1)]);
+        }
+
+        return (page is [.., var last] ? new FeedPosition(last.Sequence) : position, page);
+    }
+
+    private Exception? FailureOf(SmrUnreadableEventException unreadable)
+    {
+        try
+        {
+            if (options.SkipUnreadable?.Invoke(unreadable) != true)
+                return unreadable;
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            return thrown;
+        }
+
+        Logging.GetLogger(client.System, typeof(SmrEvents)).Warning(
+            "Group {0}: a reader skips the unreadable event {1}, of type \"{2}\": {3}",
+            unreadable.Group, unreadable.Sequence, unreadable.EventType, unreadable.InnerException?.Message);
+        return null;
+    }
+}
