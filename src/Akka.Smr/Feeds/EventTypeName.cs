@@ -1,10 +1,12 @@
 using System.Text;
 using System.Text.Json;
+using Akka.Smr.Groups;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Feeds;
 
 /// <summary>Finds the stored type name of an event that cannot be deserialized.</summary>
+[ExtensionApi]
 internal static class EventTypeName
 {
     private const string DataKey = "Akka.Smr.EventType";

@@ -1,3 +1,4 @@
+using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Serialization;
 
@@ -8,6 +9,7 @@ namespace Akka.Smr.Feeds;
 /// <param name="UtcTicks">See <see cref="PublishedEvent.PublishedAt"/>.</param>
 /// <param name="Event">The deserialized event.</param>
 /// <param name="Failure">The reason why reading ends here.</param>
+[ExtensionApi]
 internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Exception? Failure)
 {
     public static FeedEntry Failed(Exception failure) => new(0, 0, null, failure);
