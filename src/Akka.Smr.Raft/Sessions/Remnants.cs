@@ -27,6 +27,7 @@ internal sealed class Remnants
         if (_endings.Count == 0)
             _first = lowWater + 1;
         var place = checked((int)(sequence - _first));
+        _endings.EnsureCapacity(place + 1);
         while (_endings.Count <= place)
             _endings.Add(Ending.NotRun);
         _endings[place] = ending;

@@ -13,6 +13,9 @@ internal static class SessionCodec
 {
     private const byte Version = 3;
 
+    // The largest window that a group can be configured with. A session needs a byte for each number up to an evicted reply's.
+    private const int MaxWindowCommands = 65_536;
+
     public static void Write(IReadOnlyCollection<Session> sessions, IReadOnlyCollection<RecordedReply> replies, IReadOnlyCollection<UInt128> expired, IBufferWriter<byte> destination)
     {
         destination.Write([Version]);
@@ -51,10 +54,11 @@ internal static class SessionCodec
         var rest = source[1..];
         var sessions = new List<Session>();
         var byId = new Dictionary<long, Session>();
+        var names = new HashSet<string>(StringComparer.Ordinal);
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
             var session = ReadSession(ref rest, replies);
-            if (!byId.TryAdd(session.Id, session))
+            if (!byId.TryAdd(session.Id, session) || (session.Name.Length > 0 && !names.Add(session.Name)))
                 throw new InvalidDataException("The session table has a session twice.");
             sessions.Add(session);
         }
@@ -91,6 +95,12 @@ internal static class SessionCodec
         if (!sessions.TryGetValue(ReadLong(ref rest), out var session))
             throw new InvalidDataException("The session table has a reply of no session.");
         var sequence = ReadLong(ref rest);
+        if (sequence > session.LowWater && sequence - session.LowWater > MaxWindowCommands)
+        {
+            throw new InvalidDataException(
+                $"The session table has reply {sequence}, more than {MaxWindowCommands} above the low-water mark {session.LowWater}.");
+        }
+
         if (sequence <= session.LowWater || session.EndingOf(sequence, out _) != Ending.NotRun)
             throw new InvalidDataException("The session table has a reply twice, or one that its client has.");
         return new RecordedReply(session, sequence, EndingOf(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
