@@ -40,6 +40,18 @@ internal sealed class FileSnapshotStore : SnapshotStore
         base.PostStop();
     }
 
+    /// <summary>
+    /// Reports a failed save without Akka's clean-up. The clean-up deletes the snapshot of that number, which may be the only copy of an
+    /// acknowledged one. Saves are atomic here, so there is never a partial snapshot to remove.
+    /// </summary>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not SaveSnapshotFailure)
+            return base.AroundReceive(receive, message);
+        Sender.Tell(message);
+        return true;
+    }
+
     protected override async Task<SelectedSnapshot> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         // Serializers are the application's: the thread that serves all snapshots must not run them.

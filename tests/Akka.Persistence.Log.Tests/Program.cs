@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Processes;
 using Akka.Persistence.Log.Tests.Workloads;
@@ -9,12 +11,22 @@ namespace Akka.Persistence.Log.Tests;
 
 /// <summary>
 /// What tests need a process of its own for: <c>work FOLDER SEED FROM</c> does operations until it is killed, and prints the number of each that
-/// is done; <c>blocked FOLDER</c> writes while .NET's thread pool is blocked.
+/// is done; <c>blocked FOLDER</c> writes while .NET's thread pool is blocked; <c>write FOLDER</c> writes an event and a snapshot.
 /// </summary>
 internal static class Program
 {
     public static Process Start(params string[] args) =>
         Process.Start(new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, .. args]) { RedirectStandardOutput = true })!;
+
+    /// <summary>Runs this program under a wrapper command, if any, and returns its output.</summary>
+    public static async Task<string> Run(string[] wrapper, params string[] args)
+    {
+        string[] command = [.. wrapper, "dotnet", typeof(Program).Assembly.Location, .. args];
+        using var child = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true })!;
+        var output = await child.StandardOutput.ReadToEndAsync();
+        await child.WaitForExitAsync();
+        return output.Trim();
+    }
 
     public static void Main(string[] args)
     {
@@ -25,6 +37,12 @@ internal static class Program
         }
 
         var folder = new LogFolder(args[1], true, PhysicalDisk.Instance);
+        if (args[0] == "write")
+        {
+            Console.WriteLine(Write(folder));
+            return;
+        }
+
         using var subject = new Subject(folder.Events, folder.Snapshots);
         var done = int.Parse(args[3], CultureInfo.InvariantCulture);
         foreach (var operation in Operation.From(int.Parse(args[2], CultureInfo.InvariantCulture)).Skip(done))
@@ -40,6 +58,22 @@ internal static class Program
             }
 
             Console.WriteLine(++done);
+        }
+    }
+
+    private static string Write(LogFolder folder)
+    {
+        try
+        {
+            var payload = new StoredPayload(4, "", [1]);
+            var number = folder.Events.HighestOf("p").GetAwaiter().GetResult() + 1;
+            folder.Events.Write([("p", new StoredEvent(number, 1, "writer", "", payload))], true).GetAwaiter().GetResult();
+            folder.Snapshots.Save(new StoredSnapshot("p", number, 1, payload)).GetAwaiter().GetResult();
+            return "written";
+        }
+        catch (IOException failure)
+        {
+            return failure.Message;
         }
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Shared;
 using KeyValue.Options;
 
 namespace KeyValue.Hosting;
@@ -14,13 +15,17 @@ internal static class Backup
             var answer = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false);
             if (!answer.IsSuccessStatusCode)
                 throw new StorageException(ExitCode.DiskFault, $"{node} gives no backup: {await answer.Content.ReadAsStringAsync().ConfigureAwait(false)}");
-            var target = File.Create(file);
+            // An earlier backup of that name is replaced only by a complete one.
+            var unfinished = $"{file}.part";
+            var target = File.Create(unfinished);
             await using (target.ConfigureAwait(false))
             {
                 await answer.Content.CopyToAsync(target).ConfigureAwait(false);
-                target.Flush(flushToDisk: true);
+                DurableFiles.Flush(target);
             }
 
+            DurableFiles.Replace(unfinished, file);
+            DurableFiles.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
             return ExitCode.Left;
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException or UnauthorizedAccessException)

@@ -9,8 +9,14 @@ internal interface IDisk
     /// <summary>Makes a folder, with those above it, for good.</summary>
     void CreateFolder(string path);
 
-    /// <summary>Holds a file as long as the result lives. Returns null if somebody else does.</summary>
-    IDisposable? Lock(string path);
+    /// <summary>Locks a folder until the result is disposed. Returns null if it is locked already.</summary>
+    IDisposable? LockFolder(string path);
+
+    /// <summary>
+    /// Locks a database as SQLite does, without reading it, until the result is disposed. Returns null if another process uses it.
+    /// This process must not have the database open: releasing this lock releases all of the process's locks on the file.
+    /// </summary>
+    IDisposable? LockDatabase(string path);
 
     /// <summary>The names of the files in a folder; none if it is missing.</summary>
     IReadOnlyList<string> Files(string folder);

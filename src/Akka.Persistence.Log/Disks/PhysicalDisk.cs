@@ -1,11 +1,13 @@
-using System.Runtime.InteropServices;
+using Akka.Shared;
 
 namespace Akka.Persistence.Log.Disks;
 
 /// <summary>The file system of this machine.</summary>
-internal sealed partial class PhysicalDisk : IDisk
+internal sealed class PhysicalDisk : IDisk
 {
-    private const int ReadOnly = 0;
+    // The bytes that SQLite locks: https://sqlite.org/fileformat2.html#the_lock_byte_page.
+    private const long SqliteLockOffset = 1 << 30;
+    private const long SqliteLockLength = 512;
 
     private PhysicalDisk()
     {
@@ -21,19 +23,37 @@ internal sealed partial class PhysicalDisk : IDisk
         if (parent is not null)
             CreateFolder(parent);
         Directory.CreateDirectory(path);
-        if (parent is not null)
-            FlushFolder(parent);
-    }
-
-    public IDisposable? Lock(string path)
-    {
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            if (parent is not null)
+                FlushFolder(parent);
         }
-        catch (IOException taken) when (taken.GetType() == typeof(IOException))
+        catch (IOException)
         {
-            return null;
+            // Otherwise the next call would find the folder and assume that it is durable.
+            DeleteFolder(path);
+            throw;
+        }
+    }
+
+    public IDisposable? LockFolder(string path) => FolderLock.TryAcquire(path);
+
+    public IDisposable? LockDatabase(string path)
+    {
+        var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        try
+        {
+            // .NET has no range locks on macOS, and Windows refuses to replace a file that SQLite has open.
+            if (OperatingSystem.IsLinux())
+                file.Lock(SqliteLockOffset, SqliteLockLength);
+            return file;
+        }
+        catch (IOException failure)
+        {
+            file.Dispose();
+            if (failure.HResult == FolderLock.WouldBlock)
+                return null;
+            throw;
         }
     }
 
@@ -49,10 +69,10 @@ internal sealed partial class PhysicalDisk : IDisk
         using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);
         RandomAccess.Write(file, head, 0);
         RandomAccess.Write(file, body, head.Length);
-        RandomAccess.FlushToDisk(file);
+        DurableFiles.Flush(file, path);
     }
 
-    public void Move(string from, string to) => File.Move(from, to, overwrite: true);
+    public void Move(string from, string to) => DurableFiles.Replace(from, to);
 
     public void Delete(string path) => File.Delete(path);
 
@@ -62,34 +82,5 @@ internal sealed partial class PhysicalDisk : IDisk
             Directory.Delete(path);
     }
 
-    /// <summary>.NET can't open a folder. Windows needs no such call: NTFS keeps names in a journal of its own.</summary>
-    public void FlushFolder(string path)
-    {
-        if (OperatingSystem.IsWindows())
-            return;
-        var folder = open(path, ReadOnly);
-        if (folder < 0)
-            throw Failure("opened", path);
-        try
-        {
-            if (fsync(folder) != 0)
-                throw Failure("flushed", path);
-        }
-        finally
-        {
-            _ = close(folder);
-        }
-    }
-
-    private static IOException Failure(string what, string path) =>
-        new($"{path} can't be {what}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}.");
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int open(string path, int flags);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int fsync(int file);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int close(int file);
+    public void FlushFolder(string path) => DurableFiles.FlushFolder(path);
 }

@@ -207,12 +207,17 @@ internal sealed class JournalFile : IDisposable
     private static void SecureLog(string path, IDisk disk)
     {
         var name = path + "-wal";
+        if (disk.IsEmpty(name))
+            return;
+        if (disk.IsEmpty(path))
+            throw Database.Damage(path, "it is missing or empty, and its write-ahead log is there");
+
+        // A process that has the database open would keep writing to the replaced file, and lose those writes.
+        using var locked = disk.LockDatabase(path) ?? throw Database.InUse(path);
         if (disk.Read(name) is not { Length: > 0 } log)
             return;
         if (WriteAheadLog.FindDamage(log) is { } damage)
             throw Database.Damage(path, damage);
-        if (disk.IsEmpty(path))
-            throw Database.Damage(path, "it is missing or empty, and its write-ahead log is there");
 
         var copy = name + ".copy";
         disk.Write(copy, log, []);

@@ -58,7 +58,7 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
             if (BitConverter.ToUInt32(file, SumAt) == SumOf(file.AsSpan(BodyAt, file.Length - BodyAt - bytes.Length), bytes) && file[Mark.Length] == Format)
                 return new StoredSnapshot(id, number, time, new StoredPayload(serializer, manifest, bytes));
         }
-        catch (Exception wrong) when (wrong is EndOfStreamException or FormatException or ArgumentException)
+        catch (Exception wrong) when (wrong is IOException or FormatException or ArgumentException)
         {
             // A length that can't be one: the checksum would be wrong, too.
         }

@@ -76,9 +76,15 @@ internal sealed class Database : IDisposable
             // The statements are always the same, and right: what makes no sense to SQLite is the list of tables.
             raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => Damage(_file, said),
             raw.SQLITE_FULL => new IOException($"{_file} can't grow: {said}. Make room on its disk."),
+            raw.SQLITE_BUSY => InUse(_file),
             _ => new IOException($"{_file} can't be used: {said}."),
         };
     }
+
+    /// <summary>The error for a database that another process has locked.</summary>
+    public static IOException InUse(string file) => new(
+        $"{file} is in use by another process, such as a second node or a SQLite tool. Stop that process, or give each node " +
+        "a folder of its own: akka.persistence.log.folder.");
 
     /// <summary>The sentence about a damaged file.</summary>
     public static InvalidDataException Damage(string file, string what) =>

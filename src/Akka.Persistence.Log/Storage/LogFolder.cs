@@ -53,11 +53,26 @@ internal sealed class LogFolder : IDisposable
         {
             if (_lock is not null)
                 return;
-            _disk.CreateFolder(Path);
-            _lock = _disk.Lock(System.IO.Path.Combine(Path, "lock"))
+            _lock = TryLockFolder()
                 ?? throw new IOException(
                     $"{Path} is in use by another process, or by another actor system of this one. Does this node run twice? End the other one, or give each node " +
                     "a folder of its own: akka.persistence.log.folder.");
+        }
+    }
+
+    private IDisposable? TryLockFolder()
+    {
+        try
+        {
+            _disk.CreateFolder(Path);
+            return _disk.LockFolder(Path);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException(
+                $"Cannot use the folder {Path}: {failure.Message.TrimEnd('.')}. It must be on a writable disk with free space, " +
+                "and this process needs permission to write to it. See akka.persistence.log.folder.",
+                failure);
         }
     }
 }

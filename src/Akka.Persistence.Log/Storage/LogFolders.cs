@@ -37,10 +37,12 @@ internal sealed class LogFolders : IExtension
     /// <summary>Gives the folder to one more plugin.</summary>
     public LogFolder Open(string path)
     {
+        path = Path.TrimEndingDirectorySeparator(path);
+        var key = ResolveLinks(path);
         lock (_gate)
         {
-            if (!_open.TryGetValue(path, out var folder))
-                _open.Add(path, folder = new LogFolder(path, _isChecked, PhysicalDisk.Instance));
+            if (!_open.TryGetValue(key, out var folder))
+                _open.Add(key, folder = new LogFolder(path, _isChecked, PhysicalDisk.Instance));
             folder.Users++;
             return folder;
         }
@@ -53,8 +55,27 @@ internal sealed class LogFolders : IExtension
         {
             if (--folder.Users > 0)
                 return;
-            _open.Remove(folder.Path);
+            _open.Remove(_open.First(open => open.Value == folder).Key);
             folder.Dispose();
+        }
+    }
+
+    /// <summary>Gives all spellings of a folder one key, so that two plugins share the folder instead of locking each other out.</summary>
+    private static string ResolveLinks(string path)
+    {
+        if (Path.GetDirectoryName(path) is not { } parent)
+            return path;
+        var folder = new DirectoryInfo(Path.Combine(ResolveLinks(parent), Path.GetFileName(path)));
+        try
+        {
+            return folder.LinkTarget is not null && folder.ResolveLinkTarget(returnFinalTarget: true) is { Exists: true } target
+                ? ResolveLinks(Path.TrimEndingDirectorySeparator(target.FullName))
+                : folder.FullName;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The first request reports why the folder is unusable.
+            return path;
         }
     }
 

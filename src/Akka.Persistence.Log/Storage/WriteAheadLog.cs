@@ -13,6 +13,8 @@ internal static class WriteAheadLog
 {
     private const int HeaderBytes = 32;
     private const int FrameHeaderBytes = 24;
+    private const uint MinPageBytes = 512;
+    private const uint MaxPageBytes = 65_536;
     private const uint Magic = 0x377f0682;
 
     /// <summary>Where it is damaged, or null.</summary>
@@ -23,10 +25,11 @@ internal static class WriteAheadLog
         var magic = Word(log, 0);
         var isBigEndian = magic == Magic + 1;
         var sum = Sum(default, log[..24], isBigEndian);
-        if ((magic & ~1u) != Magic || sum != SumAt(log, 24))
+        var pageBytes = Word(log, 8);
+        if ((magic & ~1u) != Magic || sum != SumAt(log, 24) || pageBytes is < MinPageBytes or > MaxPageBytes || !uint.IsPow2(pageBytes))
             return "the header of its write-ahead log is broken";
 
-        var frameBytes = FrameHeaderBytes + (int)Word(log, 8);
+        var frameBytes = FrameHeaderBytes + (int)pageBytes;
         var frames = (log.Length - HeaderBytes) / frameBytes;
         for (var i = 0; i < frames; i++)
         {

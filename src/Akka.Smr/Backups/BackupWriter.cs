@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Shared;
 using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Backups;
@@ -21,7 +22,8 @@ internal static class BackupWriter
                 try
                 {
                     var index = await WriteOnce(unfinished, beginning, ask, cancellationToken).ConfigureAwait(false);
-                    File.Move(unfinished, file, overwrite: true);
+                    DurableFiles.Replace(unfinished, file);
+                    DurableFiles.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
                     return index;
                 }
                 catch (SmrRejectedException rejected) when (attempt < Attempts)
@@ -55,7 +57,7 @@ internal static class BackupWriter
             }
 
             await stream.WriteAsync(digest.GetHashAndReset(), cancellationToken).ConfigureAwait(false);
-            stream.Flush(flushToDisk: true);
+            DurableFiles.Flush(stream);
             return part.Index;
         }
     }

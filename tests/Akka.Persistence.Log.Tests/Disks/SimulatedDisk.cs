@@ -93,7 +93,9 @@ internal sealed class SimulatedDisk : IDisk
 
     public void CreateFolder(string path) => Step();
 
-    public IDisposable? Lock(string path) => new MemoryStream();
+    public IDisposable? LockFolder(string path) => new MemoryStream();
+
+    public IDisposable? LockDatabase(string path) => new MemoryStream();
 
     public IReadOnlyList<string> Files(string folder) =>
         [.. _names.Keys.Where(path => Path.GetDirectoryName(path) == folder).Select(static path => Path.GetFileName(path))];

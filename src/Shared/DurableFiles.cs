@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Akka.Shared;
+
+/// <summary>
+/// Flushes files and folders through the operating system and checks the result. .NET's own flush methods return normally when
+/// <c>fsync</c> fails (seen on 10.0.12), and .NET cannot open a folder. This file is compiled into each assembly that needs it.
+/// </summary>
+internal static class DurableFiles
+{
+    // These errno values are the same on Linux, macOS and FreeBSD.
+    private const int Interrupted = 4;
+    private const int BadDescriptor = 9;
+    private const int AccessDenied = 13;
+    private const int InvalidArgument = 22;
+    private const int InappropriateControl = 25;
+
+    private const int FullFsync = 51;
+    private const int MoveReplaceExisting = 1;
+    private const int MoveWriteThrough = 8;
+
+    private static int NotSupported => OperatingSystem.IsLinux() ? 95 : 45;
+
+    private static int CloseOnExec => OperatingSystem.IsLinux() ? 0x80000 : OperatingSystem.IsFreeBSD() ? 0x100000 : 0x1000000;
+
+    /// <summary>Writes a file's data to the disk. Throws <see cref="IOException"/> if the disk does not confirm it.</summary>
+    public static void Flush(SafeFileHandle file, string path)
+    {
+        var error = OperatingSystem.IsWindows() ? (FlushFileBuffers(file) ? 0 : Marshal.GetLastPInvokeError()) : Sync(file);
+        if (error != 0)
+            throw FlushFailure(path, error);
+    }
+
+    /// <summary>Writes a stream's buffer and its file to the disk. Throws <see cref="IOException"/> if that fails.</summary>
+    public static void Flush(FileStream file)
+    {
+        file.Flush();
+        Flush(file.SafeFileHandle, file.Name);
+    }
+
+    /// <summary>Renames a file atomically, replacing the target. The new name is durable after <see cref="FlushFolder"/>.</summary>
+    public static void Replace(string from, string to)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.Move(from, to, overwrite: true);
+        }
+        else if (!MoveFileExW(LongPath(from), LongPath(to), MoveReplaceExisting | MoveWriteThrough))
+        {
+            var error = Marshal.GetLastPInvokeError();
+            throw new IOException($"Cannot rename {from} to {to}: {Marshal.GetPInvokeErrorMessage(error)}");
+        }
+    }
+
+    /// <summary>
+    /// Writes a folder's entries to the disk. Like SQLite, it accepts a file system that cannot flush folders and a folder that the
+    /// process may not read. On Windows it does nothing: <see cref="Replace"/> writes through.
+    /// </summary>
+    public static void FlushFolder(string path)
+    {
+        if (OperatingSystem.IsWindows())
+            return;
+        using var folder = OpenFolder(path);
+        var error = folder is null ? 0 : Sync(folder);
+        if (error is not (0 or InvalidArgument or BadDescriptor) && error != NotSupported)
+            throw FlushFailure(path, error);
+    }
+
+    /// <summary>Opens a folder on Unix; child processes do not inherit it. Returns null if the process may not read the folder.</summary>
+    public static SafeFileHandle? OpenFolder(string path)
+    {
+        while (true)
+        {
+            var folder = open(Encoding.UTF8.GetBytes(path + '\0'), CloseOnExec);
+            if (folder >= 0)
+                return new SafeFileHandle(folder, ownsHandle: true);
+            var error = Marshal.GetLastPInvokeError();
+            if (error == AccessDenied)
+                return null;
+            if (error != Interrupted)
+                throw new IOException($"Cannot open the folder {path}: {Marshal.GetPInvokeErrorMessage(error)}.");
+        }
+    }
+
+    /// <summary>Returns errno, or 0. Only an interrupted call is retried: after a real failure, a second call reports success.</summary>
+    private static int Sync(SafeFileHandle file)
+    {
+        // On macOS, fsync leaves the data in the drive's cache. Some file systems offer nothing better.
+        var isFull = OperatingSystem.IsMacOS();
+        while ((isFull ? fcntl(file, FullFsync) : fsync(file)) != 0)
+        {
+            var error = Marshal.GetLastPInvokeError();
+            if (isFull && (error is InvalidArgument or InappropriateControl || error == NotSupported))
+                isFull = false;
+            else if (error != Interrupted)
+                return error;
+        }
+
+        return 0;
+    }
+
+    private static IOException FlushFailure(string path, int error) => new(
+        $"Cannot flush {path} to the disk: {Marshal.GetPInvokeErrorMessage(error).TrimEnd('.')}. The data is not stored safely. " +
+        "Check the disk and its free space.");
+
+    private static string LongPath(string path) => Path.GetFullPath(path) switch
+    {
+        ['\\', '\\', '?' or '.', '\\', ..] and var device => device,
+        ['\\', '\\', .. var share] => $@"\\?\UNC\{share}",
+        var local => $@"\\?\{local}",
+    };
+
+    // DllImport, because LibraryImport would require unsafe code in every project that compiles this file.
+    [DllImport("libc", SetLastError = true)]
+    private static extern int open(byte[] path, int flags);
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int fsync(SafeFileHandle file);
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int fcntl(SafeFileHandle file, int command);
+
+    [DllImport("kernel32", SetLastError = true)]
+    private static extern bool FlushFileBuffers(SafeFileHandle file);
+
+    [DllImport("kernel32", SetLastError = true, CharSet = CharSet.Unicode)]
+    private static extern bool MoveFileExW(string from, string to, int flags);
+}
