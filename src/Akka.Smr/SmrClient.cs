@@ -170,7 +170,8 @@ public sealed partial class SmrClient
     /// <summary>
     /// Writes a backup of the whole group into a file: its state with all sessions, timers and calls, and the log that this replica holds, so that earlier
     /// indexes can be restored, too. Every command that was acknowledged before belongs to it; only in a group that has no leader for
-    /// <c>request-timeout</c> it is what the replica has. It is read from this node's replica, or from any, while the group works. A new group is
+    /// <c>request-timeout</c> it is the replica's whole log, including entries that may not have been committed.
+    /// It is read from this node's replica, or from any, while the group works. A new group is
     /// founded from it by <c>restore-from</c>.
     /// </summary>
     /// <param name="file">The file. It appears when it is whole, and is flushed to the disk; one that is there is replaced.</param>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Serialization;
@@ -19,6 +20,9 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
 {
     /// <summary>The most bytes that a header may have.</summary>
     public const int MostBytes = 1 << 20;
+
+    // Leaves room for the log of the restored group, which starts above the backup's.
+    private const long MaxIndex = long.MaxValue / 2;
 
     private const int FixedBytes = 8 + sizeof(int) + (3 * sizeof(long));
 
@@ -45,10 +49,12 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         length = bytes.Length < FixedBytes || !bytes.StartsWith(Mark) ? 0 : BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
         if (length < FixedBytes || length > bytes.Length)
             throw new InvalidDataException("It is no backup of a group, or of a newer version of Akka.Smr, or it ends too early.");
-        var snapshot = Serialization.Proto.Snapshot.Parser.Read(source[FixedBytes..length]).ToCore();
+        var snapshot = ReadSnapshot(source[FixedBytes..length]);
         var last = BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]);
         if (last < snapshot.Id.Index.Value)
             throw new InvalidDataException("The backup ends before it begins: it is damaged.");
+        if (last > MaxIndex)
+            throw new InvalidDataException($"The backup is damaged: its last index is {last}, and the limit is {MaxIndex}.");
         return new BackupHeader(snapshot, new LogIndex(last), BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
     }
 
@@ -59,5 +65,17 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         var bytes = new byte[Math.Min(MostBytes, file.Length)];
         file.ReadExactly(bytes);
         return Read(bytes, out _);
+    }
+
+    private static SnapshotMeta ReadSnapshot(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            return Serialization.Proto.Snapshot.Parser.Read(bytes).ToCore();
+        }
+        catch (SerializationException malformed)
+        {
+            throw new InvalidDataException($"The backup's header is damaged, or a newer version wrote it. {malformed.Message}", malformed);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Backups;
 using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
@@ -23,7 +24,7 @@ internal sealed class BackupDesk(IReplicaIncarnation life, IActorRef store, Repl
         else if (question.Place.IsEmpty)
             BeginWhenCurrent(_host.Sender);
         else if (question.Place.Span.SequenceEqual(BackupPlace.AsItIs.Span))
-            Begin(_host.Sender, life.Core.AppliedIndex);
+            BeginWithoutLeader(_host.Sender);
         else if (BackupPlace.TryDecode(question.Place) is not { } place)
             Refuse("The place in the backup makes no sense.");
         else if (place.Piece >= 0)
@@ -41,6 +42,18 @@ internal sealed class BackupDesk(IReplicaIncarnation life, IActorRef store, Repl
             asker.Tell(new AdministrationDone(false, false, "There is no leader to say whether this replica has everything.", null) { TryAgain = true }, _host.Me);
     });
 
+    /// <summary>
+    /// Backs up the whole stored log. The commit index is not stored and reaches followers late, so acknowledged commands may follow it.
+    /// </summary>
+    private void BeginWithoutLeader(IActorRef asker)
+    {
+        _host.Log.Warning(
+            "Group {0} has no leader, so the backup holds this replica's whole log, up to index {1} of term {2}. Entries after index {3} " +
+            "may not have been committed, and commands that this replica never received are missing.",
+            _host.Settings.Name, life.Core.LastEntry.Index, life.Core.LastEntry.Term, life.Core.CommitIndex);
+        Begin(asker, life.Core.LastEntry.Index);
+    }
+
     private void Begin(IActorRef asker, LogIndex last)
     {
         if (snapshots.Present is not { } snapshot)
@@ -49,17 +62,28 @@ internal sealed class BackupDesk(IReplicaIncarnation life, IActorRef store, Repl
             return;
         }
 
-        var time = last > snapshot.Id.Index ? life.Core.Read(last, last, 1).Span[0].ClusterTimeTicks : snapshot.ClusterTimeTicks;
-        var header = new BackupHeader(snapshot, last, time, _host.Now.UtcTicks);
-        asker.Tell(Part(header.Encode(), new BackupPlace(snapshot, last, snapshot.Length > 0 ? 0 : -1, snapshot.Id.Index.Next), _host.Address), _host.Me);
+        // A snapshot that was taken or installed since the request may reach further than the requested index.
+        var entry = last > snapshot.Id.Index ? life.Core.Read(last, last, 1).Span[0] : null;
+        var end = entry?.Id ?? snapshot.Id;
+        var header = new BackupHeader(snapshot, end.Index, entry?.ClusterTimeTicks ?? snapshot.ClusterTimeTicks, _host.Now.UtcTicks);
+        var first = new BackupPlace(snapshot, end, snapshot.Length > 0 ? 0 : -1, snapshot.Id.Index.Next);
+        asker.Tell(Part(header.Encode(), first, _host.Address), _host.Me);
     }
 
     private void GiveEntries(BackupPlace place)
     {
-        var entries = life.Core.Read(place.Entry, place.Last, MostEntries);
-        if (place.Entry <= place.Last && (entries.IsEmpty || entries.Span[0].Index != place.Entry))
+        var last = place.Last.Index;
+        var entries = life.Core.Read(place.Entry, last, MostEntries);
+        if (place.Entry <= last && (entries.IsEmpty || entries.Span[0].Index != place.Entry))
         {
             Refuse("The log was trimmed while the backup was read: begin again.");
+            return;
+        }
+
+        // Log matching: while the last entry is unchanged, so are all entries before it.
+        if (place.Entry <= last && (life.Core.Read(last, last, 1).Span is not [var present] || present.Id != place.Last))
+        {
+            Refuse("A new leader replaced uncommitted entries while the backup was read. Start the backup again.");
             return;
         }
 
@@ -77,7 +101,8 @@ internal sealed class BackupDesk(IReplicaIncarnation life, IActorRef store, Repl
     }
 
     private static BackupPart Part(ReadOnlyMemory<byte> bytes, BackupPlace next, string address) =>
-        new(bytes, next.Piece < 0 && next.Entry > next.Last ? default(ReadOnlyMemory<byte>) : next.Encode(), address, next.Last.Value);
+        new(bytes, next.Piece < 0 && next.Entry > next.Last.Index ? default(ReadOnlyMemory<byte>) : next.Encode(),
+            address, next.Last.Index.Value);
 
     private void Refuse(string why) => _host.Sender.Tell(new AdministrationDone(false, false, why, null), _host.Me);
 

@@ -1,4 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Backups;
+using Akka.Smr.Groups;
+using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
@@ -94,6 +97,33 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    [Hazard(82)]
+    public async Task Backup_of_a_restarted_survivor_restores_its_whole_log()
+    {
+        await using (var old = await TestNodes.Start("remote", isDurable: true))
+        {
+            // The leader's own write may lag behind the commit, so the survivor is a follower that has stored the last command.
+            var leader = await old.Agree(old.Members);
+            var survivor = old.Members.First(node => node != leader);
+            await old.Members.Single(node => node != leader && node != survivor).System.Terminate();
+            await leader.Client.Execute<Sum>(new Add(10));
+            var last = await leader.Client.Execute<Sum>(new Add(5));
+            Assert.Equal(new Sum(15), last.Value);
+            await leader.System.Terminate();
+            await survivor.System.Terminate();
+            survivor.StartReplica();
+            await Patience.Until("the survivor has read its log", survivor.Status, status => status?.LastLogIndex >= last.Index);
+
+            Assert.True(await survivor.Client.Backup(_file) >= last.Index);
+
+            await AssertStaleCursorIsRefused(survivor);
+        }
+
+        await using var restored = await TestNodes.Start("remote", further: RestoreFrom(0));
+        Assert.Equal(new Sum(15), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
+    }
+
+    [Fact]
     public async Task Timers_and_calls_rest_until_an_operator_lets_them_go_on()
     {
         await using var first = new TestNodes("remote");
@@ -144,6 +174,19 @@ public sealed class BackupTests : IDisposable
             var read = Assert.Single(await node.Client.ReadEvents(null));
             Assert.Equal((gone.FirstLeft, new Note("b")), (read.Sequence, read.Event));
         }
+    }
+
+    /// <summary>
+    /// A cursor whose last entry has another term than the log's is what a reader holds after a new leader replaced entries.
+    /// </summary>
+    private static async Task AssertStaleCursorIsRefused(TestNode node)
+    {
+        var replica = node.System.ActorSelection(GroupPaths.ReplicaAt(Address.Parse(node.Address), TestNodes.Group));
+        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupPlace.AsItIs), TimeSpan.FromSeconds(30));
+        var place = BackupPlace.TryDecode(header.Next)!;
+        var stale = place with { Last = place.Last with { Term = place.Last.Term.Previous } };
+        var refusal = await replica.Ask<AdministrationDone>(new ReadBackup(stale.Encode()), TimeSpan.FromSeconds(30));
+        Assert.Contains("replaced uncommitted entries", refusal.ToString(), StringComparison.Ordinal);
     }
 
     private string RestoreFrom(long index) => $$"""akka.smr.group { restore-from = "{{_file}}", restore-at = {{index}} }""";
