@@ -1,3 +1,4 @@
+using Akka.Persistence;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Tests.Support;
@@ -84,6 +85,27 @@ public sealed class MarkTests : JournalTest
         Begin();
 
         Assert.Contains("has not answered", ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Hazard(81)]
+    public void Journal_recovers_after_a_late_clean_up_deletes_a_mark_that_was_saved_twice()
+    {
+        var (journal, _) = BeginRecovered();
+        var probe = CreateTestProbe();
+        Sys.EventStream.Subscribe(probe, typeof(SaveKept));
+        Order(new StoreFaults { HangSaves = true });
+        Write(journal, First());
+        End(journal);
+        var attempt = probe.ExpectMsg<SaveKept>().Metadata;
+
+        // The next incarnation saves the same mark while the first attempt still hangs. Then Akka cleans up after that attempt.
+        Order(new StoreFaults { HangManifests = true });
+        End(BeginRecovered().Journal);
+        Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId).Tell(new DeleteSnapshot(attempt), probe);
+        probe.FishForMessage(static message => message is DeleteSnapshotSuccess);
+
+        Assert.Equal(1, BeginRecovered().Recovered.Records);
     }
 
     [Fact]

@@ -33,6 +33,9 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
     private static readonly DateTime NoTime = DateTime.UnixEpoch;
 
     private long _reached;
+
+    // The last record that recovery found. An earlier incarnation may have tried to save a mark for it.
+    private long? _recovered;
     private long _saving = -1;
     private long _onBoard = -1;
 
@@ -81,6 +84,7 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
     /// <summary>Everything up to this record is durable.</summary>
     public void Reach(long number)
     {
+        _recovered ??= number;
         _reached = number;
         if (_saving < 0 && !timers.IsTimerActive(Rested.Instance) && _reached > Saved)
             Save();
@@ -138,7 +142,8 @@ internal sealed class MarkKeeper(string id, StorageId storage, IActorRef journal
 
         // Marks of earlier numbers, of which there is one as a rule. Numbered from one, since sequence numbers are: behind the first mark
         // there is none, and "up to zero" means all of them to Akka's store in memory.
-        if (Saved > 0)
+        // They stay if this save may be a repetition: when the earlier attempt fails late, the store deletes this mark too.
+        if (Saved > _recovered)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
         board?.Tell(new MarkStands(id, Saved), journal);
         timers.StartSingleTimer(Rested.Instance, Rested.Instance, board is null ? Interval : IntervalWithBoard);
