@@ -21,6 +21,7 @@ internal sealed record Cargo(int Version, Leg Leg, ShardPart Aggregates, ReadOnl
 {
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
 
+    /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
     public static Cargo Read(byte[] bytes)
     {
         var (version, leg, aggregates, sessions) = (0, (Leg?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
@@ -30,7 +31,7 @@ internal sealed record Cargo(int Version, Leg Leg, ShardPart Aggregates, ReadOnl
             if (reader.Field == 1)
                 version = reader.Small(int.MaxValue);
             else if (reader.Field == 2)
-                leg = JsonSerializer.Deserialize<Leg>(reader.Bytes().Span);
+                leg = ReadLeg(reader.Bytes().Span);
             else if (reader.Field == 3)
                 aggregates = PartCodec.Read(reader.Bytes());
             else if (reader.Field == 4)
@@ -49,5 +50,17 @@ internal sealed record Cargo(int Version, Leg Leg, ShardPart Aggregates, ReadOnl
         writer.Bytes(3, aggregates);
         writer.Bytes(4, Sessions.Span);
         return writer.ToArray();
+    }
+
+    private static Leg? ReadLeg(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Leg>(json);
+        }
+        catch (JsonException malformed)
+        {
+            throw ProtoReader.Malformed(malformed.Message.TrimEnd('.'));
+        }
     }
 }

@@ -51,7 +51,7 @@ internal static class EventCodec
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         List<string>? tags = null;
-        FeedPlace[] follows = [];
+        List<FeedPlace>? follows = null;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -76,7 +76,7 @@ internal static class EventCodec
                     isLast = reader.Bool();
                     break;
                 case 7:
-                    follows = [.. follows, ReadPlace(reader.Message())];
+                    (follows ??= []).Add(ReadPlace(reader.Message()));
                     break;
             }
         }
@@ -89,7 +89,7 @@ internal static class EventCodec
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
             Tags = tags ?? (IReadOnlyList<string>)[],
             IsLast = isLast,
-            Follows = follows,
+            Follows = follows?.ToArray() ?? [],
         };
     }
 

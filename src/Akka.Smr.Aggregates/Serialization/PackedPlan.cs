@@ -36,14 +36,30 @@ internal static class PackedPlan
         return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(asked.MostBytes, 0, bytes.Length - from))]);
     }
 
-    /// <summary>The plan of all pages of one stamp.</summary>
+    /// <summary>The plan of all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>
     public static RegionPlan Read(byte[] bytes)
     {
-        var head = checked((int)(1 + WordAt(0)) * Word);
-        using var deflated = new DeflateStream(new MemoryStream(bytes, head, bytes.Length - head), CompressionMode.Decompress);
-        var plan = JsonSerializer.Deserialize<RegionPlan>(deflated, PlanSerializer.Form) ?? throw new SerializationException("The pages of a plan say nothing.");
+        var nodes = bytes.Length < Word ? -1 : WordAt(0);
+        if (nodes < 0 || nodes >= bytes.Length / Word)
+            throw new SerializationException($"The pages of a plan have {bytes.Length} bytes, which is too few for their list of nodes.");
+        var plan = Inflate(bytes, (int)(1 + nodes) * Word);
+        if (plan?.Nodes is null || plan.Nodes.Count != nodes || plan.Nodes.Any(static node => node is null))
+            throw new SerializationException($"The pages of a plan do not describe the {nodes} nodes that they announce.");
         return plan with { Nodes = [.. plan.Nodes.Select((node, place) => node with { HeardAt = new TimeSpan(WordAt(1 + place)) })] };
 
         long WordAt(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(place * Word));
+    }
+
+    private static RegionPlan? Inflate(byte[] bytes, int start)
+    {
+        try
+        {
+            using var deflated = new DeflateStream(new MemoryStream(bytes, start, bytes.Length - start), CompressionMode.Decompress);
+            return JsonSerializer.Deserialize<RegionPlan>(deflated, PlanSerializer.Form);
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidDataException)
+        {
+            throw new SerializationException($"The pages of a plan are malformed: {malformed.Message}", malformed);
+        }
     }
 }

@@ -90,7 +90,7 @@ internal sealed class LifeCodec
                     break;
                 case 3:
                     // Below zero after the answer to a call that a history has started.
-                    plans = plans with { Calls = (int)reader.Int64() };
+                    plans = plans with { Calls = ReadCalls(reader.Int64()) };
                     break;
                 case 4:
                     (timers ??= ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal)).Add(reader.String());
@@ -113,10 +113,15 @@ internal sealed class LifeCodec
         plans = plans with { Timers = timers?.ToImmutable() };
         if (!isStateWanted)
             return new Life(sequence, plans, null);
+        if (isOfVersionBefore && _statesBefore is null)
+            throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
         return isOfVersionBefore
             ? new Life(sequence, plans, _definition.Upgrade!.Take(Decode(_statesBefore!, state)))
             : new Life(sequence, plans, Decode(_states, state)) { Bytes = bytes };
     }
+
+    private static int ReadCalls(long calls) =>
+        calls is >= int.MinValue and <= int.MaxValue ? (int)calls : throw ProtoReader.Malformed($"{calls} open calls do not fit 32 bits");
 
     private static object? Decode(StateCodec codec, ReadOnlyMemory<byte> state)
     {

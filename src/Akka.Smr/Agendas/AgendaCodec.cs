@@ -99,7 +99,13 @@ internal static class AgendaCodec
         destination.Advance(sizeof(long));
     }
 
-    private static Origin ReadOrigin(ref ReadOnlyMemory<byte> rest) => new(ReadLong(ref rest), checked((int)ReadLong(ref rest)));
+    private static Origin ReadOrigin(ref ReadOnlyMemory<byte> rest)
+    {
+        var (index, ordinal) = (ReadLong(ref rest), ReadLong(ref rest));
+        return ordinal is >= int.MinValue and <= int.MaxValue
+            ? new Origin(index, (int)ordinal)
+            : throw new InvalidDataException($"The agenda has the ordinal {ordinal}, which does not fit 32 bits.");
+    }
 
     private static ReadOnlyMemory<byte> ReadBytes(ref ReadOnlyMemory<byte> rest)
     {

@@ -24,7 +24,10 @@ internal static class FeedCodec
         return message.ToByteArray();
     }
 
-    /// <summary>Throws <see cref="InvalidDataException"/> for what no feed can be.</summary>
+    /// <summary>
+    /// Throws <see cref="InvalidDataException"/> for an inconsistent feed, and
+    /// <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.
+    /// </summary>
     public static FeedState ReadState(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.Feed.Parser.Read(bytes);
@@ -41,6 +44,8 @@ internal static class FeedCodec
 
         if (EventBytes.Count(events) != open.Count)
             throw new InvalidDataException("The feed has not the events that it says.");
+        if (message.Subscriptions.DistinctBy(static line => line.Name).Count() != message.Subscriptions.Count)
+            throw new InvalidDataException("The feed lists a subscription twice.");
         return FeedState.Empty with
         {
             Closed = closed,

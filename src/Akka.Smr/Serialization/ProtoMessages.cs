@@ -28,6 +28,11 @@ internal static class ProtoMessages
         {
             throw ProtoReader.Malformed(failure.Message);
         }
+        catch (Exception failure) when (failure is IndexOutOfRangeException or ArgumentOutOfRangeException)
+        {
+            // Google's parser reads past the end when the length of a nested message overflows its position.
+            throw ProtoReader.Malformed("a length exceeds the input");
+        }
     }
 
     /// <summary>A number that is never negative.</summary>

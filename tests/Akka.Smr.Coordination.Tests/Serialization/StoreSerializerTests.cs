@@ -4,6 +4,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Serialization;
+using Akka.Smr.Raft.Tests.Parsers;
+using CsCheck;
 using Google.Protobuf;
 using Xunit;
 
@@ -62,18 +64,16 @@ public sealed class StoreSerializerTests : IDisposable
     [Fact]
     public void Nonsense_is_a_serialization_exception_and_nothing_else()
     {
-        var random = new Random(1);
-        var manifests = typeof(StoreSerializer).GetField("Parsers", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null);
-        foreach (var manifest in ((IReadOnlyDictionary<string, MessageParser>)manifests!).Keys)
-        {
-            for (var i = 0; i < 200; i++)
-            {
-                var bytes = new byte[random.Next(40)];
-                random.NextBytes(bytes);
-                if (Record.Exception(() => _serializer.FromBinary(bytes, manifest)) is { } failure)
-                    Assert.IsType<SerializationException>(failure);
-            }
-        }
+        var parsers = typeof(StoreSerializer).GetField("Parsers", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null);
+        var valid = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = LoneBytes("k") } } }.ToByteArray();
+        var inputs = Gen.Select(
+            Gen.OneOf([.. ((IReadOnlyDictionary<string, MessageParser>)parsers!).Keys.Order(StringComparer.Ordinal)]),
+            Gen.OneOf<byte[]>(ParserCheck.Bytes, ByteDamage.Of(valid)));
+        ParserCheck.ForAll(
+            inputs,
+            input =>
+                ParserCheck.Read(input.Item2, bytes => _serializer.FromBinary(bytes, input.Item1), static e => e is SerializationException),
+            weight: 3);
 
         Assert.Throws<SerializationException>(() => _serializer.FromBinary([], "none"));
         Assert.Throws<SerializationException>(() => _serializer.ToBinary("a text"));

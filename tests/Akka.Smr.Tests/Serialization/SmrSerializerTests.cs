@@ -2,8 +2,10 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Serialization;
+using CsCheck;
 using Google.Protobuf;
 using Xunit;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
@@ -88,15 +90,16 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [Hazard(58)]
     public void Hostile_bytes_are_refused_by_one_exception_and_pay_for_what_they_make_us_allocate()
     {
-        var random = new Random(20261123);
+        var damaged =
+            from message in Gen.OneOf([.. Samples.All])
+            from bytes in ByteDamage.Of(_serializer.ToBinary(message))
+            select (Bytes: bytes, Manifest: _serializer.Manifest(message));
+        ParserCheck.ForAll(damaged, input => ReadHostile(input.Bytes, input.Manifest), weight: 20);
         foreach (var message in Samples.All)
         {
             var bytes = _serializer.ToBinary(message);
-            var manifest = _serializer.Manifest(message);
-            for (var round = 0; round < 2000; round++)
-                ReadHostile(Mutate(bytes, random), manifest);
             for (var length = 0; length < bytes.Length; length++)
-                ReadHostile(bytes[..length], manifest);
+                ReadHostile(bytes[..length], _serializer.Manifest(message));
         }
     }
 
@@ -161,48 +164,32 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     private void Refuses(string manifest, byte[] bytes) => Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, manifest));
 
+    /// <summary>Damage that is accepted yields a message with new values, which must round-trip like any other.</summary>
     private void ReadHostile(byte[] bytes, string manifest)
     {
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        try
-        {
-            // What is sealed is read by the journal.
-            switch (_serializer.FromBinary(bytes, manifest))
-            {
-                case JournalRecord record:
-                    record.Read();
-                    break;
-                case StorageIdentity identity:
-                    identity.Read();
-                    break;
-                case HighWaterMark mark:
-                    mark.Read();
-                    break;
-            }
-        }
-        catch (SerializationException)
-        {
-        }
+        if (!ParserCheck.Read(bytes, input => ReadWhole(input, manifest), static failure => failure is SerializationException))
+            return;
 
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+        // The first write normalizes it: for example, it drops trace context that belongs to no request.
+        var message = _serializer.FromBinary(_serializer.ToBinary(_serializer.FromBinary(bytes, manifest)), manifest);
+        Assert.Equal(Structure.Of(message), Structure.Of(_serializer.FromBinary(_serializer.ToBinary(message), manifest)));
     }
 
-    private static byte[] Mutate(byte[] bytes, Random random)
+    private void ReadWhole(byte[] bytes, string manifest)
     {
-        var mutated = bytes.ToArray();
-        for (var changes = random.Next(1, 4); changes > 0 && mutated.Length > 0; changes--)
+        // What is sealed is read by the journal.
+        switch (_serializer.FromBinary(bytes, manifest))
         {
-            var at = random.Next(mutated.Length);
-            mutated = random.Next(4) switch
-            {
-                0 => [.. mutated[..at], .. mutated[(at + 1)..]],
-                1 => [.. mutated[..at], (byte)random.Next(256), .. mutated[at..]],
-                2 => [.. mutated[..at], 0xFF, 0xFF, 0xFF, 0xFF, .. mutated[at..]],
-                _ => [.. mutated[..at], (byte)(mutated[at] ^ (1 << random.Next(8))), .. mutated[(at + 1)..]],
-            };
+            case JournalRecord record:
+                record.Read();
+                break;
+            case StorageIdentity identity:
+                identity.Read();
+                break;
+            case HighWaterMark mark:
+                mark.Read();
+                break;
         }
-
-        return mutated;
     }
 
     private sealed record UnknownBody : Message;

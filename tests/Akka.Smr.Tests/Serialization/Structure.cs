@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using Akka.Smr.Raft.Membership;
+using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
@@ -9,6 +10,8 @@ namespace Akka.Smr.Tests.Serialization;
 internal static class Structure
 {
     private static readonly MethodInfo ToArrayOfMemory = typeof(Structure).GetMethod(nameof(MemoryItems), BindingFlags.NonPublic | BindingFlags.Static)!;
+
+    public static void AssertEqual(object? expected, object? actual) => Assert.Equal(Of(expected), Of(actual));
 
     public static string Of(object? value)
     {

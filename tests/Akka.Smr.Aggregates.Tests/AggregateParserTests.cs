@@ -1,0 +1,172 @@
+using System.Runtime.Serialization;
+using System.Text;
+using System.Text.Json;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Tests.Placement;
+using Akka.Smr.Raft.Tests.Parsers;
+using Akka.Smr.Serialization;
+using CsCheck;
+using Xunit;
+using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+
+namespace Akka.Smr.Aggregates.Tests;
+
+/// <summary>
+/// Property tests of the formats of aggregates. User objects are byte arrays, so that the damage hits the package's own fields.
+/// </summary>
+[Collection(nameof(OneSystem))]
+public sealed class AggregateParserTests
+{
+    private static readonly Gen<string> Ids = Text.Select(static text => $"a{text}");
+    private static readonly Gen<long> Ticks = Gen.Long[0, DateTime.MaxValue.Ticks];
+
+    private static readonly Gen<ShardPart> Parts =
+        Gen.Select(Ids, Bytes, static (id, life) => (id, (ReadOnlyMemory<byte>)life)).Array[0, 3].Select(static all => new ShardPart(all));
+
+    private static readonly Gen<Carrier> Carriers = Gen.Select(
+        Ids, Bytes, Text, Natural, Gen.Int[0, 5], static Carrier (id, message, key, born, kind) => kind switch
+        {
+            0 => new AggregateCommand(id, message),
+            1 => new AggregateQuery(id, message),
+            2 => new AggregateCall(id, message, born) { Key = key },
+            3 => new AggregateAnswer(id, message, born),
+            _ => new AggregateTimer(id, message, key, kind == 4),
+        });
+
+    private static readonly Gen<AggregateEvent> Events = Gen.Select(
+        Ids, Natural, Bytes, Ticks, Ids.Array[0, 2], Gen.Bool, Gen.Select(Gen.Int[1, 9999], Natural).Array[0, 2],
+        static (id, sequence, happened, ticks, tags, isLast, follows) => new AggregateEvent(id, sequence, happened)
+        {
+            At = new DateTimeOffset(ticks, TimeSpan.Zero),
+            Tags = tags,
+            IsLast = isLast,
+            Follows = [.. follows.Select(static place => new FeedPlace(place.Item1, place.Item2))],
+        });
+
+    private static readonly Gen<History> Histories = Gen.Select(
+        Natural, Gen.Select(Bytes, Ticks, static (happened, ticks) => new PastEvent(happened, ticks)).Array[0, 3],
+            Bytes.Null(), Gen.Bool, Gen.Bool,
+        static (after, events, snapshot, isWhole, starts) =>
+            new History(after, events) { Snapshot = snapshot, IsWhole = isWhole, StartsPlans = starts });
+
+    private static readonly Gen<object> Messages = Gen.OneOf<object>(Carriers, Events, Histories, Parts);
+
+    private static readonly Gen<Life> Lives = Gen.Select(
+        Natural.Array[3], Gen.Int, Ids.Array[0, 2], Gen.Bool, Bytes,
+        static (numbers, calls, timers, isArriving, state) => new Life(
+            numbers[0],
+            new Plans(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { Arrived = numbers[2], IsArriving = isArriving },
+            state));
+
+    private static readonly Gen<Cargo> Cargos = Gen.Select(
+        Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new Cargo(
+            version, new Leg(new LegId(1, index), 2, Holdings.Untouched.Come, [new HaltedTimer("k", index, 0, sessions)], calls),
+                part, sessions));
+
+    private static readonly Gen<RegionNode> Nodes =
+        Gen.Select(Ids, Gen.Long, static (name, ticks) => new RegionNode(name, "address", "zone") { HeardAt = new TimeSpan(ticks) });
+
+    private static readonly Gen<RegionPlan> RegionPlans =
+        Gen.Select(Natural, Nodes.Array[0, 3], static (version, nodes) => new RegionPlan { Version = version, Nodes = [.. nodes] });
+
+    private readonly ExtendedActorSystem _system;
+    private readonly AggregateSerializer _serializer;
+    private readonly LifeCodec _lives;
+
+    public AggregateParserTests(OneSystem one)
+    {
+        AggregateSerializer.Bind(one.System);
+        _system = (ExtendedActorSystem)one.System;
+        _serializer = new AggregateSerializer(_system);
+        _lives = new LifeCodec(_system.Serialization, new AggregateDefinition(typeof(byte[]), null));
+    }
+
+    [Fact]
+    public void Messages_round_trip() => ForAll(Messages, message =>
+        Assert.Equal(Describe(message), Describe(_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)))));
+
+    [Fact]
+    public void Damaged_messages_are_read_or_refused() => ForAll(
+        Messages.SelectMany(message =>
+            ByteDamage.Of(_serializer.ToBinary(message)).Select(bytes => (bytes, _serializer.Manifest(message)))),
+        input =>
+            Read(input.bytes, bytes => _serializer.FromBinary(bytes, input.Item2), static failure => failure is SerializationException),
+        weight: 3);
+
+    [Fact]
+    public void Event_with_many_repeated_fields_is_read_in_linear_memory()
+    {
+        var follows = Enumerable.Repeat(new FeedPlace(1, 1), 2000);
+        var bytes = _serializer.ToBinary(new AggregateEvent("a", 1, new byte[1]) { Follows = [.. follows] });
+        Assert.True(Read(bytes, input => _serializer.FromBinary(input, "e1"), static _ => false));
+    }
+
+    [Fact]
+    public void Slice_of_a_damaged_carrier_never_throws() => NeverThrows(
+        Carriers.Select(carrier => UserPayload.Encode(_system.Serialization, carrier)), static bytes => CarrierCodec.SliceOf(bytes));
+
+    [Fact]
+    public void Aggregate_round_trips() =>
+        ForAll(Lives, life => Assert.Equal(Describe(life), Describe(_lives.Read(_lives.Write(life with { })))));
+
+    [Fact]
+    public void Damaged_aggregate_is_read_or_refused() => ToleratesDamage(
+        Lives.Select(_lives.Write), bytes => _lives.Read(bytes),
+        static e => e is SerializationException or UnreadableStateException, weight: 3);
+
+    [Fact]
+    public void Aggregate_whose_call_count_exceeds_32_bits_is_refused() =>
+        Assert.Throws<SerializationException>(() => _lives.Read(Convert.FromHexString("188180808010"), isStateWanted: false));
+
+    [Fact]
+    public void Aggregate_of_the_previous_version_is_unreadable_without_an_upgrade() => Assert.Throws<UnreadableStateException>(
+        () => _lives.Read(LifeCodec.AsOfVersionBefore(_lives.Write(new Life(1, default, new byte[1])))));
+
+    [Fact]
+    public void Cargo_round_trips() => ForAll(Cargos, static cargo => Assert.Equal(Describe(cargo), Describe(Cargo.Read(cargo.Write()))));
+
+    [Fact]
+    public void Damaged_cargo_is_read_or_refused() =>
+        ToleratesDamage<SerializationException>(Cargos.Select(static cargo => cargo.Write()), static bytes => Cargo.Read(bytes));
+
+    [Fact]
+    public void Packed_plan_round_trips() =>
+        ForAll(RegionPlans, static plan => Assert.Equal(Describe(plan), Describe(PackedPlan.Read(Pack(plan)))));
+
+    [Fact]
+    public void Damaged_packed_plan_is_read_or_refused() =>
+        ToleratesDamage<SerializationException>(RegionPlans.Select(Pack), static bytes => PackedPlan.Read(bytes));
+
+    [Fact]
+    public void Damaged_plan_messages_are_read_or_refused()
+    {
+        var serializer = new PlanSerializer(_system);
+        var damaged =
+            from form in Gen.OneOf([.. StoredPlanRules.Forms])
+            from bytes in ByteDamage.Of(Encoding.UTF8.GetBytes(form.Json))
+            select (bytes, form.Manifest);
+        ForAll(damaged, input =>
+            Read(input.bytes, bytes => serializer.FromBinary(bytes, input.Manifest), static e => e is SerializationException));
+    }
+
+    private static byte[] Pack(RegionPlan plan) => PackedPlan.PageOf(plan, new ReadPlan(0, int.MaxValue)).Bytes;
+
+    private static string Describe(object value) => value switch
+    {
+        Carrier carrier => $"{carrier.GetType()} {Json(carrier with { Payload = default })}",
+        AggregateEvent happened => Json(happened) + Json(happened.Follows),
+        ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Life }).ToList()),
+        Cargo cargo => Json(cargo) + Describe(cargo.Aggregates),
+        Life life =>
+            Json(life with { Bytes = null, Plans = life.Plans with { Timers = life.Plans.Timers?.WithComparer(StringComparer.Ordinal) } }),
+        _ => Json(value),
+    };
+
+    private static string Json(object value) => JsonSerializer.Serialize(value, value.GetType());
+}

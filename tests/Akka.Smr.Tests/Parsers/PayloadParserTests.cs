@@ -1,0 +1,85 @@
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Smr.Agendas;
+using Akka.Smr.Feeds;
+using Akka.Smr.Serialization;
+using Akka.Smr.Serialization.Json;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Tests.Serialization;
+using CsCheck;
+using Xunit;
+using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+
+namespace Akka.Smr.Tests.Parsers;
+
+/// <summary>Property tests of the payloads of log entries.</summary>
+public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
+{
+    private static readonly Gen<CallAnswer> Answers = Gen.Select(
+        Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) => new CallAnswer(new Origin(index, ordinal), command));
+
+    private static readonly Gen<DateTime> Times =
+        Gen.Select(Gen.DateTime, Gen.Bool, static (time, isUtc) =>
+            new DateTime(time.Ticks, isUtc ? DateTimeKind.Utc : DateTimeKind.Unspecified));
+
+    // Byte arrays have a serializer that accepts any input, so every failure is the payload format's own.
+    private static readonly Gen<object> Messages = Gen.OneOf<object>(
+        Bytes.Select(static object (bytes) => bytes),
+        Gen.Select(Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedOrder(action, name, sequence)),
+        Gen.Select(Bytes, Text, static object (bytes, reason) => new EffectGivenUp(bytes, reason)));
+
+    [Fact]
+    public void User_payload_round_trips() =>
+        ForAll(Messages, message => Structure.AssertEqual(message, UserPayload.Decode(Sys.Serialization, Encode(message))));
+
+    [Fact]
+    public void Damaged_user_payload_can_be_described() =>
+        NeverThrows(Messages.Select(Encode), static bytes => UserPayload.Describe(bytes));
+
+    [Fact]
+    public void Damaged_user_payload_is_read_or_refused() => ToleratesDamage(
+        Messages.Select(Encode),
+        bytes => UserPayload.Decode(Sys.Serialization, bytes),
+        static failure => failure is InvalidDataException or SerializationException || IsFromSerializer(failure));
+
+    [Fact]
+    public void Call_answer_round_trips() => ForAll(Answers, static answer =>
+    {
+        Assert.True(CallAnswer.TryDecode(CallAnswer.Encode(answer.Call, answer.Command.Span), out var read));
+        Structure.AssertEqual(answer, read);
+    });
+
+    [Fact]
+    public void Session_closing_and_version_change_round_trip() => ForAll(Gen.Select(Gen.Long, Gen.Int.Positive), static input =>
+    {
+        Assert.True(SessionClosing.TryDecode(SessionClosing.Encode(input.Item1), out var session));
+        Assert.True(VersionChange.TryDecode(VersionChange.Encode(input.Item2), out var version));
+        Assert.Equal(input, (session, version));
+    });
+
+    [Fact]
+    public void Damaged_fixed_size_payloads_never_throw() => NeverThrows(Bytes, static bytes =>
+    {
+        Assert.Equal(bytes.Length > CallAnswer.HeaderBytes, CallAnswer.TryDecode(bytes, out _));
+        Assert.Equal(bytes.Length == sizeof(long), SessionClosing.TryDecode(bytes, out _));
+        Assert.True(!VersionChange.TryDecode(bytes, out var version) || version > 0);
+    });
+
+    [Fact]
+    public void Date_text_round_trips() =>
+        ForAll(Times, static time => Assert.Equal(time.ToBinary(), LocalTime.Read(LocalTime.Write(time)).ToBinary()));
+
+    [Fact]
+    public void Damaged_date_text_is_read_or_refused() => ToleratesDamage<FormatException>(
+        Times.Select(static time => Encoding.UTF8.GetBytes(LocalTime.Write(time))), static bytes =>
+            LocalTime.Read(Encoding.UTF8.GetString(bytes)));
+
+    /// <summary>Damage may select another serializer, whose exceptions pass through.</summary>
+    private static bool IsFromSerializer(Exception failure) =>
+        failure.StackTrace!.Contains("Serialization.Deserialize", StringComparison.Ordinal)
+        || failure.StackTrace.Contains("UserJson.Read", StringComparison.Ordinal);
+
+    private byte[] Encode(object message) => message is EffectGivenUp givenUp
+        ? GivenUpCodec.Complete(GivenUpCodec.Write(givenUp.Reason, 1000), Encode(givenUp.Message)).ToArray()
+        : UserPayload.Encode(Sys.Serialization, message, PayloadUse.Request, PayloadForm.Second);
+}
