@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Processes;
 
 /// <summary>A folder has one owner, and a process that is refused changes nothing.</summary>
+[Trait("Category", "Slow")]
 public sealed class FolderLockTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

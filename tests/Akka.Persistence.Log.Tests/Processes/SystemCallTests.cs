@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Persistence.Log.Tests.Processes;
 
 /// <summary>Real system calls fail in a child process that writes one event and one snapshot.</summary>
+[Trait("Category", "Slow")]
 public sealed class SystemCallTests : IDisposable
 {
     private const string SnapshotsOfP = "snapshots/p-148de9c5a7a44d19e56cd9ae1a554bf6";
