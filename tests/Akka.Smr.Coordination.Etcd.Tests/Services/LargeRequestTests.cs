@@ -19,8 +19,8 @@ public class LargeRequestTests(Rivals rivals)
         using var channel = rivals.ChannelTo(server);
         var store = new KV.KVClient(channel);
         foreach (var name in "cadb")
-            await store.PutAsync(new PutRequest { Key = Bytes($"large/{name}"), Value = Bytes(new string(name, 400_000)) });
-        var all = new RangeRequest { Key = Bytes("large/"), RangeEnd = Bytes("large0") };
+            await store.PutAsync(new PutRequest { Key = Bytes($"paged/{name}"), Value = Bytes(new string(name, 400_000)) });
+        var all = new RangeRequest { Key = Bytes("paged/"), RangeEnd = Bytes("paged0") };
 
         Assert.Equal("dcba", Names((await store.RangeAsync(new RangeRequest(all) { SortOrder = SortOrder.Descend })).Kvs));
         var last = await store.RangeAsync(new RangeRequest(all) { SortOrder = SortOrder.Descend, Limit = 3 });
