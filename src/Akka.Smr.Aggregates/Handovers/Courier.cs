@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Clients;
 using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Settings;
 
 namespace Akka.Smr.Aggregates.Handovers;
 

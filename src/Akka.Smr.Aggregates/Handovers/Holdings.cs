@@ -38,6 +38,3 @@ internal sealed record SlicePast(long Index, long Ticks, IReadOnlyList<FeedPlace
     /// <summary>Of one that has never moved.</summary>
     public static SlicePast None { get; } = new(0, 0, []);
 }
-
-/// <summary>An event in the feed of a shard.</summary>
-internal readonly record struct FeedPlace(int Shard, long Offset);

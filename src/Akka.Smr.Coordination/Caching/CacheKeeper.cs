@@ -152,7 +152,7 @@ internal sealed class CacheKeeper : UntypedActor
         }
 
         var question = new ReadChanges { AfterRevision = _revision, Session = session.Id };
-        _store.Query<Changes>(question, ChangeReader.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
+        _store.Query<Changes>(question, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
     }
 
     private void OnHeard(in SmrResult<object?> result)

@@ -1,7 +1,6 @@
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Coordination.Watching;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Caching;
@@ -71,7 +70,7 @@ internal static class CachedWrite
             while (holders.Sessions.Count > 0 && time.Now - recalledAt < RecallAgainAfter)
             {
                 await store.WaitForNews(index, CancellationToken.None).ConfigureAwait(false);
-                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, ChangeReader.Fresh).ConfigureAwait(false);
+                (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, StoreClient.Fresh).ConfigureAwait(false);
             }
 
             if (holders.Sessions.Count == 0)

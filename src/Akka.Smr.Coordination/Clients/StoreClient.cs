@@ -19,6 +19,9 @@ namespace Akka.Smr.Coordination.Clients;
 /// </remarks>
 internal sealed class StoreClient
 {
+    /// <summary>A replica that was cut off knows nothing new, and can't tell. This has it ask its leader, or another one be asked.</summary>
+    public static readonly ReadBound Fresh = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
+
     private readonly IActorRef _proxy;
     private readonly NodeTime _time;
     private readonly CancellationToken _termination;

@@ -12,9 +12,6 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
     /// <summary>After nobody could answer.</summary>
     public static readonly TimeSpan LongRest = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A replica that was cut off knows nothing new, and can't tell. This has it ask its leader, or another one be asked.</summary>
-    public static readonly ReadBound Fresh = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
-
     /// <summary>The revision of the store, as soon as somebody can say it. What this node writes after the call has a greater one.</summary>
     public Task<long> Present(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
 
@@ -121,7 +118,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         };
         try
         {
-            var (found, index) = await store.Query<Changes>(question, Fresh, cancellationToken).ConfigureAwait(false);
+            var (found, index) = await store.Query<Changes>(question, StoreClient.Fresh, cancellationToken).ConfigureAwait(false);
             if (found.CompactRevision > 0)
                 throw new RevisionCompactedException(found.CompactRevision);
             if (found.Cut > 0)

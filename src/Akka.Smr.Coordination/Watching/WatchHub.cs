@@ -115,7 +115,7 @@ internal sealed class WatchHub : UntypedActor
             WithPrevious = _places.Keys.Any(watch => watch.WithPrevious),
             Established = true,
         };
-        _store.Query<Changes>(question, ChangeReader.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
+        _store.Query<Changes>(question, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
     }
 
     private void OnAnswered(in SmrResult<object?> result)

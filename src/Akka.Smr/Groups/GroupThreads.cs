@@ -15,10 +15,6 @@ internal static class GroupThreads
     /// <summary>The dispatcher of the users' code: whatever it does, replicas go on.</summary>
     public const string StateMachines = "akka.smr.dispatchers.state-machines";
 
-    /// <summary>The actor runs where the group's replica and proxy do.</summary>
-    public static Props OnThreadsOf(this Props props, GroupSettings settings) =>
-        props.OnThreads(settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : Replicas);
-
     /// <summary>The state machine runs where its Props say, or else apart from replicas.</summary>
     public static Props OnThreadsOfItsOwn(this Props stateMachine) =>
         stateMachine.OnThreads(stateMachine.Deploy.Dispatcher.Length > 0 ? stateMachine.Deploy.Dispatcher : StateMachines);

@@ -17,9 +17,3 @@ internal sealed record NoteMark(string Id, long Number) : ILocalMessage;
 
 /// <summary>To the board: the group's own mark says so much.</summary>
 internal sealed record MarkStands(string Id, long Number) : ILocalMessage;
-
-/// <summary>What the board stores.</summary>
-internal sealed record MarkList(IReadOnlyList<ListedMark> Marks) : ISmrMessage;
-
-/// <summary>The id of a group's own mark, and a higher number than that has.</summary>
-internal readonly record struct ListedMark(string Id, long Number);

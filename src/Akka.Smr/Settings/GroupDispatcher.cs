@@ -1,0 +1,12 @@
+using Akka.Actor;
+using Akka.Smr.Groups;
+
+namespace Akka.Smr.Settings;
+
+/// <summary>Selects the dispatcher that a group's settings name.</summary>
+internal static class GroupDispatcher
+{
+    /// <summary>Runs the actor on the dispatcher of the group's replica and proxy.</summary>
+    public static Props OnThreadsOf(this Props props, GroupSettings settings) =>
+        props.OnThreads(settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : GroupThreads.Replicas);
+}
