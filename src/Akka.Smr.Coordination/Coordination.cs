@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Smr.Coordination.Caching;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.Watching;
@@ -25,6 +26,7 @@ public sealed partial class Coordination : IExtension
         system.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
         Settings = CoordinationSettings.Create(system.Settings.Config);
         CoordinationSettings.LogWarnings(system);
+        SettingsWarnings.Log(system, SmrLease.ConfigPath, SmrLease.DefaultConfiguration.GetValue(SmrLease.ConfigPath));
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);

@@ -62,12 +62,8 @@ internal sealed record CoordinationSettings
             section.Text(key).Equals("keep", StringComparison.OrdinalIgnoreCase) ? null : read(key);
     }
 
-    /// <summary>Logs the warnings about this section and the lease's.</summary>
-    public static void LogWarnings(Actor.ActorSystem system)
-    {
-        SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
-        SettingsWarnings.Log(system, Leases.SmrLease.ConfigPath, Leases.SmrLease.DefaultConfiguration.GetValue(Leases.SmrLease.ConfigPath));
-    }
+    /// <summary>Logs the warnings about this section.</summary>
+    public static void LogWarnings(Actor.ActorSystem system) => SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
 
     private static ReplicaChoice ReadReplica(string text) => ValueText.Switch(text) switch
     {
