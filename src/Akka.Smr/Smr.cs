@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Groups;
 using Akka.Smr.Packets;
 using Akka.Smr.Replicas.Erasing;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Vigils;

@@ -6,6 +6,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 

@@ -1,8 +1,8 @@
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Settings;
 using Akka.Smr.StateMachines;

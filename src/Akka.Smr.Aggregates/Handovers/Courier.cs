@@ -3,8 +3,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Clients;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Aggregates.Handovers;

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Replicas.Erasing;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -4,7 +4,7 @@ using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Watching;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Caching;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Clients;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Clients;
 

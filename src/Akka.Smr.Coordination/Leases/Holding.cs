@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Coordination;
-using Akka.Smr.Clients;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Leases;
 

@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Coordination.Clients;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Watching;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Coordination.Clients;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Watching;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Hosting.Starting;

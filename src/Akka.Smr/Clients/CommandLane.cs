@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Clients;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Clients;

@@ -1,6 +1,7 @@
 using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using Akka.Remote;
-using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Replicas;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

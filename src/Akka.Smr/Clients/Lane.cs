@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Clients;
 
 /// <summary>Requests that are batched together: what waits, what is on its way, and since when nobody has answered.</summary>

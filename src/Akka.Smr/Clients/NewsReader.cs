@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

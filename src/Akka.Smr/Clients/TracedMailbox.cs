@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Feeds;

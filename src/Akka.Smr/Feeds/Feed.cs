@@ -1,6 +1,6 @@
 using System.Text;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Feeds;

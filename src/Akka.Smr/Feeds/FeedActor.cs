@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.Feeds;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Feeds;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using static Akka.Cluster.ClusterEvent;
 
 namespace Akka.Smr.Groups;

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 

@@ -3,6 +3,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Outside;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Groups;

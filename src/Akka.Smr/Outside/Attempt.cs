@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Agendas;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Outside;

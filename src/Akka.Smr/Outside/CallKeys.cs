@@ -1,6 +1,6 @@
 using Akka.Smr.Agendas;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Outside;
 

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Agendas;
-using Akka.Smr.Clients;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;

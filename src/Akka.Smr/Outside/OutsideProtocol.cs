@@ -1,5 +1,5 @@
 using Akka.Smr.Agendas;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Outside;
 

@@ -2,8 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Settings;
 

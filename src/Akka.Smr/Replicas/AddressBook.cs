@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Packets;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

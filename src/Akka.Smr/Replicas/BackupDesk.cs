@@ -2,10 +2,10 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Backups;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.Replicas;

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

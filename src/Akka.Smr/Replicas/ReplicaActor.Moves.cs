@@ -1,6 +1,6 @@
 using Akka.Event;
-using Akka.Smr.Protocol;
 using Akka.Smr.Replicas.Members;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,13 +1,13 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using Akka.Smr.Clients;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
+using Akka.Smr.Runtime;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Groups;
 using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
@@ -8,6 +7,7 @@ using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Residents;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Smr.Feeds;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

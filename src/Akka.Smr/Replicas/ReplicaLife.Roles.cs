@@ -7,6 +7,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Vigils;

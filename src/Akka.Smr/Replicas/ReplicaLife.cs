@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
@@ -9,6 +8,7 @@ using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;

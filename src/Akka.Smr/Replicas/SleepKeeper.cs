@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
+using Akka.Smr.Runtime;
 using Akka.Smr.Vigils;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 

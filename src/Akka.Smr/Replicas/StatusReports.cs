@@ -1,7 +1,7 @@
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 

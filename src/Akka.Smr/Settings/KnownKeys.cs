@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Settings;
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Settings;
 

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Snapshots;

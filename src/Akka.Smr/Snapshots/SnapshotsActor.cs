@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Snapshots;
 

@@ -1,5 +1,5 @@
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 

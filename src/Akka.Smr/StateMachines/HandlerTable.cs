@@ -1,6 +1,6 @@
 using Akka.Smr.Feeds;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 

@@ -5,6 +5,7 @@ using Akka.Smr.Agendas;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.StateMachines;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Serialization.Json;
 

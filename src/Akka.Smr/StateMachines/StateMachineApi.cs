@@ -2,9 +2,9 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Agendas;
 using Akka.Smr.Feeds;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.StateMachines;

@@ -2,9 +2,9 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Agendas;
 using Akka.Smr.Feeds;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.StateMachines;

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Packets;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Vigils;
 

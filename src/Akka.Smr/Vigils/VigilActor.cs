@@ -1,6 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
-using Akka.Smr.Settings;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Vigils;
 
@@ -169,12 +168,12 @@ internal sealed class VigilActor : UntypedActor
         Sender.Tell(new PulseAnswer(pulse.List, gone ?? []), Self);
     }
 
-    private sealed record Tick : Protocol.ILocalMessage
+    private sealed record Tick : Runtime.ILocalMessage
     {
         public static Tick Instance { get; } = new();
     }
 
-    private sealed record Leave : Protocol.ILocalMessage
+    private sealed record Leave : Runtime.ILocalMessage
     {
         public static Leave Instance { get; } = new();
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Vigils;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Groups;
 using Akka.Smr.Packets;
 using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
-using Akka.Smr.Groups;
 using Akka.Smr.Observability;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 

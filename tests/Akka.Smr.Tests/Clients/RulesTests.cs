@@ -1,9 +1,9 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

@@ -1,6 +1,6 @@
 using Akka.Dispatch;
 using Akka.Event;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

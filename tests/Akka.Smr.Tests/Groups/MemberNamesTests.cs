@@ -1,5 +1,5 @@
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

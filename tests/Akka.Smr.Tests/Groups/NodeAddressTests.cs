@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
@@ -13,11 +13,11 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
 
     private static readonly Config Threads = """
         threads {
-          type = "Akka.Smr.Groups.SleepingThreads, Akka.Smr"
+          type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr"
           dedicated-thread-pool.thread-count = 3
           shutdown-timeout = 1 ms
         }
-        alone { type = "Akka.Smr.Groups.SleepingThreads, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
+        alone { type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
         """;
 
     public SleepingThreadsTests()

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Akka.TestKit;
 using Xunit;
 

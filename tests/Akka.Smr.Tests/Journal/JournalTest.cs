@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Runtime;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

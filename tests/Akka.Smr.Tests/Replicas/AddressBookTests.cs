@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

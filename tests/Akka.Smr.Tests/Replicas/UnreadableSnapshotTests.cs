@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Support;
 using Xunit;

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
+using Akka.Smr.Runtime;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Groups;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Vigils;
 using Xunit;
 

@@ -1,5 +1,4 @@
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Erasing;
 

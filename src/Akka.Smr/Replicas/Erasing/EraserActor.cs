@@ -4,11 +4,10 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Feeds;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Residents;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 using Akka.Smr.Snapshots;
 

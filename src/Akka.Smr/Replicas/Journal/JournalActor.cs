@@ -1,6 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Journal;
 

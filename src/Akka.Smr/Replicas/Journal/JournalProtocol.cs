@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Journal;
 

@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Replicas.Journal;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas.Journal;

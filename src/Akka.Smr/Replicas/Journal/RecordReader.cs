@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Journal;
 

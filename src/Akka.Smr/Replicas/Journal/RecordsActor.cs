@@ -2,10 +2,9 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Smr.Groups;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Replicas.Journal;

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Backups;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas;

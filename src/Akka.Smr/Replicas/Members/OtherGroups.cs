@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas.Members;

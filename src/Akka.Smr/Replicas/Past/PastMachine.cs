@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Past;

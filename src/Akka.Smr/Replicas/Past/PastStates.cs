@@ -1,10 +1,10 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Groups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Past;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Smr.Groups;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Residents;
 

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Clients;
+namespace Akka.Smr.Runtime;
 
 /// <summary>Pauses that double up to a bound, each shortened by chance by up to a half, so that many proxies do not come at once.</summary>
 internal sealed class Backoff(TimeSpan first, TimeSpan most, Func<int, int> chance)

@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Dispatch;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// The dispatcher type of Akka.Cluster's own actors. It keeps their heartbeats apart from the internal dispatcher, where a stopping shard

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Clients;
+namespace Akka.Smr.Runtime;
 
 /// <summary>Where code goes on that has waited for an actor of the plugin.</summary>
 internal static class Continuations

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>Visits replicas in rounds, each replica once per round. The user decides when to move on and what follows a round.</summary>
 /// <typeparam name="T">The address or ref of a replica.</typeparam>

@@ -3,7 +3,7 @@ using Akka.Event;
 
 #pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// The threads of <see cref="SleepingThreads"/> and their work. Each sleeps on a signal of its own, which is given outside the lock: a thread

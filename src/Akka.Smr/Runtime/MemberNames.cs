@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Smr.Raft.Membership;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Members are named by their users and numbered by the core: the number is a hash of the name, the same on every node and for

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Protocol;
+namespace Akka.Smr.Runtime;
 
 /// <summary>Marks what passes between the actors of one replica and never leaves the process.</summary>
 internal interface ILocalMessage : INoSerializationVerificationNeeded;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Where a group's actors are, the same on every node: directly below "system", since only there an actor can be made from outside

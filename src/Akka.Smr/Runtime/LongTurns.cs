@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Dispatch;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// A dispatcher on the threads of another one, for an actor that does a little for each group. It has one turn while each of a thousand

@@ -5,7 +5,7 @@ using Akka.Event;
 
 #pragma warning disable RS0030 // One thread with a lock keeps the time, so that all else can do with messages.
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Rings for replicas and proxies from a thread of its own. Akka.NET's scheduler takes its time from .NET's thread pool: while an

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Marks an internal type as part of the interface on which Akka.Smr.Aggregates is built. Apart from these types, that package may use only

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
-using Akka.Smr.Settings;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Addresses and paths of nodes, made once for all groups: a thousand of them name the same few nodes, several times each. What is

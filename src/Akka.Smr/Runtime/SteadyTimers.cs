@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// The timers of one actor, as <see cref="IWithTimers"/> gives them, but on the <see cref="SteadyScheduler"/>: they go off while an application

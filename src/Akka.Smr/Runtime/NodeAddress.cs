@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// How a node spells its own address. Akka.Remote drops, without a word to the sender, what is addressed to any other spelling: so

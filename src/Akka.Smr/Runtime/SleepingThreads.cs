@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 #pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// A dispatcher type: some threads of its own, which sleep while there is nothing to do. Those of Akka.NET's ForkJoinDispatcher go on
@@ -12,7 +12,7 @@ namespace Akka.Smr.Groups;
 internal sealed class SleepingThreads : MessageDispatcherConfigurator
 {
     /// <summary>The name of this type in HOCON.</summary>
-    public const string TypeName = "Akka.Smr.Groups.SleepingThreads, Akka.Smr";
+    public const string TypeName = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr";
 
     private readonly SleepingDispatcher _dispatcher;
     private readonly DispatcherConfigurator? _chosen;

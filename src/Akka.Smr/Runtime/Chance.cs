@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// A generator of chance, of which every part of the plugin derives its own from the one source of

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>The one source of chance of an actor system; see <see cref="Chance"/>.</summary>
 internal sealed class ChanceSource : IExtension

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// On whose threads the plugin's actors run: on some of their own, so that elections and heartbeats keep their time when the

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// The generator xoshiro256**, and SplitMix64, which fills its state. Both never change: numbers that replicas draw are part of the
