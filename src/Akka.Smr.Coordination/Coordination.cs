@@ -8,8 +8,8 @@ using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.Watching;
 using Akka.Smr.Groups;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Coordination;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Akka.Configuration;
-using Akka.Smr.Coordination.Serialization;
 using Akka.Smr.Coordination.Caching;
+using Akka.Smr.Coordination.Serialization;
 using Akka.Smr.Coordination.Sessions;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination;
 

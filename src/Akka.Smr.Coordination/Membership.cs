@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination;
 

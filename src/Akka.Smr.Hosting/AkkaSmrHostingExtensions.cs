@@ -5,7 +5,7 @@ using Akka.Hosting;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Starting;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Hosting;

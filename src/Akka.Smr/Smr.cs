@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Groups;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Packets;
 using Akka.Smr.Replicas.Erasing;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Vigils;
 

@@ -1,10 +1,10 @@
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
-using Akka.Smr.Settings;
 using Akka.Smr.StateMachines;
 using Xunit;
 

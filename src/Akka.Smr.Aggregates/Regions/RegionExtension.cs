@@ -5,7 +5,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Groups;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -22,7 +22,7 @@ internal static class RegionPlace
             Members = members,
             StorageName = asked.Group.StorageName.Length > 0 ? asked.Group.StorageName : asked.Name,
         };
-        group = Settings.Placement.Complete(system, group, hostsReplica: true);
+        group = Model.Settings.Placement.Complete(system, group, hostsReplica: true);
         return asked with { Group = group with { Members = [] }, Members = group.Members, Zone = ZoneOf(system, asked) };
     }
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
 

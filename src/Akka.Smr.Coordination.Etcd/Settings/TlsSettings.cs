@@ -1,4 +1,4 @@
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Etcd.Settings;
 

@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Coordination;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Leases;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Event;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 using static Akka.Discovery.ServiceDiscovery;
 
 namespace Akka.Smr.Hosting.Starting;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Hosting.Starting;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Hosting.Starting;
 

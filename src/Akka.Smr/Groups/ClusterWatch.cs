@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas;
-using Akka.Smr.Settings;
 using static Akka.Cluster.ClusterEvent;
 
 namespace Akka.Smr.Groups;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Outside;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Journal;

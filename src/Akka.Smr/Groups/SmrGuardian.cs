@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas;
 using Akka.Smr.Runtime;
 using Akka.Smr.Settings;

@@ -2,9 +2,9 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Packets;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Settings;

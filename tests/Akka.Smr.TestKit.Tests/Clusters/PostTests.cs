@@ -35,7 +35,7 @@ public sealed class PostTests
         var serializer = new SmrSerializer(SystemOf("n1"));
         Assert.Equal(4, Packets.Count());
         Assert.Equal(100, Packets.Sum(packet => packet.Letters.Count));
-        Assert.All(Packets, packet => Assert.InRange(serializer.ToBinary(packet).Length, 1, FrameBytes - Settings.FrameBudget.EnvelopeBytes));
+        Assert.All(Packets, packet => Assert.InRange(serializer.ToBinary(packet).Length, 1, FrameBytes - Model.Settings.FrameBudget.EnvelopeBytes));
     });
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class PostTests
 
         for (var id = 0; id < 300; id++)
         {
-            Tell(id, bytes: id % 50 == 0 ? FrameBytes - Settings.FrameBudget.EnvelopeBytes : 10);
+            Tell(id, bytes: id % 50 == 0 ? FrameBytes - Model.Settings.FrameBudget.EnvelopeBytes : 10);
             _world.RunFor(TimeSpan.FromMilliseconds(id % 3));
         }
 

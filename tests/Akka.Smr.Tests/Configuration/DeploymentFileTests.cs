@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Sql;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Settings;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

@@ -1,11 +1,11 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

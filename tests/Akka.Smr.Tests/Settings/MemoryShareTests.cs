@@ -1,4 +1,4 @@
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;

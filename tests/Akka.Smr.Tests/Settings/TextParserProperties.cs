@@ -1,6 +1,6 @@
 using System.Globalization;
 using Akka.Configuration;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 using CsCheck;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Akka.Smr.Settings;
+using Akka.Smr.Model.Settings;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;

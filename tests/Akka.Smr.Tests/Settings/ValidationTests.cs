@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Settings;
 using Xunit;

@@ -49,7 +49,7 @@ internal sealed class EraserActor : UntypedActor
     /// <summary>Of a group that has run here with these settings, or might have.</summary>
     public static Props Props(ExtendedActorSystem system, GroupSettings asked)
     {
-        var settings = PluginInstances.Give(system, Settings.Placement.Complete(system, asked, hostsReplica: false));
+        var settings = PluginInstances.Give(system, Model.Settings.Placement.Complete(system, asked, hostsReplica: false));
         return Actor.Props.Create(() => new EraserActor(settings));
     }
 

@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Akka.Smr.Backups;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas.Members;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Replicas.Members;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>What a group's settings leave to its node: who and where it is, and what fits its frames.</summary>
 internal static class Placement

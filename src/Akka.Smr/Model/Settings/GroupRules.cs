@@ -2,8 +2,9 @@ using Akka.Configuration;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Settings;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>What a group's settings must obey in themselves; see <see cref="SystemRules"/> for what they must obey where they are used.</summary>
 internal static class GroupRules

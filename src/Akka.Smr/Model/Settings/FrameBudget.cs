@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Sessions;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>
 /// What fits a frame of the wire. Akka.NET logs and drops what does not, while the connection lives, so the sizes of everything that

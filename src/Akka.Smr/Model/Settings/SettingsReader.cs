@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>Reads the keys of one section. A value of the wrong form throws, naming the key, the value and what would be right.</summary>
 internal sealed class SettingsReader(Config section, string path)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>Gathers what is wrong with one section of the settings, so that all of it is said at once: the key, its value, and what would be right.</summary>
 internal sealed class Complaints(string path)

@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Event;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>Finds settings that are valid but probably do not mean what the user intended.</summary>
 internal static class SettingsWarnings

@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>
 /// The static list of members as it is written: "n1=akka.tcp://store@10.0.0.1:4051", or the address alone, whose host and port are the

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>What <see cref="SmrSettings"/> must obey.</summary>
 internal static class SmrRules

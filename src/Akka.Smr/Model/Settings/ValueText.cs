@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>
 /// Parses configuration values. It accepts HOCON's forms and common variants of them, and returns null for any other text.

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>
 /// What the large bounds of a group are where its settings leave them to the node. They follow the memory that .NET may use, which in a

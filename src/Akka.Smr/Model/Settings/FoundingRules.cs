@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>What a group's settings must say for its members to find each other on empty disks.</summary>
 internal static class FoundingRules

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>Selects the dispatcher that a group's settings name.</summary>
 internal static class GroupDispatcher

@@ -2,7 +2,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>A misspelt key would be a setting that silently keeps its default: so every key under <c>akka.smr</c> must be in the reference.</summary>
 internal static class KnownKeys

@@ -3,7 +3,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>What stands in HOCON about one group, key by key.</summary>
 internal static class GroupSection

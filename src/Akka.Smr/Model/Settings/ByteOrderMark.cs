@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Model.Settings;
 
 /// <summary>
 /// Recovers the <c>akka.smr</c> settings of a HOCON text that starts with a byte order mark. Akka.NET's parser takes the mark as part of
