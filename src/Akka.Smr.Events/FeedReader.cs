@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Akka.Event;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Streams.Supervision;

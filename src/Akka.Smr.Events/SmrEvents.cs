@@ -1,5 +1,5 @@
 using Akka.Persistence.Query;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Events;

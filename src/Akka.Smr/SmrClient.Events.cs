@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr;
 
@@ -60,7 +60,7 @@ public sealed partial class SmrClient
     /// <summary>As <see cref="ReadEvents"/>, but returns unreadable events as entries with a failure.</summary>
     internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default)
     {
-        var position = after ?? Protocol.ReadEvents.FromFirstLeft;
+        var position = after ?? Protocol.Messages.ReadEvents.FromFirstLeft;
         var page = await News<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken).ConfigureAwait(false);
         if (page.Kind == EventsAnswer.Trimmed)
             throw new SmrEventsGoneException(Group, after ?? 0, page.First);
@@ -75,7 +75,7 @@ public sealed partial class SmrClient
     internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(string subscription = "")
     {
         var page = await News<EventsPage>(
-            caller => new EventsRequest(Protocol.ReadEvents.FromFirstLeft, caller) { IsImmediate = true, Subscription = subscription },
+            caller => new EventsRequest(Protocol.Messages.ReadEvents.FromFirstLeft, caller) { IsImmediate = true, Subscription = subscription },
             CancellationToken.None).ConfigureAwait(false);
         return (page.First, page.Kind == EventsAnswer.NotSubscribed);
     }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Backups;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;

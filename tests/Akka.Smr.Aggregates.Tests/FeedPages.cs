@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Events;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Tests;
 

@@ -3,8 +3,8 @@ using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 using Xunit;
 

@@ -31,7 +31,7 @@ internal static class ShardStates
     }
 
     public static List<byte[]> Save(this LoneShard shard) =>
-        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Serialization.PayloadForm.Second))];
+        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadForm.Second))];
 
     public static void Load(this LoneShard shard, IEnumerable<byte[]> parts)
     {

@@ -83,7 +83,7 @@ public sealed class ShardTests(OneSystem one)
             shard.Run(new AggregateCommand($"{i}", new Deposit(i)));
         var digest = shard.Digest();
         var parts = new List<byte[]>();
-        foreach (var part in shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Serialization.PayloadForm.Second)))
+        foreach (var part in shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadForm.Second)))
         {
             parts.Add(part);
             shard.Run(new AggregateCommand($"{parts.Count}", new Close()));

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Events;
 

@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Events;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates.Events;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Handovers;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Erasing;
 using Akka.Smr.Runtime;
 

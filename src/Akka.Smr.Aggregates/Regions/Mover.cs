@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Aggregates.Regions;
 

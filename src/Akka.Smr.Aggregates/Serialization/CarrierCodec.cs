@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Shards;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Aggregates.Serialization;
 

@@ -1,8 +1,8 @@
 using System.Runtime.Serialization;
 using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Feeds;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Aggregates.Serialization;
 

@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.Aggregates.Shards;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Serialization;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;

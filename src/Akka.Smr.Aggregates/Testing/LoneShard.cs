@@ -2,9 +2,9 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Testing;

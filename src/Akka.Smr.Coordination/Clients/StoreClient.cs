@@ -4,7 +4,7 @@ using Akka.Smr.Coordination.Caching;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Clients;

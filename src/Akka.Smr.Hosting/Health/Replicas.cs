@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Hosting.Health;

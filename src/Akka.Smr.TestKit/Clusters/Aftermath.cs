@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.TestKit.Linearizability;
 
 namespace Akka.Smr.TestKit.Clusters;

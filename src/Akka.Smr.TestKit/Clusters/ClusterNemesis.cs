@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.TestKit.Clusters;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.TestKit.Clusters;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.TestKit.Clusters;
 

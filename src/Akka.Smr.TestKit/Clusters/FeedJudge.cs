@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.TestKit.Machines;
 
 namespace Akka.Smr.TestKit.Clusters;

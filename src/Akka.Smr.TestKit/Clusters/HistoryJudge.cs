@@ -1,5 +1,5 @@
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.Linearizability;
 using Akka.Smr.TestKit.Machines;
 using Position = Akka.Smr.StateMachines.Position;

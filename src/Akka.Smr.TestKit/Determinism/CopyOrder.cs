@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.Machines;
 
 namespace Akka.Smr.TestKit.Determinism;

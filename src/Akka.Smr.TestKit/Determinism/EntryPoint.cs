@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.TestKit.Machines;
 
 namespace Akka.Smr.TestKit.Determinism;

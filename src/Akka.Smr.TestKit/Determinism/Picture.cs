@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.Machines;
 
 namespace Akka.Smr.TestKit.Determinism;

@@ -2,11 +2,11 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Agendas;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 

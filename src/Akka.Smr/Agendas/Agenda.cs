@@ -1,7 +1,8 @@
 using System.Buffers;
 using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Agendas;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Akka.Smr.Feeds;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Agendas;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Shared;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Backups;
 

@@ -1,6 +1,6 @@
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Clients;
 

@@ -4,10 +4,10 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
-using Akka.Smr.Replicas;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 
 namespace Akka.Smr.Clients;
 

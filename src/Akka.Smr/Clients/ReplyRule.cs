@@ -1,5 +1,5 @@
 using System.Text;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 
 namespace Akka.Smr.Clients;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Feeds;

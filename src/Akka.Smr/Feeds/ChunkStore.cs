@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Snapshots;
 

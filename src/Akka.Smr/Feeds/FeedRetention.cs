@@ -1,3 +1,5 @@
+using Akka.Smr.Protocol.Records;
+
 namespace Akka.Smr.Feeds;
 
 /// <summary>What of a feed need not be kept. It is for the leader to judge; what goes is decided by the log.</summary>

@@ -1,14 +1,14 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Groups;

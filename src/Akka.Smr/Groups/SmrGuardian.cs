@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Replicas;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Observability;
 
@@ -37,7 +37,7 @@ internal static class SmrTracing
     /// <summary>A command has come to a replica.</summary>
     /// <param name="group">The group.</param>
     /// <param name="node">The member's name.</param>
-    /// <param name="request">The request's span, as <see cref="Protocol.CommandBatch.Spans"/> has it.</param>
+    /// <param name="request">The request's span, as <see cref="Protocol.Messages.CommandBatch.Spans"/> has it.</param>
     public static Activity? StartReplication(string group, string node, string request)
     {
         if (!Source.HasListeners() || !ActivityContext.TryParse(request, traceState: null, isRemote: true, out var parent))

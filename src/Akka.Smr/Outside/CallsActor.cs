@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Agendas;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Outside;

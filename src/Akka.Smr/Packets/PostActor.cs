@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 

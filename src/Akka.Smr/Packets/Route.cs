@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Packets;
 

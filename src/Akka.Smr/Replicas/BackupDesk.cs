@@ -1,8 +1,9 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Backups;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Members;

@@ -1,14 +1,15 @@
 using Akka.Actor;
 using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas;

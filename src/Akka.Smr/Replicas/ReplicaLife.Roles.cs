@@ -3,6 +3,7 @@ using Akka.Remote;
 using Akka.Smr.Agendas;
 using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Members;
@@ -10,7 +11,6 @@ using Akka.Smr.Replicas.Past;
 using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
-using Akka.Smr.Vigils;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;

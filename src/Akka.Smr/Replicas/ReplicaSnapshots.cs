@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;

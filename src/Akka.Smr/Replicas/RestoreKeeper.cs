@@ -1,5 +1,5 @@
 using Akka.Event;
-using Akka.Smr.Backups;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;

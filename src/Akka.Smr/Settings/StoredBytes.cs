@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Replicas.Journal;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Settings;
 

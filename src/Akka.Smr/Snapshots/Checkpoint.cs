@@ -1,5 +1,5 @@
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Snapshots;

@@ -1,3 +1,5 @@
+using Akka.Smr.Protocol.Records;
+
 namespace Akka.Smr.Snapshots;
 
 /// <summary>

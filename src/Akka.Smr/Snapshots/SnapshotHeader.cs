@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Akka.Smr.Backups;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 
@@ -8,7 +8,7 @@ namespace Akka.Smr.Snapshots;
 /// <summary>
 /// What stands first in a snapshot's bytes: version, position in the log, digest chain. A snapshot is a row of frames, each with its
 /// length before it (int32): the head, the session table, then one for each object of the user's state, an encoded
-/// <see cref="Serialization.UserPayload"/>. The end is a length of -1. All is little-endian; a reader refuses versions it does not know. The
+/// <see cref="Protocol.Serialization.UserPayload"/>. The end is a length of -1. All is little-endian; a reader refuses versions it does not know. The
 /// second version says what else there is, and which version of the state machine was in force; it is written only where it has something to
 /// say. An agenda stands behind the session table.
 /// </summary>

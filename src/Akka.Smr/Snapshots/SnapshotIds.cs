@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Snapshots;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;

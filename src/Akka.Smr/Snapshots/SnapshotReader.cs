@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Snapshots;

@@ -1,8 +1,8 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Snapshots;
 

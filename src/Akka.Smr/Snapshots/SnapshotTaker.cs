@@ -1,6 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Backups;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines;

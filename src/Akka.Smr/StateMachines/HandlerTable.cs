@@ -1,5 +1,5 @@
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;

@@ -12,6 +12,6 @@ internal interface ICarrier
     /// <summary>What is carried.</summary>
     object Message { get; }
 
-    /// <summary>It as a <see cref="Serialization.UserPayload"/>, for a carrier that was read from bytes; else empty.</summary>
+    /// <summary>It as a <see cref="Protocol.Serialization.UserPayload"/>, for a carrier that was read from bytes; else empty.</summary>
     ReadOnlyMemory<byte> Payload { get; }
 }

@@ -58,7 +58,7 @@ internal sealed class MachineCopy
     public void TakeOver(MachineCopy before)
     {
         BeginAnew(LogIndex.Zero);
-        foreach (var part in before.Declared.Take(part => before.Codec.Encode(part, Serialization.PayloadForm.Second)))
+        foreach (var part in before.Declared.Take(part => before.Codec.Encode(part, Protocol.Serialization.PayloadForm.Second)))
             Definition.Upgrade!.Take(before.Codec.Decode(part));
     }
 }

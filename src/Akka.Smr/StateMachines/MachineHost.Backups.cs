@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Backups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
@@ -37,7 +37,7 @@ internal sealed partial class MachineHost
 
     private Outcome TakePart(Entry entry)
     {
-        var nothingToSay = new Outcome(ReplyKind.Done, entry.Id, Serialization.UserPayload.NullPayload);
+        var nothingToSay = new Outcome(ReplyKind.Done, entry.Id, Protocol.Serialization.UserPayload.NullPayload);
         if (RestorePart.IsRelease(entry.Payload.Span))
         {
             _entries.Agenda.Rest(false);

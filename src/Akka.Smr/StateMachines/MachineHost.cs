@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Agendas;
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;

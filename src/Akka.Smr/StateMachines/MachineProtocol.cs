@@ -1,13 +1,13 @@
 using Akka.Actor;
 using Akka.Smr.Agendas;
-using Akka.Smr.Backups;
 using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.StateMachines;
 

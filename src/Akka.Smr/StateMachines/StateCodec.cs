@@ -1,6 +1,6 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.StateMachines;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Agendas;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;

@@ -1,11 +1,11 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Agendas;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.StateMachines;
 

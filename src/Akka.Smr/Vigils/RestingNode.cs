@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Vigils;
 

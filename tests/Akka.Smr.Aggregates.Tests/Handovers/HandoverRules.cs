@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Histories;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 

@@ -7,11 +7,11 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Outside;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;

@@ -5,9 +5,9 @@ using Akka.Remote;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 

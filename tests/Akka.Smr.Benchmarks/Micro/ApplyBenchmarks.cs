@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Benchmarks.Machine;
 using Akka.Smr.Benchmarks.Nodes;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 using BenchmarkDotNet.Attributes;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;

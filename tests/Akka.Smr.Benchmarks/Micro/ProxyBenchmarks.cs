@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Smr.Benchmarks.Machine;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
 using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;

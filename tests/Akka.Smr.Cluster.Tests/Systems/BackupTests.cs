@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Backups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;

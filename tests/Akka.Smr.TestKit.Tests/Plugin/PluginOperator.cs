@@ -1,6 +1,6 @@
 using Akka.Remote;
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;

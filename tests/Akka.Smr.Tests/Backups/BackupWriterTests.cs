@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Akka.Smr.Backups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Remote;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

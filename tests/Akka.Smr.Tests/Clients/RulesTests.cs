@@ -1,5 +1,5 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;

@@ -1,4 +1,5 @@
 using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
 using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;

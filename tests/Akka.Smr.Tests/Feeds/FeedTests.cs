@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;

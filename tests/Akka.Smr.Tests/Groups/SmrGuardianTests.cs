@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Groups;
-using Akka.Smr.Replicas;
+using Akka.Smr.Protocol.Messages;
 using Akka.TestKit;
 using Xunit;
 

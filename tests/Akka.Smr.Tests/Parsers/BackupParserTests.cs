@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Akka.Smr.Backups;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Tests.Serialization;

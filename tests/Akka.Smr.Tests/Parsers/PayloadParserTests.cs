@@ -1,9 +1,9 @@
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Smr.Agendas;
-using Akka.Smr.Feeds;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;

@@ -1,13 +1,12 @@
 using System.Runtime.Serialization;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Raft.Tests.Parsers;
-using Akka.Smr.Replicas.Journal;
-using Akka.Smr.Serialization;
-using Akka.Smr.Snapshots;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;
 using Xunit;

@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Runtime.Serialization;
 using Akka.Smr.Agendas;
-using Akka.Smr.Backups;
-using Akka.Smr.Feeds;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;

@@ -1,11 +1,10 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
 using Akka.TestKit;
 using Xunit;
 

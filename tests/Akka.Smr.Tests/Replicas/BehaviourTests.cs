@@ -1,12 +1,11 @@
 using Akka.Actor;
-using Akka.Smr.Observability;
 using Akka.Remote;
-using Akka.Smr.Protocol;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Protocol;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

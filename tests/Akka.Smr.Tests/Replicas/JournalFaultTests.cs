@@ -1,5 +1,5 @@
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests;

@@ -1,9 +1,8 @@
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
 using Akka.TestKit;
 using Xunit;
 

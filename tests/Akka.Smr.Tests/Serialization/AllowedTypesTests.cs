@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Xunit;
 

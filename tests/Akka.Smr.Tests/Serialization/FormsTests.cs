@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Serialization;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

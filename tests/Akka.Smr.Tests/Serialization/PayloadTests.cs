@@ -1,7 +1,7 @@
 using System.Text;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,5 +1,6 @@
-using Akka.Smr.Packets;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -7,10 +8,6 @@ using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Journal;
-using Akka.Smr.Serialization;
-using Akka.Smr.Snapshots;
-using Akka.Smr.Vigils;
 
 namespace Akka.Smr.Tests.Serialization;
 

@@ -1,7 +1,7 @@
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization.Proto;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Replicas.Journal;
-using Akka.Smr.Serialization.Proto;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 

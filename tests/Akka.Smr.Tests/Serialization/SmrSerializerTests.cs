@@ -1,9 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Raft.Tests.Parsers;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Serialization;
 using CsCheck;
 using Google.Protobuf;

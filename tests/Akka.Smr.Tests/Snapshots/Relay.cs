@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.Tests.Snapshots;

@@ -1,6 +1,6 @@
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Tests.Snapshots;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Snapshots;
 using Xunit;
@@ -58,7 +59,7 @@ public sealed class SnapshotDeleterTests : SnapshotTest
         var old = Take(store, Meta(9), Bytes(1000));
         var kept = Take(store, Meta(10), Bytes(500));
         store.Tell(new SendSnapshotTo(Member(2), peer.Ref, old));
-        peer.ExpectMsg<Akka.Smr.Protocol.SnapshotChunk>();
+        peer.ExpectMsg<Akka.Smr.Protocol.Messages.SnapshotChunk>();
         store.Tell(new DeleteSnapshotsBelow(kept));
         Assert.Equal(Bytes(1000), Read(store, old));
 

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Support;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Snapshots;
 using Xunit;

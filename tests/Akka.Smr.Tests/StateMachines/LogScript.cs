@@ -1,8 +1,8 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Tests.StateMachines;

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Serialization;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Agendas;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Serialization;
-using Akka.Smr.Serialization.Json;
 using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
 using Xunit;

@@ -2,8 +2,8 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
-using Akka.Smr.Serialization;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Tests.Support;
 

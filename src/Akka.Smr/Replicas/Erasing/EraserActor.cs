@@ -4,11 +4,12 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Feeds;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Residents;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 using Akka.Smr.Snapshots;
 
 namespace Akka.Smr.Replicas.Erasing;

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Replicas.Journal;
 

@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
-using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Replicas.Journal;
 

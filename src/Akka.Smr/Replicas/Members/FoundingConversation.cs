@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Backups;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;

@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;

@@ -2,10 +2,10 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Packets;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Requests;

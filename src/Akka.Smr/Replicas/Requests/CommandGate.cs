@@ -1,6 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Agendas;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;

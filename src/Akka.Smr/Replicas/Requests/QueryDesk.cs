@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Backups;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Packets;
-using Akka.Smr.Protocol;
-using Akka.Smr.Serialization;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Replicas;
 

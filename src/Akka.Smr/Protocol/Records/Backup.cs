@@ -1,0 +1,35 @@
+using System.Security.Cryptography;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Protocol.Records;
+
+/// <summary>A backup that was read, and is whole.</summary>
+/// <param name="Header">What it is.</param>
+/// <param name="State">The bytes of its snapshot.</param>
+/// <param name="Entries">What followed, up to the last index.</param>
+internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, IReadOnlyList<Entry> Entries)
+{
+    /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> for one that is damaged.</summary>
+    public static Backup Read(ReadOnlyMemory<byte> bytes)
+    {
+        var header = BackupHeader.Read(bytes, out var at);
+        var end = bytes.Length - SHA256.HashSizeInBytes;
+        if (end - at < header.Snapshot.Length || !SHA256.HashData(bytes.Span[..end]).AsSpan().SequenceEqual(bytes.Span[end..]))
+            throw new InvalidDataException("The backup is damaged: its bytes are not those that were written.");
+
+        var state = bytes.Slice(at, (int)header.Snapshot.Length);
+        var entries = new List<Entry>();
+        for (at += state.Length; at < end;)
+        {
+            var entry = EntryCodec.TryRead(bytes[at..end], out var consumed);
+            if (entry is null || entry.Index.Value != header.Snapshot.Id.Index.Value + entries.Count + 1)
+                throw new InvalidDataException($"The backup holds no entry {header.Snapshot.Id.Index.Value + entries.Count + 1} that can be read here: was it made by a newer version of Akka.Smr?");
+            entries.Add(entry);
+            at += consumed;
+        }
+
+        return header.Snapshot.Id.Index.Value + entries.Count == header.Last.Value
+            ? new Backup(header, state, entries)
+            : throw new InvalidDataException("The backup ends too early.");
+    }
+}

@@ -1,0 +1,174 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>What operators ask of replicas, and the answers.</summary>
+internal static class AdministrationCodec
+{
+    public static byte[] Write(StatusReport report)
+    {
+        var status = report.Status;
+        var message = new Proto.StatusReport
+        {
+            Group = status.Group,
+            Node = status.Node,
+            Role = status.Role,
+            Term = status.Term,
+            CommitIndex = status.CommitIndex,
+            AppliedIndex = status.AppliedIndex,
+            LastLogIndex = status.LastLogIndex,
+            FirstLogIndex = status.FirstLogIndex,
+            SnapshotIndex = status.SnapshotIndex,
+            LogBytes = status.LogBytes,
+            SnapshotBytes = status.SnapshotBytes,
+            Members = { status.Members.Select(ToProto) },
+            IntendedMembers = { status.IntendedMembers.Select(ToProto) },
+            IsHealthy = status.IsHealthy,
+            FaultKind = (uint)status.FaultKind,
+            Lease = status.Lease?.ToProto(),
+            Sessions = status.Sessions?.ToProto(),
+            StateMachineVersion = status.StateMachineVersion,
+            MissingEvents = status.MissingEvents,
+            IsCountingEvents = status.IsCountingEvents,
+            IsAsleep = status.IsAsleep,
+        };
+        if (status.Leader is { } leader)
+            message.Leader = leader;
+        if (status.Fault is { } fault)
+            message.Fault = fault;
+        if (status.SnapshotFault is { } snapshotFault)
+            message.SnapshotFault = snapshotFault;
+        return message.ToByteArray();
+    }
+
+    public static StatusReport ReadStatus(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.StatusReport.Parser.Read(bytes);
+        return new StatusReport(new GroupStatus
+        {
+            Group = message.Group,
+            Node = message.Node,
+            Role = message.Role,
+            Term = message.Term,
+            Leader = message.HasLeader ? message.Leader : null,
+            CommitIndex = message.CommitIndex,
+            AppliedIndex = message.AppliedIndex,
+            LastLogIndex = message.LastLogIndex,
+            FirstLogIndex = message.FirstLogIndex,
+            SnapshotIndex = message.SnapshotIndex,
+            LogBytes = message.LogBytes,
+            SnapshotBytes = message.SnapshotBytes,
+            Members = [.. message.Members.Select(ToMember)],
+            IntendedMembers = [.. message.IntendedMembers.Select(ToMember)],
+            IsHealthy = message.IsHealthy,
+            Fault = message.HasFault ? message.Fault : null,
+            FaultKind = (ReplicaFault)Small(message.FaultKind, (int)ReplicaFault.Diverged),
+            Lease = message.Lease.ToCore(),
+            SnapshotFault = message.HasSnapshotFault ? message.SnapshotFault : null,
+            Sessions = message.Sessions.ToCore(),
+            StateMachineVersion = message.StateMachineVersion,
+            MissingEvents = message.MissingEvents,
+            IsCountingEvents = message.IsCountingEvents,
+            IsAsleep = message.IsAsleep,
+        });
+    }
+
+    public static byte[] Write(DigestAnswer answer)
+    {
+        var digest = answer.Digest;
+        var message = new Proto.DigestAnswer { AppliedIndex = digest.AppliedIndex, Chain = digest.Chain, Sessions = digest.Sessions };
+        if (digest.State is { } state)
+            message.State = state;
+        return message.ToByteArray();
+    }
+
+    public static DigestAnswer ReadDigest(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.DigestAnswer.Parser.Read(bytes);
+        var state = message.HasState ? message.State : null;
+        return new DigestAnswer(new StateDigest(message.AppliedIndex, message.Chain, state, message.Sessions));
+    }
+
+    public static byte[] Write(GetLog question) =>
+        new Proto.GetLog { From = (ulong)question.From.Value, To = (ulong)question.To.Value }.ToByteArray();
+
+    public static GetLog ReadGetLog(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.GetLog.Parser.Read(bytes);
+        return new GetLog(new LogIndex(Count(message.From)), new LogIndex(Count(message.To)));
+    }
+
+    public static byte[] Write(LogDescription description)
+    {
+        var lines = description.Lines.Select(
+            l => new Proto.LogLine { Index = l.Index, Term = l.Term, Kind = l.Kind, Checksum = l.Checksum });
+        return new Proto.LogDescription { Lines = { lines } }.ToByteArray();
+    }
+
+    public static LogDescription ReadLog(ReadOnlyMemory<byte> bytes) =>
+        new([.. Proto.LogDescription.Parser.Read(bytes).Lines.Select(l => new LogLine(l.Index, l.Term, l.Kind, l.Checksum))]);
+
+    public static byte[] Write(TransferLeadership question) => new Proto.TransferLeadership { To = question.To }.ToByteArray();
+
+    public static TransferLeadership ReadTransfer(ReadOnlyMemory<byte> bytes) => new(Proto.TransferLeadership.Parser.Read(bytes).To);
+
+    public static byte[] Write(ChangeMembership question) => new Proto.ChangeMembership
+    {
+        Step = (uint)question.Step,
+        Name = question.Name,
+        Address = question.Address,
+        Priority = question.Priority,
+        Force = question.Force,
+    }.ToByteArray();
+
+    public static ChangeMembership ReadChange(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.ChangeMembership.Parser.Read(bytes);
+        return new ChangeMembership((MembershipStep)Small(message.Step, (int)MembershipStep.ChangePriority), message.Name, message.Address)
+        {
+            Priority = message.Priority,
+            Force = message.Force,
+        };
+    }
+
+    public static byte[] Write(ChangeLease question) => new Proto.ChangeLease { Terms = question.Terms?.ToProto() }.ToByteArray();
+
+    public static ChangeLease ReadLease(ReadOnlyMemory<byte> bytes) => new(Proto.ChangeLease.Parser.Read(bytes).Terms.ToCore());
+
+    public static byte[] Write(ChangeSessions question) => new Proto.ChangeSessions { Limits = question.Limits.ToProto() }.ToByteArray();
+
+    public static ChangeSessions ReadSessions(ReadOnlyMemory<byte> bytes) =>
+        new(Proto.ChangeSessions.Parser.Read(bytes).Limits.ToCore() ?? throw ProtoReader.Malformed("the limits of sessions are missing"));
+
+    public static byte[] Write(AdministrationDone answer)
+    {
+        var message = new Proto.AdministrationDone
+        {
+            Succeeded = answer.Succeeded,
+            IsUnknown = answer.IsUnknown,
+            Error = answer.Error,
+            TryAgain = answer.TryAgain,
+        };
+        if (answer.Leader is { } leader)
+            message.Leader = leader;
+        return message.ToByteArray();
+    }
+
+    public static AdministrationDone ReadDone(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.AdministrationDone.Parser.Read(bytes);
+        return new AdministrationDone(message.Succeeded, message.IsUnknown, message.Error, message.HasLeader ? message.Leader : null)
+        {
+            TryAgain = message.TryAgain,
+        };
+    }
+
+    private static Proto.GroupMember ToProto(GroupMember member) =>
+        new() { Name = member.Name, Address = member.Address, Kind = member.Kind, Priority = (uint)member.Priority };
+
+    private static GroupMember ToMember(Proto.GroupMember member) =>
+        new(member.Name, member.Address, member.Kind) { Priority = Small(member.Priority, int.MaxValue) };
+}

@@ -1,0 +1,61 @@
+using Akka.Smr.Protocol.Messages;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>What proxies learn about a group from its replicas: what it handles, where it is, and who leads.</summary>
+internal static class DirectoryCodec
+{
+    public static byte[] Write(DescribeGroup question) => new Proto.DescribeGroup { Group = question.Group }.ToByteArray();
+
+    public static DescribeGroup ReadDescribe(ReadOnlyMemory<byte> bytes) => new(Proto.DescribeGroup.Parser.Read(bytes).Group);
+
+    public static byte[] Write(GroupDescription description)
+    {
+        var message = new Proto.GroupDescription
+        {
+            Group = description.Group,
+            Handled = { description.Handled.Select(h => new Proto.HandledType { TypeName = h.TypeName, IsQuery = h.IsQuery }) },
+            Addresses = { description.Addresses },
+            MaxPayloadBytes = (uint)description.MaxPayloadBytes,
+            Form = RequestCodec.NumberOf(description.Form),
+            WindowCommands = (uint)description.WindowCommands,
+        };
+        if (description.Leader is { } leader)
+            message.Leader = leader;
+        if (description.Fault is { } fault)
+            message.Fault = fault;
+        return message.ToByteArray();
+    }
+
+    public static GroupDescription ReadDescription(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.GroupDescription.Parser.Read(bytes);
+        return new GroupDescription(
+            message.Group,
+            [.. message.Handled.Select(h => new HandledType(h.TypeName, h.IsQuery))],
+            [.. message.Addresses],
+            message.HasLeader ? message.Leader : null,
+            Small(message.MaxPayloadBytes, int.MaxValue))
+        {
+            Fault = message.HasFault ? message.Fault : null,
+            Form = RequestCodec.FormOf(Small(message.Form, int.MaxValue)),
+            WindowCommands = Small(message.WindowCommands, int.MaxValue),
+        };
+    }
+
+    public static byte[] Write(LeaderKnown news)
+    {
+        var message = new Proto.LeaderKnown { Group = news.Group, Term = news.Term, Leader = news.Leader };
+        if (news.LeaderName is { } name)
+            message.LeaderName = name;
+        return message.ToByteArray();
+    }
+
+    public static LeaderKnown ReadLeaderKnown(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.LeaderKnown.Parser.Read(bytes);
+        return new LeaderKnown(message.Group, Count(message.Term), message.Leader, message.HasLeaderName ? message.LeaderName : null);
+    }
+}

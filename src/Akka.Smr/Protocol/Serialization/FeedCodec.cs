@@ -1,0 +1,131 @@
+using System.Collections.Immutable;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>The feed of a group: in snapshots, in the log, and on its way to readers.</summary>
+internal static class FeedCodec
+{
+    public static byte[] Write(FeedState state)
+    {
+        var open = state.Open;
+        var message = new Proto.Feed
+        {
+            Open = ToProto(new FeedChunk(open.Number, open.First, open.Count, open.EndedAtTicks, open.Events.Length, 0)),
+            Events = UnsafeByteOperations.UnsafeWrap(open.Events),
+        };
+        foreach (var chunk in state.Closed)
+            message.Closed.Add(ToProto(chunk));
+        foreach (var (name, passed) in state.Subscriptions)
+            message.Subscriptions.Add(new Proto.Subscription { Name = name, Passed = passed });
+        return message.ToByteArray();
+    }
+
+    /// <summary>
+    /// Throws <see cref="InvalidDataException"/> for an inconsistent feed, and
+    /// <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.
+    /// </summary>
+    public static FeedState ReadState(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.Feed.Parser.Read(bytes);
+        var closed = message.Closed.Select(ToCore).ToImmutableList();
+        var open = ToCore(message.Open ?? new Proto.FeedChunk());
+        var events = message.Events.Memory;
+        var next = closed.IsEmpty ? open : closed[0];
+        foreach (var chunk in closed.Add(open))
+        {
+            if (chunk.Number < 1 || chunk.Number != next.Number || chunk.First != next.First || chunk.Count < 0)
+                throw new InvalidDataException("The feed has a gap.");
+            next = new FeedChunk(chunk.Number + 1, chunk.Last + 1, 0, 0, 0, 0);
+        }
+
+        if (EventBytes.Count(events) != open.Count)
+            throw new InvalidDataException("The feed has not the events that it says.");
+        if (message.Subscriptions.DistinctBy(static line => line.Name).Count() != message.Subscriptions.Count)
+            throw new InvalidDataException("The feed lists a subscription twice.");
+        return FeedState.Empty with
+        {
+            Closed = closed,
+            ClosedBytes = closed.Sum(static chunk => (long)chunk.Length),
+            Open = new OpenChunk(open.Number, open.First, open.Count, open.EndedAtTicks, events),
+            Subscriptions = FeedState.Empty.Subscriptions.AddRange(message.Subscriptions.Select(static line => KeyValuePair.Create(line.Name, line.Passed))),
+        };
+    }
+
+    public static byte[] Write(FeedOrder order) =>
+        new Proto.FeedOrder { Action = (byte)order.Action, Subscription = order.Subscription, Sequence = order.Sequence }.ToByteArray();
+
+    public static FeedOrder ReadOrder(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.FeedOrder.Parser.Read(bytes);
+        return message.Action == 0
+            ? throw ProtoReader.Malformed("an order says nothing")
+            : new FeedOrder((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
+    }
+
+    public static byte[] Write(ReadEvents request) => new Proto.ReadEvents
+    {
+        Id = request.Id,
+        After = request.After,
+        WaitTicks = request.Wait.Ticks,
+        ChecksPosition = request.ChecksPosition,
+        Subscription = request.Subscription,
+    }.ToByteArray();
+
+    public static ReadEvents ReadRequest(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.ReadEvents.Parser.Read(bytes);
+        return new ReadEvents(message.Id, message.After, new TimeSpan(Count(message.WaitTicks)))
+        {
+            ChecksPosition = message.ChecksPosition,
+            Subscription = message.Subscription,
+        };
+    }
+
+    public static byte[] Write(EventsPage page) => new Proto.EventsPage
+    {
+        Id = page.Id,
+        Kind = (byte)page.Kind,
+        First = page.First,
+        Events = UnsafeByteOperations.UnsafeWrap(page.Events),
+    }.ToByteArray();
+
+    public static EventsPage ReadPage(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.EventsPage.Parser.Read(bytes);
+        var kind = (EventsAnswer)Small(message.Kind, (int)EventsAnswer.NotSubscribed);
+        return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory);
+    }
+
+    public static byte[] Write(AwaitIndex request) => new Proto.AwaitIndex { Id = request.Id, After = request.After, WaitTicks = request.Wait.Ticks }.ToByteArray();
+
+    public static AwaitIndex ReadAwaitIndex(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.AwaitIndex.Parser.Read(bytes);
+        return new AwaitIndex(message.Id, Count(message.After), new TimeSpan(Count(message.WaitTicks)));
+    }
+
+    public static byte[] Write(IndexKnown answer) => new Proto.IndexKnown { Id = answer.Id, Index = answer.Index }.ToByteArray();
+
+    public static IndexKnown ReadIndexKnown(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.IndexKnown.Parser.Read(bytes);
+        return new IndexKnown(message.Id, Count(message.Index));
+    }
+
+    private static Proto.FeedChunk ToProto(in FeedChunk chunk) => new()
+    {
+        Number = chunk.Number,
+        First = chunk.First,
+        Count = (uint)chunk.Count,
+        EndedAtTicks = chunk.EndedAtTicks,
+        Length = (uint)chunk.Length,
+        Digest = chunk.Digest,
+    };
+
+    private static FeedChunk ToCore(Proto.FeedChunk chunk) => new(
+        chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MostBytes), chunk.Digest);
+}

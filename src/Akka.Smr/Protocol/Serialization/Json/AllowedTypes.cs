@@ -1,0 +1,142 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Util;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// The types that the JSON of a client's request may name when payload types are restricted:
+/// <list type="bullet">
+/// <item>the message types that the state machine declares and, recursively, the types of their members;</item>
+/// <item>subtypes of those, unless the base type belongs to .NET or Akka, as <c>object</c> and <c>IDisposable</c> do;</item>
+/// <item>plain values, actor references, and .NET's collections and tuples of allowed types;</item>
+/// <item>the types listed in <c>akka.smr.allowed-payload-types</c>.</item>
+/// </list>
+/// Not thread-safe: each reader has its own instance.
+/// </summary>
+internal sealed class AllowedTypes
+{
+    // A generic type can have a member of a larger instance of itself, so the set of member types can be infinite.
+    private const int MaxGenericNesting = 8;
+
+    // Requests can construct any number of generic types.
+    private const int MaxLearnedTypes = 16 * 1024;
+
+    private static readonly HashSet<Type> PlainValues =
+    [
+        typeof(object), typeof(string), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),
+        typeof(TimeOnly), typeof(TimeSpan), typeof(Uri), typeof(Version), typeof(System.Numerics.BigInteger),
+        typeof(Int128), typeof(UInt128),
+        typeof(Half), typeof(TimeZoneInfo), typeof(Nullable<>), typeof(KeyValuePair<,>),
+        typeof(IActorRef), typeof(ActorPath), typeof(Address),
+    ];
+
+    // Serializers nest, as for the messages of aggregates, and Akka's serializer interface has no parameter for a context.
+    [ThreadStatic]
+    private static Restriction? _current;
+
+    private readonly HashSet<Type> _declared = [];
+    private readonly List<Type> _baseTypes = [];
+    private readonly IReadOnlyList<string> _names;
+
+    /// <param name="declared">The state machine's message types.</param>
+    /// <param name="names">Full type names, and prefixes that end in <c>.*</c>.</param>
+    public AllowedTypes(IEnumerable<Type> declared, IReadOnlyList<string> names)
+    {
+        _names = names;
+        foreach (var type in declared)
+            Declare(type);
+    }
+
+    /// <summary>True while this thread reads under a restriction.</summary>
+    public static bool IsEnforced => _current is not null;
+
+    /// <summary>Throws if this thread reads under a restriction that excludes the type.</summary>
+    public static void Check(Type type) => _current?.Check(type);
+
+    /// <summary>Restricts what this thread deserializes until the result is disposed.</summary>
+    public Restriction Enforce() => _current = new Restriction(this);
+
+    private void Declare(Type root)
+    {
+        var pending = new Stack<Type>([root]);
+        while (pending.TryPop(out var type))
+        {
+            if (NestingOf(type) > MaxGenericNesting || !_declared.Add(type))
+                continue;
+            if (!type.IsSealed && !IsFramework(type))
+                _baseTypes.Add(type);
+            foreach (var part in ArgumentsOf(type).Concat(IsFramework(type) ? [] : MemberTypesOf(type)))
+                pending.Push(part);
+        }
+    }
+
+    private bool Allows(Type type)
+    {
+        if (_declared.Contains(type))
+            return true;
+        if (!AllowsIgnoringArguments(type) || !ArgumentsOf(type).All(Allows))
+            return false;
+
+        // Subtypes and listed types are known only once a request names them. Their members follow in the same request.
+        if (_declared.Count < MaxLearnedTypes)
+            Declare(type);
+        return true;
+    }
+
+    private bool AllowsIgnoringArguments(Type type)
+    {
+        var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
+        return type.IsArray || type.IsPrimitive || type.IsEnum || PlainValues.Contains(definition) || IsCollectionOrTuple(type)
+            || IsActorReference(type) || IsListed(definition) || _baseTypes.Exists(type.IsAssignableTo);
+    }
+
+    private bool IsListed(Type type) => type.FullName is { } fullName && _names.Any(name =>
+        name.EndsWith(".*", StringComparison.Ordinal) ? fullName.StartsWith(name[..^1], StringComparison.Ordinal) : fullName == name);
+
+    private static bool IsCollectionOrTuple(Type type) => type.IsGenericType && (type.IsAssignableTo(typeof(ITuple))
+        ? type.Namespace == nameof(System)
+        : type.IsAssignableTo(typeof(IEnumerable)) && type.Namespace?.StartsWith("System.Collections.", StringComparison.Ordinal) == true);
+
+    private static bool IsActorReference(Type type) =>
+        type.IsAssignableTo(typeof(ActorPath))
+        || (type.IsAssignableTo(typeof(ISurrogate)) && type.Assembly == typeof(IActorRef).Assembly && type.DeclaringType is { } owner
+            && (owner.IsAssignableTo(typeof(IActorRef)) || owner == typeof(ActorPath) || owner == typeof(Address)));
+
+    private static bool IsFramework(Type type) =>
+        type.IsArray || type.Assembly == typeof(IActorRef).Assembly || type.Namespace?.Split('.')[0] is nameof(System) or nameof(Microsoft);
+
+    private static Type[] ArgumentsOf(Type type) => type.GetElementType() is { } element ? [element] : type.GenericTypeArguments;
+
+    private static int NestingOf(Type type) => ArgumentsOf(type) is { Length: > 0 } arguments ? 1 + arguments.Max(NestingOf) : 0;
+
+    private static IEnumerable<Type> MemberTypesOf(Type type)
+    {
+        const BindingFlags members = BindingFlags.Instance | BindingFlags.Public;
+        return type.GetProperties(members).Select(property => property.PropertyType)
+            .Concat(type.GetFields(members).Select(field => field.FieldType));
+    }
+
+    /// <summary>The restriction of one read.</summary>
+    internal sealed class Restriction(AllowedTypes allowed) : IDisposable
+    {
+        /// <summary>
+        /// The error for the first refused type, or null. It is kept here because the serializer replaces exception messages.
+        /// </summary>
+        public string? Violation { get; private set; }
+
+        public void Check(Type type)
+        {
+            if (allowed.Allows(type))
+                return;
+            Violation ??= $"The request contains the type {type}, which the state machine does not declare, and payload types are "
+                + "restricted. If the type is safe to deserialize, add it to akka.smr.allowed-payload-types.";
+            throw new SerializationException(Violation);
+        }
+
+        public void Dispose() => _current = null;
+    }
+}

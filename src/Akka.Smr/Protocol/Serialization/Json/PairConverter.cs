@@ -1,0 +1,51 @@
+using System.Runtime.Serialization;
+using Newtonsoft.Json;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// An entry of a dictionary, as <c>[key, value]</c>. As members of an object keys would be strings, and one that a user chose could pass
+/// for the name of a type.
+/// </summary>
+internal sealed class PairConverter<TKey, TValue>(OpenValue open) : JsonConverter
+{
+    private static readonly bool IsKeyOpen = OpenValue.Is(typeof(TKey));
+    private static readonly bool IsValueOpen = OpenValue.Is(typeof(TValue));
+
+    public override bool CanConvert(Type objectType) => objectType == typeof(KeyValuePair<TKey, TValue>);
+
+    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer)
+    {
+        var (key, content) = (KeyValuePair<TKey, TValue>)value!;
+        writer.WriteStartArray();
+        Write(writer, key, IsKeyOpen, serializer);
+        Write(writer, content, IsValueOpen, serializer);
+        writer.WriteEndArray();
+    }
+
+    public override object ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
+    {
+        if (reader.TokenType != JsonToken.StartArray)
+            throw new SerializationException($"{reader.TokenType} stands where a key and a value are expected, at {reader.Path}.");
+        var key = Read<TKey>(reader, IsKeyOpen, serializer);
+        var content = Read<TValue>(reader, IsValueOpen, serializer);
+        return reader.Read() && reader.TokenType == JsonToken.EndArray
+            ? new KeyValuePair<TKey, TValue>(key!, content!)
+            : throw new SerializationException($"More than a key and a value stands at {reader.Path}.");
+    }
+
+    private static void Write<T>(JsonWriter writer, T part, bool isOpen, JsonSerializer serializer)
+    {
+        if (isOpen || part is string or null)
+            OpenValue.Write(writer, part, serializer);
+        else
+            serializer.Serialize(writer, part, typeof(T));
+    }
+
+    private T? Read<T>(JsonReader reader, bool isOpen, JsonSerializer serializer)
+    {
+        if (!reader.Read())
+            throw new SerializationException("The payload ends too early.");
+        return isOpen ? (T?)open.Read(reader, serializer) : serializer.Deserialize<T>(reader);
+    }
+}

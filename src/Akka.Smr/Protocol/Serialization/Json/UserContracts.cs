@@ -1,0 +1,106 @@
+using System.Reflection;
+using Akka.Actor;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>How each type is written and made again.</summary>
+/// <param name="system">Resolves refs of actors.</param>
+/// <param name="converters">Those that users gave to Akka's JSON; they come first.</param>
+/// <param name="isGraph">Whether an object that is met twice is written once, and is one object again.</param>
+internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph) : DefaultContractResolver
+{
+    private readonly OpenValue _open = new(system);
+    private readonly SurrogateConverter _surrogates = new(system);
+
+    protected override JsonContract CreateContract(Type objectType)
+    {
+        var contract = base.CreateContract(CollectionTypes.Made(objectType));
+        if (contract is JsonDictionaryContract && CollectionTypes.ItemOfPairs(contract.CreatedType) is not null)
+            contract = CreateArrayContract(contract.CreatedType);
+        return contract;
+    }
+
+    protected override JsonArrayContract CreateArrayContract(Type objectType)
+    {
+        var contract = base.CreateArrayContract(objectType);
+        if (contract.CollectionItemType is { } item && OpenValue.Is(item))
+            contract.ItemConverter = _open;
+        if (CollectionTypes.MakerOf(objectType) is { } make)
+        {
+            contract.OverrideCreator = items => make(items[0]!);
+            contract.HasParameterizedCreator = true;
+        }
+
+        contract.IsReference = isGraph && CollectionTypes.IsFilledAfterwards(objectType);
+        return contract;
+    }
+
+    protected override JsonObjectContract CreateObjectContract(Type objectType)
+    {
+        var contract = base.CreateObjectContract(objectType);
+        contract.IsReference = isGraph && !objectType.IsValueType;
+        var isMadeOfParts = contract.CreatorParameters.Count > 0 && (contract.OverrideCreator is not null || contract.DefaultCreator is null);
+        foreach (var property in contract.Properties)
+        {
+            var isPart = isMadeOfParts && contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) is not null;
+            if (isPart)
+                LeaveOutDefault(property);
+            else if (!property.Writable && !property.HasMemberAttribute)
+                property.Ignored = true;
+        }
+
+        return contract;
+    }
+
+    protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
+    {
+        var property = base.CreateProperty(member, memberSerialization);
+        if (OpenValue.Is(property.PropertyType!))
+            property.Converter ??= _open;
+        if (property.Writable)
+            return property;
+
+        if (member is PropertyInfo declared && declared.GetSetMethod(nonPublic: true) is not null)
+        {
+            property.Writable = true;
+        }
+        else if (FieldValue.Behind(member) is { } field)
+        {
+            property.ValueProvider = new FieldValue(field);
+            property.Writable = true;
+        }
+
+        return property;
+    }
+
+    protected override JsonConverter? ResolveContractConverter(Type objectType)
+    {
+        if (base.ResolveContractConverter(objectType) is { } declared)
+            return declared;
+        foreach (var converter in converters)
+        {
+            if (converter.CanConvert(objectType))
+                return converter;
+        }
+
+        if (ExactText.For(objectType) is { } exact)
+            return exact;
+        if (_surrogates.CanConvert(objectType))
+            return _surrogates;
+        return objectType.IsGenericType && objectType.GetGenericTypeDefinition() == typeof(KeyValuePair<,>)
+            ? (JsonConverter)Activator.CreateInstance(typeof(PairConverter<,>).MakeGenericType(objectType.GetGenericArguments()), _open)!
+            : null;
+    }
+
+    /// <summary>A constructor that is given nothing for a part gets the default, so a default need not be written, if it is exactly this one.</summary>
+    private static void LeaveOutDefault(JsonProperty property)
+    {
+        if (property.DefaultValue is not null)
+            return;
+        property.NullValueHandling ??= NullValueHandling.Ignore;
+        if (property.PropertyType!.IsPrimitive && property.PropertyType != typeof(double))
+            property.DefaultValueHandling ??= DefaultValueHandling.Ignore;
+    }
+}

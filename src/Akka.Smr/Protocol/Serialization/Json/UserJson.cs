@@ -1,0 +1,194 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Serialization;
+using Newtonsoft.Json;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// Users' objects that have no serializer of their own, as JSON that gives back what went in, on any node, in any time zone and culture.
+/// Akka's own JSON, which they would fall to, does so for most objects only.
+/// <para>It carries, alone, in members, items and keys, and behind <c>object</c>:</para>
+/// <list type="bullet">
+/// <item>null, numbers, decimals with their scale, strings, <see cref="Guid"/>, enums, dates with their kind, offsets and times;</item>
+/// <item>records, structs, tuples and classes by their public members, also those that only a constructor sets;</item>
+/// <item>collections: arrays, the lists, sets, stacks, queues and dictionaries of .NET, immutable and frozen ones too, with keys of any
+/// type; where a member is an interface, also what LINQ and collection expressions make, which comes back as an array;</item>
+/// <item>refs of actors, which mean the same actor everywhere, whether it lives or has ended.</item>
+/// </list>
+/// <para>It does not carry what is in private fields, nor the comparers of collections. Types are named and looked up as in Akka's JSON, with
+/// its binder and converters.</para>
+/// </summary>
+internal sealed class UserJson
+{
+    /// <summary>The deepest nesting; deeper, a reader could run out of stack.</summary>
+    public const int MostDepth = 128;
+
+    // A writer's buffer is used again by its thread, if it has not grown large.
+    private const int MostSpareCharacters = 64 * 1024;
+
+    private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, UserJson> OfSystems = [];
+    private static readonly JsonSerializerSettings AsWritten = new() { DateParseHandling = DateParseHandling.None, MaxDepth = MostDepth };
+
+    // What Akka's JSON writes as a text, and reads as a text or a date.
+    private static readonly HashSet<Type> TypesAsText =
+    [
+        typeof(string), typeof(char), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
+        typeof(Uri), typeof(Version),
+    ];
+
+    [ThreadStatic]
+    private static StringBuilder? _spare;
+
+    private readonly FirstForm _first;
+    private readonly NewtonSoftJsonSerializer _restrictedAkka;
+    private readonly IReadOnlyList<string>? _allowedNames;
+    private readonly OpenValue _root;
+    private readonly JsonSerializer _trees;
+    private readonly JsonSerializerSettings _graphs;
+
+    private UserJson(ExtendedActorSystem system)
+    {
+        // Made as the actor system makes its own, so that what users have set for it holds here.
+        var akka = CreateAkkaSerializer(system);
+        var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
+        _first = new FirstForm(akka.Settings);
+        _root = new OpenValue(system);
+        _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
+        _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
+
+        EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
+        var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
+        _allowedNames = isRestricted || names.Count > 0 || !EncodesTypeNames ? names : null;
+        _restrictedAkka = CreateAkkaSerializer(system);
+        var binder = new UserTypeNames(_restrictedAkka.Settings.SerializationBinder);
+        _restrictedAkka.Settings.SerializationBinder = ((JsonSerializer)_restrictedAkka.Serializer).SerializationBinder = binder;
+    }
+
+    /// <summary>False if Akka's JSON serializer has <c>encode-type-names = false</c>.</summary>
+    public bool EncodesTypeNames { get; }
+
+    /// <summary>The one of an actor system.</summary>
+    public static UserJson Of(Akka.Serialization.Serialization serialization) =>
+        OfSystems.TryGetValue(serialization, out var known) ? known : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
+
+    /// <summary>Writes an object behind so many free bytes and a first one. Throws for what it can't carry, with the place in the object.</summary>
+    public byte[] Write(object value, PayloadUse use, byte first, int room = 0)
+    {
+        if (use == PayloadUse.State)
+            return WriteGraph(value, use, first, room);
+        try
+        {
+            return Write(_trees, value, use, first, room);
+        }
+        catch (JsonSerializationException)
+        {
+            // Perhaps it leads back to itself, and is no tree. Whether it does is the same on every replica.
+            return WriteGraph(value, use, first, room);
+        }
+    }
+
+    /// <summary>Writes a request for members that read nothing but Akka's own JSON.</summary>
+    public byte[] WriteInFirstForm(object request, bool limitDepth) => _first.Write(request, limitDepth);
+
+    /// <summary>
+    /// Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is
+    /// used.
+    /// </summary>
+    public object? ReadFirstFormRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
+
+    /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
+    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
+        _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
+
+    /// <summary>Makes the object again; the use does not matter here.</summary>
+    public object? Read(ReadOnlySpan<byte> json)
+    {
+        using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
+        reader.DateParseHandling = DateParseHandling.None;
+        reader.MaxDepth = MostDepth;
+        if (!reader.Read())
+            throw new SerializationException("The payload holds no JSON.");
+        var value = _root.Read(reader, _trees);
+        return reader.Read() ? throw new SerializationException("The payload goes on after its end.") : value;
+    }
+
+    /// <summary>
+    /// Reads a plain value out of Akka's own JSON as the type that it should have, or gives null if it can be none of this type.
+    /// </summary>
+    public static object? ReadPlain(ReadOnlySpan<byte> json, Type expected)
+    {
+        var type = Nullable.GetUnderlyingType(expected) ?? expected;
+        var isPlain = json switch
+        {
+            [(byte)'"', ..] => type.IsEnum || TypesAsText.Contains(type),
+            [(byte)'-' or (>= (byte)'0' and <= (byte)'9'), ..] => type.IsEnum || type.IsPrimitive,
+            _ => false,
+        };
+        try
+        {
+            return isPlain ? JsonConvert.DeserializeObject(Encoding.UTF8.GetString(json), type, AsWritten) : null;
+        }
+        catch (Exception other) when (other is JsonException or FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
+    private static NewtonSoftJsonSerializer CreateAkkaSerializer(ExtendedActorSystem system)
+    {
+        var configured = system.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
+        return configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
+    }
+
+    // A serializer goes on counting the objects that it has met: each graph begins with a new one.
+    private byte[] WriteGraph(object value, PayloadUse use, byte first, int room) => Write(JsonSerializer.Create(_graphs), value, use, first, room);
+
+    private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte first, int room)
+    {
+        var text = _spare ?? new StringBuilder(1024);
+        _spare = null;
+        try
+        {
+            using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
+                OpenValue.Write(writer, value, serializer);
+            return Bytes(text, first, room);
+        }
+        finally
+        {
+            if (text.Capacity <= MostSpareCharacters)
+                _spare = text.Clear();
+        }
+    }
+
+    private static byte[] Bytes(StringBuilder text, byte first, int room)
+    {
+        var json = text.ToString();
+        var bytes = new byte[room + 1 + Encoding.UTF8.GetByteCount(json)];
+        bytes[room] = first;
+        Encoding.UTF8.GetBytes(json, bytes.AsSpan(room + 1));
+        return bytes;
+    }
+
+    private static JsonSerializerSettings Settings(JsonSerializerSettings akka, UserContracts contracts) => new()
+    {
+        ContractResolver = contracts,
+        SerializationBinder = new UserTypeNames(akka.SerializationBinder),
+        Culture = CultureInfo.InvariantCulture,
+        TypeNameHandling = TypeNameHandling.Auto,
+        ConstructorHandling = ConstructorHandling.AllowNonPublicDefaultConstructor,
+        ObjectCreationHandling = ObjectCreationHandling.Replace,
+        DateParseHandling = DateParseHandling.None,
+        NullValueHandling = NullValueHandling.Include,
+        DefaultValueHandling = DefaultValueHandling.Include,
+        ReferenceLoopHandling = ReferenceLoopHandling.Error,
+        MaxDepth = MostDepth,
+
+        // Records are equal by what they hold; a loop is one of the same object.
+        EqualityComparer = ReferenceEqualityComparer.Instance,
+    };
+}

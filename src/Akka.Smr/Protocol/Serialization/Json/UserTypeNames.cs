@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using System.Runtime.Serialization;
+using System.Text.RegularExpressions;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// Names of types, without versions. They are looked up by the binder that Akka's JSON has, so that no type can be named which could
+/// not be named there.
+/// </summary>
+internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISerializationBinder
+{
+    // A type can be constructed without end from the text of a hostile message, so what is remembered has a bound.
+    private const int MostRemembered = 4096;
+
+    private static readonly Dictionary<string, Type> Short = new(StringComparer.Ordinal)
+    {
+        ["byte"] = typeof(byte),
+        ["sbyte"] = typeof(sbyte),
+        ["short"] = typeof(short),
+        ["ushort"] = typeof(ushort),
+        ["uint"] = typeof(uint),
+        ["long"] = typeof(long),
+        ["ulong"] = typeof(ulong),
+        ["float"] = typeof(float),
+        ["double"] = typeof(double),
+        ["decimal"] = typeof(decimal),
+        ["char"] = typeof(char),
+        ["bytes"] = typeof(byte[]),
+        ["guid"] = typeof(Guid),
+        ["time"] = typeof(DateTime),
+        ["offset"] = typeof(DateTimeOffset),
+        ["span"] = typeof(TimeSpan),
+    };
+
+    private static readonly Dictionary<Type, string> ShortNames = Short.ToDictionary(pair => pair.Value, pair => pair.Key);
+
+    private readonly ISerializationBinder _binder = binder ?? new DefaultSerializationBinder();
+    private readonly ConcurrentDictionary<Type, string> _names = new();
+
+    /// <summary>The name of a type, a short one if it has one here.</summary>
+    public string NameOf(Type type) => ShortNames.TryGetValue(type, out var name) ? name : FullNameOf(type);
+
+    /// <summary>The name of a type, as every reader of Akka's JSON knows it.</summary>
+    public string FullNameOf(Type type)
+    {
+        if (_names.TryGetValue(type, out var name))
+            return name;
+        _binder.BindToName(CollectionTypes.Portable(type), out var assembly, out var typeName);
+        name = Details().Replace(assembly is null ? typeName ?? "" : $"{typeName}, {assembly}", "");
+        if (_names.Count < MostRemembered)
+            _names.TryAdd(type, name);
+        return name;
+    }
+
+    public Type TypeOf(string name)
+    {
+        if (Short.TryGetValue(name, out var type))
+            return type;
+
+        // The assembly's name follows the first comma that is in no brackets.
+        var (depth, comma) = (0, -1);
+        for (var i = 0; i < name.Length && comma < 0; i++)
+        {
+            depth += name[i] switch { '[' => 1, ']' => -1, _ => 0 };
+            if (name[i] == ',' && depth == 0)
+                comma = i;
+        }
+
+        return BindToType(comma < 0 ? null : name[(comma + 1)..].Trim(), comma < 0 ? name : name[..comma]);
+    }
+
+    public void BindToName(Type serializedType, out string? assemblyName, out string? typeName) => (assemblyName, typeName) = (null, FullNameOf(serializedType));
+
+    public Type BindToType(string? assemblyName, string typeName)
+    {
+        var type = _binder.BindToType(assemblyName, typeName)
+            ?? throw new SerializationException($"No type is known by the name {typeName}, {assemblyName}.");
+        AllowedTypes.Check(type);
+        return type;
+    }
+
+    [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]+")]
+    private static partial Regex Details();
+}

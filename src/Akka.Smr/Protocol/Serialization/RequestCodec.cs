@@ -1,0 +1,266 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>Commands, queries and replies between proxies and replicas.</summary>
+internal static class RequestCodec
+{
+    /// <summary>What a request or a reply takes beside its payload, at most.</summary>
+    private const int OverheadBytes = 64;
+
+    public static byte[] Write(CommandBatch batch)
+    {
+        var writer = new ProtoWriter(SizeOf(batch.Requests));
+        Requests(ref writer, 1, batch.Requests);
+        if (batch.Spans is not null)
+            Spans(ref writer, 2, batch);
+        return writer.ToArray();
+    }
+
+    public static byte[] Write(QueryBatch batch)
+    {
+        var writer = new ProtoWriter(SizeOf(batch.Requests));
+        writer.Int64(1, (byte)batch.Consistency);
+        Requests(ref writer, 2, batch.Requests);
+        writer.Bool(3, batch.IsForNow);
+        return writer.ToArray();
+    }
+
+    public static CommandBatch ReadCommands(ReadOnlyMemory<byte> bytes)
+    {
+        var requests = new List<Request>();
+        Dictionary<long, string>? spans = null;
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    requests.Add(ReadRequest(reader.Message()));
+                    break;
+                case 2:
+                    var (id, span) = ReadSpan(reader.Message());
+                    (spans ??= [])[id] = span;
+                    break;
+            }
+        }
+
+        return new CommandBatch(requests) { Spans = spans };
+    }
+
+    public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)
+    {
+        var consistency = ReadConsistency.Linearizable;
+        var isForNow = false;
+        var requests = new List<Request>();
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    consistency = (ReadConsistency)reader.Small((int)ReadConsistency.Local);
+                    break;
+                case 2:
+                    requests.Add(ReadRequest(reader.Message()));
+                    break;
+                case 3:
+                    isForNow = reader.Bool();
+                    break;
+            }
+        }
+
+        return new QueryBatch(consistency, requests) { IsForNow = isForNow };
+    }
+
+    public static byte[] Write(ReplyBatch batch)
+    {
+        var expected = 2 * OverheadBytes;
+        foreach (var reply in batch.Replies)
+            expected += OverheadBytes + reply.Payload.Length;
+
+        var writer = new ProtoWriter(expected);
+        foreach (var reply in batch.Replies)
+        {
+            var start = writer.Begin(1, reply.Payload.Length);
+            writer.Int64(1, reply.Id);
+            writer.Int64(2, (byte)reply.Kind);
+            writer.Int64(3, reply.At.Index.Value);
+            writer.Int64(4, reply.At.Term.Value);
+            writer.Int64(5, (byte)reply.Reason);
+            writer.Bytes(6, reply.Payload.Span);
+            writer.Bool(7, reply.IsPremature);
+            writer.End(start);
+        }
+
+        writer.String(2, batch.Leader, keepEmpty: true);
+        writer.String(3, batch.LeaderName, keepEmpty: true);
+        writer.Int64(4, batch.RetryAfter.Ticks);
+        writer.String(5, batch.Fault, keepEmpty: true);
+        writer.Int64(6, NumberOf(batch.Form));
+        return writer.ToArray();
+    }
+
+    public static ReplyBatch ReadReplies(ReadOnlyMemory<byte> bytes)
+    {
+        var replies = new List<Reply>();
+        string? leader = null;
+        string? leaderName = null;
+        var retryAfter = 0L;
+        string? fault = null;
+        var form = PayloadForm.First;
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    replies.Add(ReadReply(reader.Message()));
+                    break;
+                case 2:
+                    leader = reader.String();
+                    break;
+                case 3:
+                    leaderName = reader.String();
+                    break;
+                case 4:
+                    retryAfter = reader.Count();
+                    break;
+                case 5:
+                    fault = reader.String();
+                    break;
+                case 6:
+                    form = FormOf(reader.Small(int.MaxValue));
+                    break;
+            }
+        }
+
+        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter)) { Fault = fault, Form = form };
+    }
+
+    // Whoever says nothing means the first; and of what a newer version adds, this one writes its own newest.
+    public static uint NumberOf(PayloadForm form) => form == PayloadForm.First ? 0U : (byte)form;
+
+    public static PayloadForm FormOf(int number) => number >= (byte)PayloadForm.Second ? PayloadForm.Second : PayloadForm.First;
+
+    private static int SizeOf(IReadOnlyList<Request> requests)
+    {
+        var bytes = OverheadBytes;
+        foreach (var request in requests)
+            bytes += OverheadBytes + request.Payload.Length;
+        return bytes;
+    }
+
+    private static void Requests(ref ProtoWriter writer, int field, IReadOnlyList<Request> requests)
+    {
+        foreach (var request in requests)
+        {
+            var start = writer.Begin(field, request.Payload.Length);
+            writer.Int64(1, request.Id);
+            writer.Int64(2, request.Kind.Value);
+            writer.Bytes(3, request.Payload.Span);
+            if (request.Bound is { } bound)
+            {
+                writer.Int64(4, bound.Index);
+                writer.Int64(5, bound.Age?.Ticks ?? 0);
+            }
+
+            writer.End(start);
+        }
+    }
+
+    // In the order of the requests, so that the same batch always has the same bytes.
+    private static void Spans(ref ProtoWriter writer, int field, CommandBatch batch)
+    {
+        foreach (var request in batch.Requests)
+        {
+            if (batch.Spans?.GetValueOrDefault(request.Id) is not { } span)
+                continue;
+            var start = writer.Begin(field);
+            writer.Int64(1, request.Id);
+            writer.String(2, span);
+            writer.End(start);
+        }
+    }
+
+    private static (long Request, string Span) ReadSpan(ProtoReader reader)
+    {
+        var (request, span) = (0L, "");
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    request = reader.Int64();
+                    break;
+                case 2:
+                    span = reader.String();
+                    break;
+            }
+        }
+
+        return (request, span);
+    }
+
+    private static Request ReadRequest(ProtoReader reader)
+    {
+        var request = default(Request);
+        var (index, age) = (0L, 0L);
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    request = request with { Id = reader.Int64() };
+                    break;
+                case 2:
+                    request = request with { Kind = new EntryKind((byte)reader.Small(byte.MaxValue)) };
+                    break;
+                case 3:
+                    request = request with { Payload = reader.Bytes() };
+                    break;
+                case 4:
+                    index = reader.Count();
+                    break;
+                case 5:
+                    age = reader.Count();
+                    break;
+            }
+        }
+
+        return index == 0 && age == 0 ? request : request with { Bound = ReadBound.Of(index, age) };
+    }
+
+    private static Reply ReadReply(ProtoReader reader)
+    {
+        var reply = default(Reply);
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    reply = reply with { Id = reader.Int64() };
+                    break;
+                case 2:
+                    reply = reply with { Kind = (ReplyKind)reader.Small((int)ReplyKind.PastUnreadable) };
+                    break;
+                case 3:
+                    reply = reply with { At = reply.At with { Index = new LogIndex(reader.Count()) } };
+                    break;
+                case 4:
+                    reply = reply with { At = reply.At with { Term = new Term(reader.Count()) } };
+                    break;
+                case 5:
+                    reply = reply with { Reason = (RefusalReason)reader.Small((int)RefusalReason.TimedOut) };
+                    break;
+                case 6:
+                    reply = reply with { Payload = reader.Bytes() };
+                    break;
+                case 7:
+                    reply = reply with { IsPremature = reader.Bool() };
+                    break;
+            }
+        }
+
+        return reply;
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Frozen;
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Serialization;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Envelope = Akka.Smr.Raft.Messages.Envelope;
+
+namespace Akka.Smr.Serialization;
+
+/// <summary>
+/// Everything that the plugin sends, except users' objects, which it carries as bytes (see <see cref="UserPayload"/>), and what earlier
+/// versions have stored: today's goes to stores in a <see cref="StoredForm"/>.
+/// Commands, replies, entries and pieces of snapshots refer to the bytes that they were read from. It throws nothing but
+/// <see cref="SerializationException"/>: anything else would end the connection to the peer.
+/// </summary>
+public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+{
+    // One row for each message type, all of which are sealed. The digit of a manifest is the version of its format. A change that an older
+    // reader would misread, and not merely skip, gets a new manifest, which is written only once every member can read it. A manifest is
+    // never reused.
+    private static readonly MessageCodec[] Codecs =
+    [
+        Row<Envelope>("E1", EnvelopeCodec.Write, b => EnvelopeCodec.Read(b)),
+        Row<SnapshotChunk>("SC1", SnapshotCodec.Write, b => SnapshotCodec.ReadChunk(b)),
+        Row<SnapshotChunkReceived>("SR1", SnapshotCodec.Write, b => SnapshotCodec.ReadReceived(b)),
+        Row<DigestReport>("DR1", SnapshotCodec.Write, b => SnapshotCodec.ReadDigest(b)),
+        Row<TryCommand>("VT1", VettingCodec.Write, b => VettingCodec.ReadTry(b)),
+        Row<CommandTried>("VA1", VettingCodec.Write, b => VettingCodec.ReadTried(b)),
+        Row<WhichVersion>("VQ1", VettingCodec.Write, b => VettingCodec.ReadWhichVersion(b)),
+        Row<VersionKnown>("VK1", VettingCodec.Write, b => VettingCodec.ReadVersionKnown(b)),
+
+        Row<Packet>("P1", PacketCodec.Write, b => PacketCodec.Read(b)),
+        Row<Beats>("VB1", VigilCodec.Write, b => VigilCodec.ReadBeats(b)),
+        Row<Pulse>("VP1", VigilCodec.Write, b => VigilCodec.ReadPulse(b)),
+        Row<PulseAnswer>("VO1", VigilCodec.Write, b => VigilCodec.ReadAnswer(b)),
+
+        Row<CommandBatch>("C1", RequestCodec.Write, b => RequestCodec.ReadCommands(b)),
+        Row<QueryBatch>("Q1", RequestCodec.Write, b => RequestCodec.ReadQueries(b)),
+        Row<PastQuery>("QP1", PastCodec.Write, b => PastCodec.Read(b)),
+        Row<ReplyBatch>("R1", RequestCodec.Write, b => RequestCodec.ReadReplies(b)),
+        Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
+        Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),
+        Row<LeaderKnown>("LK1", DirectoryCodec.Write, b => DirectoryCodec.ReadLeaderKnown(b)),
+
+        Row<Introduction>("FI1", FoundingCodec.Write, b => FoundingCodec.ReadIntroduction(b)),
+        Row<GroupFounded>("FG1", FoundingCodec.Write, b => FoundingCodec.ReadFounded(b)),
+        Row<GroupExists>("FE1", FoundingCodec.Write, b => FoundingCodec.ReadExists(b)),
+        Row<WhoAreYou>("FW1", FoundingCodec.Write, b => FoundingCodec.ReadWhoAreYou(b)),
+        Row<WhichGroup>("FQ1", FoundingCodec.Write, b => FoundingCodec.ReadWhichGroup(b)),
+        Row<ThisGroup>("FT1", FoundingCodec.Write, b => FoundingCodec.ReadThisGroup(b)),
+
+        Row<GetStatus>("AS1", _ => [], _ => GetStatus.Instance),
+        Row<StatusReport>("AR1", AdministrationCodec.Write, b => AdministrationCodec.ReadStatus(b)),
+        Row<GetDigest>("AD1", _ => [], _ => GetDigest.Instance),
+        Row<DigestAnswer>("AA1", AdministrationCodec.Write, b => AdministrationCodec.ReadDigest(b)),
+        Row<GetLog>("AG1", AdministrationCodec.Write, b => AdministrationCodec.ReadGetLog(b)),
+        Row<LogDescription>("AL1", AdministrationCodec.Write, b => AdministrationCodec.ReadLog(b)),
+        Row<TransferLeadership>("AT1", AdministrationCodec.Write, b => AdministrationCodec.ReadTransfer(b)),
+        Row<DemandSnapshot>("AN1", _ => [], _ => DemandSnapshot.Instance),
+        Row<ChangeMembership>("AC1", AdministrationCodec.Write, b => AdministrationCodec.ReadChange(b)),
+        Row<ChangeLease>("AE1", AdministrationCodec.Write, b => AdministrationCodec.ReadLease(b)),
+        Row<ChangeSessions>("AX1", AdministrationCodec.Write, b => AdministrationCodec.ReadSessions(b)),
+        Row<AdministrationDone>("AO1", AdministrationCodec.Write, b => AdministrationCodec.ReadDone(b)),
+        Row<ReadBackup>("AB1", BackupCodec.Write, b => BackupCodec.ReadQuestion(b)),
+        Row<BackupPart>("AP1", BackupCodec.Write, b => BackupCodec.ReadPart(b)),
+        Row<ReleaseAgenda>("AW1", _ => [], _ => ReleaseAgenda.Instance),
+
+        Row<ReadEvents>("ER1", FeedCodec.Write, b => FeedCodec.ReadRequest(b)),
+        Row<EventsPage>("EP1", FeedCodec.Write, b => FeedCodec.ReadPage(b)),
+        Row<AwaitIndex>("EI1", FeedCodec.Write, b => FeedCodec.ReadAwaitIndex(b)),
+        Row<IndexKnown>("EK1", FeedCodec.Write, b => FeedCodec.ReadIndexKnown(b)),
+
+        Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
+        Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),
+        Row<HighWaterMark>(Manifests.HighWaterMark, m => m.Bytes.ToArray(), b => new HighWaterMark(b)),
+        Row<MarkList>(Manifests.MarkList, MarkCodec.Write, b => MarkCodec.Read(b)),
+
+        Row<SnapshotPiece>(Manifests.SnapshotPiece, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadPiece)),
+        Row<SnapshotManifest>(Manifests.SnapshotManifest, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadManifest)),
+        Row<SnapshotList>(Manifests.SnapshotList, StoredSnapshotCodec.Write,
+            b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadList)),
+    ];
+
+    private static readonly FrozenDictionary<Type, MessageCodec> ByType = Codecs.ToFrozenDictionary(codec => codec.Type);
+
+    private static readonly FrozenDictionary<string, MessageCodec> ByManifest =
+        Codecs.ToFrozenDictionary(codec => codec.Manifest, StringComparer.Ordinal);
+
+    /// <inheritdoc />
+    public override int Identifier => 4100;
+
+    /// <inheritdoc />
+    public override string Manifest(object o) => CodecOf(o).Manifest;
+
+    /// <inheritdoc />
+    public override byte[] ToBinary(object obj)
+    {
+        try
+        {
+            return CodecOf(obj).Write(obj);
+        }
+        catch (Exception failure) when (failure is not SerializationException)
+        {
+            throw new SerializationException($"A {obj?.GetType().Name} could not be written: {failure.Message}", failure);
+        }
+    }
+
+    /// <inheritdoc />
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        try
+        {
+            return CodecFor(manifest).Read(bytes);
+        }
+        catch (Exception failure) when (failure is not SerializationException)
+        {
+            throw new SerializationException($"What came as {manifest} makes no sense: {failure.Message}", failure);
+        }
+    }
+
+    private static MessageCodec Row<T>(string manifest, Func<T, byte[]> write, Func<byte[], T> read)
+        where T : class => new(typeof(T), manifest, message => write((T)message), read);
+
+    private static MessageCodec CodecOf(object? message) => message is not null && ByType.TryGetValue(message.GetType(), out var codec)
+        ? codec
+        : throw new SerializationException($"{message?.GetType().ToString() ?? "null"} is no message of the plugin.");
+
+    private static MessageCodec CodecFor(string? manifest) => manifest is not null && ByManifest.TryGetValue(manifest, out var codec)
+        ? codec
+        : throw new SerializationException(
+            $"No form is known by the manifest '{manifest}': a newer version, or another program, may have written it.");
+
+    private sealed record MessageCodec(Type Type, string Manifest, Func<object, byte[]> Write, Func<byte[], object> Read);
+}
