@@ -4,9 +4,9 @@ using Akka.Configuration;
 using Akka.Smr.Groups;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Packets;
-using Akka.Smr.Replicas.Erasing;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Vigils;
 
 namespace Akka.Smr;

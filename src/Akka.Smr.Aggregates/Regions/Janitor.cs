@@ -3,8 +3,8 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Replicas.Erasing;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Aggregates.Regions;
 

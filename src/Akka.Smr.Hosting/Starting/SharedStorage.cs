@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Hosting.Starting;
 

@@ -5,7 +5,8 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Feeds;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Feeds;
 

@@ -3,9 +3,9 @@ using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Outside;
 using Akka.Smr.Replicas;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Groups;
 

@@ -7,7 +7,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas;
 

@@ -130,7 +130,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
     public void ChunksStored(ChunksStored stored)
     {
         if (stored.Failure is { } failure)
-            snapshots.Failed(new Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
+            snapshots.Failed(new Storage.Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
         else
             life.Step(Input.SnapshotTaken(stored.Snapshot));
     }

@@ -5,12 +5,12 @@ using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Snapshots;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;

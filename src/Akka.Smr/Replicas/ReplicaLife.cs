@@ -9,8 +9,8 @@ using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;

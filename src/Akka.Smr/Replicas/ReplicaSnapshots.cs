@@ -10,8 +10,8 @@ using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas;
 
@@ -60,7 +60,7 @@ internal sealed class ReplicaSnapshots(
                 store.Tell(new StageSnapshotFrom(effect.To, effect.Snapshot), _host.Me);
                 break;
             case EffectKind.Compact:
-                recorder.Tell(new Journal.TrimJournal(effect.Index), _host.Me);
+                recorder.Tell(new Storage.Journal.TrimJournal(effect.Index), _host.Me);
                 DeleteOlder();
                 break;
             default:

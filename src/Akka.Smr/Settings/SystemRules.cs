@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Settings;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Snapshots;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Snapshots;
 

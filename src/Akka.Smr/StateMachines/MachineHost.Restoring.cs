@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

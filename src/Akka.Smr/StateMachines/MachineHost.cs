@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

@@ -59,8 +59,8 @@ internal readonly record struct PendingQuery(long Waiter, ReadOnlyMemory<byte> P
 internal sealed record QueriesRun(ReadOnlyMemory<PendingQuery> Queries, ReadOnlyMemory<Outcome> Outcomes) : ILocalMessage;
 
 /// <summary>
-/// To the machine: take a snapshot of the state as of the last entry applied, which is the snapshot's, and feed it to <see cref="Snapshots.SnapshotsActor"/> through
-/// <see cref="Snapshots.AppendSnapshot"/>, piece by piece between other messages.
+/// To the machine: take a snapshot of the state as of the last entry applied, which is the snapshot's, and feed it to <see cref="Storage.Snapshots.SnapshotsActor"/> through
+/// <see cref="Storage.Snapshots.AppendSnapshot"/>, piece by piece between other messages.
 /// </summary>
 internal sealed record TakeSnapshot(SnapshotMeta Snapshot, IActorRef Store) : ILocalMessage
 {
@@ -68,7 +68,7 @@ internal sealed record TakeSnapshot(SnapshotMeta Snapshot, IActorRef Store) : IL
     public PayloadForm Form { get; init; } = PayloadForm.First;
 }
 
-/// <summary>To the machine: replace everything by this snapshot, read from the store by <see cref="Snapshots.ReadSnapshot"/>. Answered by <see cref="EntriesApplied"/> with the snapshot's index.</summary>
+/// <summary>To the machine: replace everything by this snapshot, read from the store by <see cref="Storage.Snapshots.ReadSnapshot"/>. Answered by <see cref="EntriesApplied"/> with the snapshot's index.</summary>
 internal sealed record RestoreSnapshot(SnapshotMeta Snapshot, IActorRef Store) : ILocalMessage;
 
 /// <summary>To the machine: where it stands. Answered by <see cref="DigestAnswer"/> to the one who asked.</summary>

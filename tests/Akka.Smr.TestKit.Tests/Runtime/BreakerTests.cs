@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;

@@ -5,9 +5,9 @@ using Akka.Configuration.Hocon;
 using Akka.Dispatch;
 using Akka.Remote;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
 using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Groups;
 using Xunit;
 

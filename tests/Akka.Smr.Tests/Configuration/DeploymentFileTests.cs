@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Settings;
+using Akka.Smr.Storage.Journal;
 using Xunit;
 
 namespace Akka.Smr.Tests.Configuration;

@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;
 

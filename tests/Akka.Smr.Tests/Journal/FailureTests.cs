@@ -1,6 +1,6 @@
 using Akka.Persistence;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

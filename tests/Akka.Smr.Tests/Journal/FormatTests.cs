@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Settings;
+using Akka.Smr.Storage.Journal;
 using Xunit;
 
 namespace Akka.Smr.Tests.Journal;

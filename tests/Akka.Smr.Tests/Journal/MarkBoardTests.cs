@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Groups;
 using Xunit;
 

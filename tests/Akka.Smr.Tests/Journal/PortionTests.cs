@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

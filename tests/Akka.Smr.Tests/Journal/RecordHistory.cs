@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Tests.Journal;
 

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Event;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Microsoft.Data.Sqlite;
 using Xunit;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Journal;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

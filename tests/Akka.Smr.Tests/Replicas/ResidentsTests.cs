@@ -3,7 +3,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas.Residents;
+using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

@@ -3,7 +3,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

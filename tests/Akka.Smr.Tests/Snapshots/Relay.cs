@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Tests.Snapshots;
 

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;

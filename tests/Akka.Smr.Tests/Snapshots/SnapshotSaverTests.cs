@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;

@@ -6,7 +6,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Serialization;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;
 

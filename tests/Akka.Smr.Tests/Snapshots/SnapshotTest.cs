@@ -6,7 +6,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
+using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

@@ -8,8 +8,8 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

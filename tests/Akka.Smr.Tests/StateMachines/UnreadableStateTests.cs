@@ -4,8 +4,8 @@ using Akka.Serialization;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

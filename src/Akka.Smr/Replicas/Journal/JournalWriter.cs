@@ -4,6 +4,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Residents;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas.Journal;
 

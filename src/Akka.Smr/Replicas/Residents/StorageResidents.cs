@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Replicas.Residents;
 

@@ -1,8 +1,0 @@
-using Akka.Smr.Runtime;
-
-namespace Akka.Smr.Replicas.Erasing;
-
-/// <summary>From an <see cref="EraserActor"/> to its parent, once.</summary>
-/// <param name="Failure">Why something may be left; null if nothing is.</param>
-[ExtensionApi]
-internal sealed record Erased(string? Failure) : ILocalMessage;

@@ -1,0 +1,289 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Storage;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Storage.Journal;
+
+/// <summary>
+/// Reads and writes the records of one disk. Nothing that it says is said before it is durable; a failure of any kind ends it, for
+/// then only the disk knows what is on the disk.
+/// </summary>
+internal sealed class RecordsActor : UntypedPersistentActor
+{
+    private readonly SteadyTimers _timers = new(Context);
+    private readonly GroupSettings _settings;
+    private readonly Identity _self;
+    private readonly IActorRef _replica;
+    private readonly RetainedRecords _retained = new();
+    private readonly MarkKeeper _mark;
+    private readonly RecordReader _reader;
+    private readonly long _grownStep;
+
+    // Until the replica was told what is on the disk.
+    private JournalReplay? _replay;
+    private RecoveredState? _recovered;
+
+    private HardState _hardState;
+    private long _life;
+    private long _last;
+
+    // What a durable record says may be deleted: everything below this number.
+    private long _declared;
+
+    private StoredRecord? _writing;
+    private long? _deleting;
+
+    // A write that waits for a deletion under way; there is one at most.
+    private WriteRecord? _waiting;
+
+    public RecordsActor(GroupSettings settings, Identity self, IActorRef replica)
+    {
+        _settings = settings;
+        _self = self;
+        _replica = replica;
+        _replay = new JournalReplay(self);
+        _grownStep = Math.Max(1, settings.SnapshotAfterRecords / 10);
+        PersistenceId = JournalIds.Records(settings, self.Storage);
+        JournalPluginId = settings.JournalPluginId;
+        SnapshotPluginId = settings.SnapshotPluginId;
+        var board = MarkBoards.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
+        _mark = new MarkKeeper(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, board, settings.JournalWriteTimeout);
+        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, Take, Taken);
+    }
+
+    public override string PersistenceId { get; }
+
+    // Akka finds out where the journal ends, which is where the next record goes; the records themselves are asked for.
+    public override Recovery Recovery => Recovery.None;
+
+    public static Props Props(GroupSettings settings, Identity self, IActorRef replica) =>
+        Actor.Props.Create(() => new RecordsActor(settings, self, replica));
+
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        _mark.Leave();
+    }
+
+    protected override void OnRecover(object message)
+    {
+        if (message is RecoveryCompleted)
+            _reader.ReadUpTo(LastSequenceNr);
+        else
+            Unhandled(message);
+    }
+
+    protected override void OnCommand(object message)
+    {
+        if (!_timers.Admit(ref message))
+            return;
+        switch (message)
+        {
+            case WriteRecord write when _deleting is not null:
+                _waiting = write;
+                break;
+            case WriteRecord write:
+                Write(write);
+                break;
+            case TrimJournal trim:
+                _retained.Cover(trim.Covered);
+                Trim();
+                break;
+            case DeleteMessagesSuccess success:
+                _retained.Deleted(success.ToSequenceNr);
+                GoOn(mayTrim: true);
+                break;
+            case DeleteMessagesFailure failure:
+                // What is left over goes when there is more to delete.
+                Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", PersistenceId, failure.Cause.Message);
+                GoOn(mayTrim: false);
+                break;
+            case BoardRead read:
+                _mark.LoadOwn(read.Number);
+                break;
+            case BoardFailed failed:
+                End(failed.Verdict);
+                break;
+            case LoadSnapshotResult result:
+                Compare(result.Snapshot);
+                break;
+            case LoadSnapshotFailed failed:
+                End(JournalVerdict.Of(failed.Cause, PersistenceId));
+                break;
+            default:
+                if (TryRead(message))
+                    break;
+                if (!_mark.TryTake(message, out var failureOfMark))
+                    Unhandled(message);
+                else if (failureOfMark is not null)
+                    End(new JournalFailed(failureOfMark));
+                else
+                    TellRecovered();
+                break;
+        }
+    }
+
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(JournalVerdict.Of(reason, PersistenceId));
+
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
+        Context.Parent.Tell(new JournalFailed($"Record {_writing?.Record.Number} could not be written, or may yet be: {cause.Message}"));
+
+    // Akka goes on after a rejection as if nothing were; the next record would leave a gap.
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
+        End(new JournalFailed($"The journal rejects record {_writing?.Record.Number}: {cause.Message}"));
+
+    /// <summary>Whether it is one of the journal's answers to who reads. What is wrong with the records ends the journal.</summary>
+    private bool TryRead(object message)
+    {
+        try
+        {
+            return _reader.TryTake(message);
+        }
+        catch (Exception failure) when (failure is JournalDamageException or SerializationException)
+        {
+            End(JournalVerdict.Of(failure, PersistenceId));
+            return true;
+        }
+    }
+
+    private void Take(IPersistentRepresentation read)
+    {
+        var stored = Read(read.Payload, _replay!.Last);
+        _replay.Add(stored);
+        _retained.Add(stored, read.SequenceNr);
+    }
+
+    private static StoredRecord Read(object payload, long last)
+    {
+        try
+        {
+            var record = StoredForm.Read(payload) as JournalRecord ?? throw new JournalDamageException($"What follows record {last} is no record.");
+            return record.Read();
+        }
+        catch (DamagedBytesException damage)
+        {
+            throw new JournalDamageException($"The record after record {last} can't be read: {damage.Message}");
+        }
+    }
+
+    /// <summary>All records were read, or can't be.</summary>
+    private void Taken(Exception? failure)
+    {
+        if (failure is not null)
+        {
+            End(JournalVerdict.Of(failure, PersistenceId));
+            return;
+        }
+
+        _recovered = _replay!.Finish();
+        _last = _replay.Last;
+        _hardState = _replay.HardState;
+        _life = _replay.Life + 1;
+        _declared = _replay.NeededFrom;
+        _mark.Load();
+    }
+
+    private void Compare(SelectedSnapshot? found)
+    {
+        try
+        {
+            _mark.Loaded(found);
+            if (_mark.Acknowledged > _last)
+                throw new JournalDamageException($"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last {_mark.Acknowledged - _last} or more are missing.");
+        }
+        catch (Exception failure) when (failure is JournalDamageException or SerializationException)
+        {
+            End(JournalVerdict.Of(failure, PersistenceId));
+            return;
+        }
+
+        if (_mark.Saved < 0 && _last > 0)
+        {
+            End(JournalVerdict.Unmarked(_self.Storage, _last));
+            return;
+        }
+
+        _mark.Reach(_last);
+        TellRecovered();
+    }
+
+    /// <summary>The replica may begin: the mark, too, has everything that was found. On an empty disk that is what proves later that there ever was one.</summary>
+    private void TellRecovered()
+    {
+        if (_replay is null || _mark.Saved < _last)
+            return;
+        Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self));
+        _replay = null;
+        _recovered = null;
+        TellGrown(force: true);
+        Trim();
+    }
+
+    private void Write(WriteRecord write)
+    {
+        if (_replay is not null || _writing is not null || write.Record.Number != _last + 1)
+            throw new InvalidOperationException($"Record {write.Record.Number} was to be written after record {_last}, with {_writing?.Record.Number ?? 0} in flight.");
+
+        _hardState = write.Record.HardState ?? _hardState;
+        _writing = new StoredRecord(write.Group, _self, _life, _retained.NeededFrom, _hardState, write.Record);
+        PersistAsync(JournalRecord.ToStore(_writing), Written);
+    }
+
+    private void Written(byte[] bytes)
+    {
+        var stored = _writing!;
+        _writing = null;
+        _last = stored.Record.Number;
+        _declared = stored.NeededFrom;
+        _retained.Add(stored, LastSequenceNr);
+
+        // Every command waits for this: it goes to the replica without a detour, in the name of the journal.
+        _replica.Tell(new RecordWritten(_last), Context.Parent);
+        _mark.Reach(_last);
+        TellGrown(force: false);
+
+        // The next write is not here yet: at once is as good a moment as any, and waiting for a better one may be for ever.
+        Trim();
+    }
+
+    private void TellGrown(bool force)
+    {
+        var beyond = _retained.SinceSnapshot - _settings.SnapshotAfterRecords;
+        if (beyond >= 0 && (force || beyond % _grownStep == 0))
+            Context.Parent.Tell(new JournalGrown(_retained.SinceSnapshot));
+    }
+
+    private void Trim()
+    {
+        if (_replay is not null || _writing is not null || _deleting is not null || _retained.NextStep(_declared, _settings.TrimRecords) is not { } upTo)
+            return;
+        _deleting = upTo;
+        DeleteMessages(upTo);
+    }
+
+    private void GoOn(bool mayTrim)
+    {
+        _deleting = null;
+        if (_waiting is { } write)
+        {
+            _waiting = null;
+            Write(write);
+        }
+        else if (mayTrim)
+        {
+            Trim();
+        }
+    }
+
+    private void End(ILocalMessage verdict)
+    {
+        Context.Parent.Tell(verdict);
+        Context.Stop(Self);
+    }
+}

@@ -1,0 +1,133 @@
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Snapshots;
+
+namespace Akka.Smr.Storage.Snapshots;
+
+/// <summary>
+/// Reads a snapshot that is complete, and believes nothing that it has not compared with what it should be. Pieces are given with null, or
+/// without bytes and with what is wrong.
+/// </summary>
+internal sealed class SnapshotReader
+{
+    private readonly SnapshotStoreClient _store;
+    private readonly string _id;
+    private readonly long _attempt;
+    private readonly IReadOnlyList<PieceSummary> _pieces;
+    private long[]? _ends;
+    private int _kept = -1;
+    private ReadOnlyMemory<byte> _keptBytes;
+
+    private SnapshotReader(SnapshotStoreClient store, SnapshotMeta snapshot, string id, long attempt, IReadOnlyList<PieceSummary> pieces) =>
+        (_store, Snapshot, _id, _attempt, _pieces) = (store, snapshot, id, attempt, pieces);
+
+    /// <summary>What it is.</summary>
+    public SnapshotMeta Snapshot { get; }
+
+    /// <summary>How many pieces it has.</summary>
+    public int Pieces => _pieces.Count;
+
+    /// <summary>Reads the manifest, and compares it with what is asked for. Gives a reader of the pieces, or says why not.</summary>
+    public static void Open(SnapshotStoreClient store, SnapshotIds ids, SnapshotMeta snapshot, Action<SnapshotReader?, SnapshotReadFailure?> done)
+    {
+        // A group's founding, and any other empty state, has no bytes to be stored anywhere.
+        if (snapshot.Length == 0)
+        {
+            done(new SnapshotReader(store, snapshot, "", 0, []), null);
+            return;
+        }
+
+        var id = ids.Of(SnapshotName.Of(snapshot));
+        store.LoadHighest(id, long.MaxValue, outcome =>
+        {
+            if (Judge(snapshot, outcome) is { } failure)
+                done(null, failure);
+            else
+                done(new SnapshotReader(store, snapshot, id, SnapshotNumbers.AttemptOf(outcome.Number), ((SnapshotManifest)outcome.Found!).Pieces), null);
+        });
+    }
+
+    /// <summary>Reads one piece.</summary>
+    public void Read(int piece, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done) => _store.Load(_id, SnapshotNumbers.Piece(_attempt, piece), outcome =>
+    {
+        if (outcome.Failure is not null)
+            done(default, SnapshotReadFailure.Of($"Piece {piece} of {Snapshot}", outcome));
+        else if (outcome.Found is not SnapshotPiece found)
+            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is missing."));
+        else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
+            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is damaged: its bytes are not those that were stored."));
+        else
+            done(found.Bytes, null);
+    });
+
+    /// <summary>Reads a range of bytes. Where it is one piece, as it is among members of equal settings, nothing is copied.</summary>
+    public void ReadRange(long offset, int length, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done)
+    {
+        _ends ??= EndsOf(_pieces);
+        var piece = Array.BinarySearch(_ends, offset + 1);
+        if (piece < 0)
+            piece = ~piece;
+        if (_ends[piece] == offset + length && _pieces[piece].Length == length)
+            Read(piece, done);
+        else
+            Fill(new byte[length], 0, offset, piece, done);
+    }
+
+    private static SnapshotReadFailure? Judge(SnapshotMeta snapshot, StoreOutcome outcome)
+    {
+        if (outcome.Failure is not null)
+            return SnapshotReadFailure.Of($"The manifest of {snapshot}", outcome);
+        if (outcome.Found is not SnapshotManifest manifest || outcome.Number != SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(outcome.Number)))
+            return SnapshotReadFailure.Damage($"The manifest of {snapshot} is missing: the snapshot was never completed, or is deleted.");
+        if (manifest.Snapshot.Group != snapshot.Group || manifest.Snapshot.Transfer != snapshot.Transfer)
+            return SnapshotReadFailure.Damage($"The manifest of {snapshot} is that of another one: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
+
+        var length = 0L;
+        foreach (var piece in manifest.Pieces)
+        {
+            if (piece.Length <= 0)
+                return SnapshotReadFailure.Damage($"The manifest of {snapshot} is damaged: it lists an empty piece.");
+            length += piece.Length;
+        }
+
+        return length == snapshot.Length
+            ? null
+            : SnapshotReadFailure.Damage($"The manifest of {snapshot} is damaged: its pieces have {length} bytes together instead of {snapshot.Length}.");
+    }
+
+    private static long[] EndsOf(IReadOnlyList<PieceSummary> pieces)
+    {
+        var ends = new long[pieces.Count];
+        var end = 0L;
+        for (var i = 0; i < ends.Length; i++)
+            ends[i] = end += pieces[i].Length;
+        return ends;
+    }
+
+    private void Fill(byte[] range, int filled, long offset, int piece, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done)
+    {
+        if (filled == range.Length)
+            done(range, null);
+        else if (piece == _kept)
+            FillFrom(_keptBytes);
+        else
+            Read(piece, (bytes, failure) =>
+            {
+                if (failure is not null)
+                {
+                    done(default, failure);
+                    return;
+                }
+
+                (_kept, _keptBytes) = (piece, bytes);
+                FillFrom(bytes);
+            });
+
+        void FillFrom(ReadOnlyMemory<byte> bytes)
+        {
+            var from = (int)(offset + filled - (_ends![piece] - bytes.Length));
+            var count = Math.Min(bytes.Length - from, range.Length - filled);
+            bytes.Slice(from, count).CopyTo(range.AsMemory(filled));
+            Fill(range, filled + count, offset, piece + 1, done);
+        }
+    }
+}

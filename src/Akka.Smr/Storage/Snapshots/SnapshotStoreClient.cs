@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Storage.Snapshots;
+
+/// <summary>
+/// A client of Akka.Persistence's snapshot store, whose protocol is only partly public. Not every reply of the store identifies its
+/// request, so each call is an actor of its own, a <see cref="SnapshotStoreCall"/>. The actors that keep high-water marks and the list of
+/// storage owners do not use this client: they send to the store directly.
+/// </summary>
+internal sealed class SnapshotStoreClient
+{
+    private static readonly DateTime Origin = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    private readonly IActorContext _context;
+    private readonly Props _call;
+    private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
+    private long _lastCall;
+
+    /// <summary>A client of the store of a group. Calls answer the actor, which passes what comes to <see cref="OnAnswered"/>.</summary>
+    public SnapshotStoreClient(IActorContext context, GroupSettings settings)
+    {
+        _context = context;
+        var store = Akka.Persistence.Persistence.Instance.Apply(context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+        _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval);
+    }
+
+    /// <summary>The time in hundredths of a second, since long ago.</summary>
+    public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - Origin).Ticks / (TimeSpan.TicksPerSecond / 100);
+
+    /// <summary>Stores something under a number, in place of what was there.</summary>
+    public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
+        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StoredForm.Write(record)), done);
+
+    /// <summary>Finds what is under exactly this number.</summary>
+    public void Load(string persistenceId, long number, Action<StoreOutcome> done) => Call(
+        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number, DateTime.MinValue), long.MaxValue),
+        outcome => done(outcome.Number == number ? outcome : outcome with { Found = null, Number = 0 }));
+
+    /// <summary>Finds what has the highest number up to this one.</summary>
+    public void LoadHighest(string persistenceId, long upTo, Action<StoreOutcome> done) => Call(
+        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue),
+        done);
+
+    /// <summary>Deletes what is under a number.</summary>
+    public void Delete(string persistenceId, long number, Action<StoreOutcome> done) =>
+        Call(new DeleteSnapshot(new SnapshotMetadata(persistenceId, number, DateTime.MinValue)), done);
+
+    /// <summary>Deletes everything up to a number.</summary>
+    public void DeleteUpTo(string persistenceId, long number, Action<StoreOutcome> done) =>
+        Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue)), done);
+
+    /// <summary>A call has ended.</summary>
+    public void OnAnswered(SnapshotStoreCall.Answered answer)
+    {
+        if (_waiting.Remove(answer.Call, out var done))
+            done(answer.Outcome);
+    }
+
+    /// <summary>Asks anything of the store.</summary>
+    public void Call(ISnapshotRequest request, Action<StoreOutcome> done)
+    {
+        _waiting.Add(++_lastCall, done);
+        _context.ActorBeside(_call).Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
+    }
+}

@@ -1,0 +1,226 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
+using Akka.Smr.Snapshots;
+
+namespace Akka.Smr.Storage.Snapshots;
+
+/// <summary>
+/// A replica's snapshots: taken piece by piece from the machine, read back to it, sent to peers, received from them, and deleted. It
+/// only passes messages on to the parts that do so, and keeps the time; nothing in it ever waits.
+/// </summary>
+/// <remarks>
+/// Into the store: the machine's <see cref="SnapshotTaker"/> makes the bytes, and <see cref="SnapshotSaver"/> saves them; <see cref="SnapshotReceiver"/>
+/// has them from a peer. Both write by a <see cref="SnapshotWriter"/>. Out of it: <see cref="SnapshotLoader"/> gives them to the machine's
+/// <see cref="SnapshotRestorer"/>, <see cref="SnapshotSender"/> to a peer. Both read by a <see cref="SnapshotReader"/>.
+/// </remarks>
+internal sealed class SnapshotsActor : UntypedActor, IWithTimers
+{
+    /// <summary>Beside the window of a sender with equal settings there is room for what it sends again.</summary>
+    private const int WaitingWindows = 2;
+
+    private readonly GroupSettings _settings;
+    private readonly GroupId _group;
+    private readonly Identity _self;
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly IActorRef _replica = Context.Parent;
+    private readonly SnapshotStoreClient _store;
+    private readonly SnapshotIds _ids;
+    private readonly SnapshotLoader _loader;
+    private readonly SnapshotReceiver _receiver;
+    private readonly SnapshotDeleter _deleter;
+    private readonly Func<SnapshotName, SnapshotWriter> _newWriter;
+    private readonly List<SnapshotSender> _senders = [];
+    private SnapshotSaver? _saver;
+
+    // Found so when it was to be sent: another one may take its place and its name.
+    private TransferId? _damaged;
+
+    /// <summary>Creates the actor. Throws when the snapshot store can't be started.</summary>
+    public SnapshotsActor(GroupSettings settings, GroupId group, Identity self)
+    {
+        (_settings, _group, _self) = (settings, group, self);
+        _ids = new SnapshotIds(settings, self.Storage);
+        _store = new SnapshotStoreClient(Context, settings);
+        var catalog = new SnapshotCatalog(_store, _ids.List);
+        _deleter = new SnapshotDeleter(_store, catalog, _ids, IsInUse);
+        _loader = new SnapshotLoader(_store, _ids, _deleter.Sweep);
+        _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
+        _receiver = new SnapshotReceiver(
+            group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes, RestReceiver);
+    }
+
+    /// <inheritdoc />
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    /// <summary>The snapshots of a replica, which must be its parent.</summary>
+    public static Props Props(GroupSettings settings, GroupId group, Identity self) =>
+        Actor.Props.Create(() => new SnapshotsActor(settings, group, self));
+
+    protected override void PreStart() => _deleter.Sweep();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case SnapshotStoreCall.Answered answer:
+                _store.OnAnswered(answer);
+                break;
+            case AppendSnapshot append:
+                OnAppend(append);
+                break;
+            case FromPeer from:
+                OnPeer(from.Peer, from.Message);
+                break;
+            case ReadSnapshot read:
+                _loader.Load(read, Sender);
+                break;
+            case SendingTick tick:
+                OnSendingTick(tick.To);
+                break;
+            case BeginSnapshot begin:
+                OnBegin(begin.Snapshot);
+                break;
+            case AbandonSnapshot abandon when _saver is { } saver && saver.Snapshot.Id == abandon.Id:
+                saver.Fail(abandon.Reason);
+                break;
+            case AbandonSnapshot:
+                break;
+            case SendSnapshotTo order:
+                OnSend(order);
+                break;
+            case CancelSnapshotTo cancel:
+                Stop(_senders.Find(sender => sender.To == cancel.To && sender.Snapshot.Transfer == cancel.Transfer));
+                break;
+            case StageSnapshotFrom stage:
+                _receiver.Expect(stage.Snapshot);
+                break;
+            case ResumeReceiving:
+                _receiver.Resume();
+                break;
+            case DeleteSnapshotsBelow delete:
+                OnDeleteBelow(delete.Keep, delete.Spared);
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void OnBegin(SnapshotMeta snapshot)
+    {
+        _saver?.GiveUp("another one was begun");
+        if (_deleter.Keep is { } kept && SnapshotName.Of(kept) == SnapshotName.Of(snapshot) && kept.Transfer != _damaged)
+        {
+            _replica.Tell(new SnapshotNotStored(snapshot.Id, "it is there already"));
+            return;
+        }
+
+        _saver = new SnapshotSaver(snapshot, _newWriter(SnapshotName.Of(snapshot)), _replica);
+        _saver.Begin();
+    }
+
+    private void OnAppend(AppendSnapshot append)
+    {
+        if (_saver is { HasEnded: false } saver && saver.Snapshot.Id == append.Id)
+            saver.Append(append, Sender);
+        else
+            Sender.Tell(new SnapshotNotStored(append.Id, "no snapshot is being taken there"));
+    }
+
+    private void OnSend(SendSnapshotTo order)
+    {
+        Stop(_senders.Find(sender => sender.To == order.To));
+        var sender = new SnapshotSender(order, _settings, _group, _self, _replica, Now, OnSent);
+        _senders.Add(sender);
+        StartTimer(sender);
+        sender.Begin(_store, _ids);
+    }
+
+    private void OnSent(SnapshotSender sender, SnapshotReadFailure? failure)
+    {
+        if (failure is { IsDamage: true })
+            _damaged = sender.Snapshot.Transfer;
+        if (failure is not null)
+            _log.Warning("{0} was not sent to {1}: {2}", sender.Snapshot, sender.To, failure.Reason);
+        _replica.Tell(new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsDamage: true } });
+        Stop(sender);
+    }
+
+    private void OnSendingTick(Identity to)
+    {
+        var sender = _senders.Find(sender => sender.To == to);
+        sender?.OnTick(Now);
+        if (sender is not null && _senders.Contains(sender))
+            StartTimer(sender);
+    }
+
+    private void StartTimer(SnapshotSender sender)
+    {
+        var delay = sender.Deadline - Now;
+        Timers.StartSingleTimer(sender.To, new SendingTick(sender.To), delay > TimeSpan.FromMilliseconds(1) ? delay : TimeSpan.FromMilliseconds(1));
+    }
+
+    private void Stop(SnapshotSender? sender)
+    {
+        if (sender is null)
+            return;
+        sender.Stop();
+        _senders.Remove(sender);
+        Timers.Cancel(sender.To);
+        _deleter.Sweep();
+    }
+
+    private void OnPeer(IActorRef peer, ISmrMessage message)
+    {
+        switch (message)
+        {
+            case SnapshotChunk chunk:
+                _receiver.Take(chunk, peer);
+                break;
+            case SnapshotChunkReceived received when received.Group == _group && received.To == _self:
+                _senders.Find(sender => sender.To == received.From)?.OnReceived(received, Now);
+                break;
+            default:
+                break;
+        }
+    }
+
+    private void RestReceiver(string reason)
+    {
+        _log.Warning("Receiving {0} begins anew: {1}", _receiver.Wanted, reason);
+        Timers.StartSingleTimer(nameof(ResumeReceiving), ResumeReceiving.Instance, _settings.JournalRestartInterval);
+    }
+
+    private void OnDeleteBelow(SnapshotMeta keep, IReadOnlyList<SnapshotName> spared)
+    {
+        if (_deleter.Keep is { } kept && kept.Id.Index > keep.Id.Index)
+            return;
+        (_deleter.Keep, _deleter.Spared) = (keep, spared);
+        if (_saver is { } saver && _deleter.IsObsolete(SnapshotName.Of(saver.Snapshot)))
+            saver.Fail("a newer one has taken its place");
+        if (_receiver.Wanted is { } staged && _deleter.IsObsolete(SnapshotName.Of(staged)))
+            _receiver.Forget();
+        _deleter.Sweep();
+    }
+
+    private bool IsInUse(SnapshotName name) =>
+        (_saver is { HasEnded: false } saver && SnapshotName.Of(saver.Snapshot) == name) ||
+        (_loader.Snapshot is { } read && SnapshotName.Of(read) == name) ||
+        (_receiver.Wanted is { } wanted && SnapshotName.Of(wanted) == name) ||
+        _senders.Exists(sender => SnapshotName.Of(sender.Snapshot) == name);
+
+    private sealed record SendingTick(Identity To) : ILocalMessage;
+
+    private sealed record ResumeReceiving : ILocalMessage
+    {
+        public static ResumeReceiving Instance { get; } = new();
+    }
+}
