@@ -3,11 +3,11 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Groups;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Packets;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
-using Akka.Smr.Vigils;
+using Akka.Smr.Transport.Batching;
+using Akka.Smr.Transport.Liveness;
 
 namespace Akka.Smr;
 

@@ -1,7 +1,7 @@
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Clients;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Packets;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -9,6 +8,7 @@ using Akka.Smr.Replicas.Residents;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
 

@@ -4,7 +4,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Runtime;
-using Akka.Smr.Vigils;
+using Akka.Smr.Transport.Liveness;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
+using Akka.Smr.Transport.Batching;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;

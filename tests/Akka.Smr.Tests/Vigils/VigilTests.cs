@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
-using Akka.Smr.Vigils;
+using Akka.Smr.Transport.Liveness;
 using Xunit;
 
 namespace Akka.Smr.Tests.Vigils;

@@ -1,12 +1,12 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Observability;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Requests;
 

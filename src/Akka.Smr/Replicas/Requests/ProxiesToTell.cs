@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
 

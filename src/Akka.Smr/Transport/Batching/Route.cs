@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 
-namespace Akka.Smr.Packets;
+namespace Akka.Smr.Transport.Batching;
 
 /// <summary>The way to a node that reads packets, and the one that is being filled for it.</summary>
 /// <param name="post">That node's.</param>

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Akka.Smr.Packets;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Transport.Batching;
 
-namespace Akka.Smr.Vigils;
+namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>
 /// Carries the heartbeats of all groups that are awake: those to one node in one packet, each with its own group, term and round. So what a

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Packets;
+namespace Akka.Smr.Transport.Batching;
 
 /// <summary>
 /// How replicas and proxies send what is frequent: through the <see cref="PostActor"/> once the node has several groups, and straight until

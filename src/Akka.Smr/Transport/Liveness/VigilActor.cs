@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Vigils;
+namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>
 /// What nodes say to each other for all groups between them: heartbeats, see <see cref="BeatCarrier"/>, and what those need that sleep. Their leaders say nothing, and yet somebody must notice when one of

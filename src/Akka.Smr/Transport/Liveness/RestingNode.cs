@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 
-namespace Akka.Smr.Vigils;
+namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>A node whose replicas lead groups that sleep, and who relies on it here.</summary>
 internal sealed class RestingNode(IActorRef vigil, TimeSpan now)

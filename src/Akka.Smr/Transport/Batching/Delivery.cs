@@ -3,7 +3,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Packets;
+namespace Akka.Smr.Transport.Batching;
 
 /// <summary>Hands what has come in a packet to its addressee, as if its sender had told it straight.</summary>
 internal sealed class Delivery(ExtendedActorSystem system)

@@ -7,7 +7,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Serialization;
 
-namespace Akka.Smr.Packets;
+namespace Akka.Smr.Transport.Batching;
 
 /// <summary>
 /// Sends together what the groups of this node say to those of another, for a message of Akka.Remote costs many times what a letter in it
