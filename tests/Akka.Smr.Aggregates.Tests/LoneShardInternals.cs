@@ -1,6 +1,6 @@
-using Akka.Smr.Agendas;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Tests;
 

@@ -4,9 +4,9 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
-using Akka.Smr.Outside;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Handovers;
 

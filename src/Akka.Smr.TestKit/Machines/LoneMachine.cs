@@ -1,14 +1,14 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.TestKit.Machines;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.TestKit.Machines;
 

@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Outside;
 

@@ -1,5 +1,5 @@
-using Akka.Smr.Agendas;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Outside;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Remote;
-using Akka.Smr.Agendas;
 using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
@@ -9,6 +8,7 @@ using Akka.Smr.Replicas.Members;
 using Akka.Smr.Replicas.Past;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;

@@ -1,9 +1,9 @@
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
 

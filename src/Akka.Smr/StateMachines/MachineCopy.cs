@@ -1,5 +1,5 @@
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Akka.Smr.Agendas;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;

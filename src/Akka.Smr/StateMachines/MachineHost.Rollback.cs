@@ -1,6 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

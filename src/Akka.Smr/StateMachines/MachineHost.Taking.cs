@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;

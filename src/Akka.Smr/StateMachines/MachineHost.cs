@@ -1,12 +1,12 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Agendas;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;

@@ -1,4 +1,4 @@
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Agendas;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
 

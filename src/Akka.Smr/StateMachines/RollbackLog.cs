@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,11 +1,11 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 

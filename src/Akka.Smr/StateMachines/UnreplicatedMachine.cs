@@ -1,11 +1,11 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
 

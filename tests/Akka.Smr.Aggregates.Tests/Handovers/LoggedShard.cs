@@ -1,18 +1,17 @@
 using System.Buffers;
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
-using Akka.Smr.Outside;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;

@@ -1,9 +1,9 @@
 using Akka.Actor;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Agendas;
+using Akka.Smr.StateMachines.Scheduling;
 using Xunit;
 
 namespace Akka.Smr.Tests.Agendas;

@@ -3,6 +3,7 @@ using Akka.Smr.Feeds;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Snapshots;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;

@@ -1,10 +1,10 @@
 using System.Runtime.Serialization;
 using System.Text;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;
 using Xunit;

@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.Runtime.Serialization;
-using Akka.Smr.Agendas;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests.Parsers;
-using Akka.Smr.Snapshots;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;
 using Xunit;

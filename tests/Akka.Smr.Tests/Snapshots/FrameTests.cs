@@ -1,5 +1,5 @@
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;

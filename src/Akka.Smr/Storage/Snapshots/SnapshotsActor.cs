@@ -6,7 +6,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
-using Akka.Smr.Snapshots;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.Storage.Snapshots;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Turns the frames of a snapshot (see <see cref="SnapshotHeader"/>) into pieces of equal size, making each frame when it is needed.</summary>
 internal sealed class FrameCutter(IEnumerator<ReadOnlyMemory<byte>> frames, int pieceBytes)

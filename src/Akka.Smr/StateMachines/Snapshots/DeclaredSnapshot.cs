@@ -1,4 +1,4 @@
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>How a user's state becomes objects, and the objects the state again.</summary>
 internal abstract class DeclaredSnapshot

@@ -1,8 +1,7 @@
-using Akka.Smr.Agendas;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Outside;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>How <see cref="StateMachines.EffectCall.Key"/> is made. Other systems keep these keys, so it never changes.</summary>
 [ExtensionApi]

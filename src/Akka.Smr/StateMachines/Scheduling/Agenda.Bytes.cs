@@ -1,8 +1,7 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <content>Timers and calls as the bytes in which they are kept, and in which they go from one group's agenda to another's.</content>
 internal sealed partial class Agenda

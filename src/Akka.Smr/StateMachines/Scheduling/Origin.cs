@@ -1,6 +1,6 @@
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>Which command has asked for something, and as its how manieth: the same on every replica, and never used twice in a group.</summary>
 /// <param name="Index">Of the command's entry.</param>

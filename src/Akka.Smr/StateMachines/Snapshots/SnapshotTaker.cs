@@ -3,10 +3,9 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
 /// Takes a snapshot of the state: fixed as of its entry, made and handed over piece by piece, the next one when the store has the last,

@@ -1,11 +1,9 @@
 using System.Buffers;
-using Akka.Smr.Feeds;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>
 /// What a state machine wants to happen later: its timers, and its calls to the outside. It is part of the replicated state, beside the

@@ -2,9 +2,8 @@ using System.Text;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Feeds;
+namespace Akka.Smr.StateMachines;
 
 /// <summary>
 /// The feed as the state machine has it. What a command publishes, or orders, comes to be when the command has succeeded, and comes to nothing

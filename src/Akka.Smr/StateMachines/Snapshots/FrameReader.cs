@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Finds the frames of a snapshot (see <see cref="SnapshotHeader"/>) in its pieces, across their borders.</summary>
 internal sealed class FrameReader(long mostBytes)

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>The timers of a state machine, by name and in the order in which they are due.</summary>
 internal sealed class TimerBook

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Akka.Smr.Raft.Log;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>The payload of <see cref="EntryKind.EffectAnswer"/>: the call's origin, little-endian, and the command that is its answer.</summary>
 /// <param name="Call">Which call is answered.</param>

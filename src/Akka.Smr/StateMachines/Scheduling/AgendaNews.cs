@@ -1,6 +1,6 @@
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>From the machine: what has changed on its agenda. Only a leader has a use for it.</summary>
 /// <param name="Due">When the first timers are due, in cluster time, in order.</param>

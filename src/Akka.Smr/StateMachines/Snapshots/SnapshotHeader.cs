@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
 /// What stands first in a snapshot's bytes: version, position in the log, digest chain. A snapshot is a row of frames, each with its

@@ -1,6 +1,6 @@
 using Akka.Smr.Raft.Log;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Keeps the parts of a snapshot that passes by, as long as they are few enough for a <see cref="Checkpoint"/>.</summary>
 internal sealed class CheckpointCollector(LogIndex at, long most)

@@ -1,8 +1,7 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>A user's state as of an entry, encoded, in memory.</summary>
 internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>> parts)

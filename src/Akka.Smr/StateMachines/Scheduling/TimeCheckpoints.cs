@@ -1,4 +1,4 @@
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>Decides when an idle leader writes the cluster time to the log, so that timers survive a stop of all members.</summary>
 internal static class TimeCheckpoints

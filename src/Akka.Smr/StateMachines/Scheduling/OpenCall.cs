@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>A call to the outside whose answer is not in the log yet.</summary>
 /// <param name="Origin">Names it.</param>

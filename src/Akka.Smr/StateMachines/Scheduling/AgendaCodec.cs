@@ -4,7 +4,7 @@ using System.Text;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>
 /// The binary form of an agenda, in snapshots and in the digest: all in an order that is the same on every replica, all numbers

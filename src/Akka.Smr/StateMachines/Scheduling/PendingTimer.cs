@@ -1,4 +1,4 @@
-namespace Akka.Smr.Agendas;
+namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>A timer that has yet to go off.</summary>
 /// <param name="Key">The state machine's name for it.</param>

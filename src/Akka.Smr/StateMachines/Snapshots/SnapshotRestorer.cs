@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 
-namespace Akka.Smr.Snapshots;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Restores the state from a snapshot, piece by piece as the store gives it.</summary>
 internal sealed class SnapshotRestorer(
