@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Akka.Smr.Backups;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Xunit;

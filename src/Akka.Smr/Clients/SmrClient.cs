@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Smr.Backups;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;

@@ -3,7 +3,7 @@ using Akka.Shared;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 
-namespace Akka.Smr.Backups;
+namespace Akka.Smr.Clients;
 
 /// <summary>Writes a backup into a file, part by part as a replica gives it.</summary>
 internal static class BackupWriter
