@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using static Akka.Cluster.ClusterEvent;
 
 namespace Akka.Smr.Groups;

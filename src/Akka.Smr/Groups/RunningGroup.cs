@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Outside;
 using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime;
 using Akka.Smr.Settings;
 using Akka.Smr.Storage.Journal;

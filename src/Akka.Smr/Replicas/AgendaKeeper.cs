@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Outside;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas;

@@ -1,5 +1,5 @@
 using Akka.Event;
-using Akka.Smr.Replicas.Members;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;

@@ -6,8 +6,8 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Replicas.Members;
-using Akka.Smr.Replicas.Past;
+using Akka.Smr.Replicas.HistoricalQueries;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Residents;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;

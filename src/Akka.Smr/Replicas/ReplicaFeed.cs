@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Feeds;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -8,6 +7,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;

@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Remote;
-using Akka.Smr.Feeds;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
-using Akka.Smr.Replicas.Members;
-using Akka.Smr.Replicas.Past;
+using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Outside;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.TestKit;

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Feeds;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Snapshots;
 using Akka.Smr.Tests.Support;

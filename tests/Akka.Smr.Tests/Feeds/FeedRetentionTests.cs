@@ -1,5 +1,5 @@
-using Akka.Smr.Feeds;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Replicas.Feeds;
 using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;

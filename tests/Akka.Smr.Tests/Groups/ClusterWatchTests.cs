@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Groups;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -1,7 +1,7 @@
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Xunit;
 

@@ -3,7 +3,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Replicas;
+using Akka.Smr.Replicas.Membership;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas.Members;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// Two groups under one name. Where the cluster says who founds a group, two parts of it that did not see each other have each founded

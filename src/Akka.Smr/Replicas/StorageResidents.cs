@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Ownership;
 
-namespace Akka.Smr.Replicas.Residents;
+namespace Akka.Smr.Replicas;
 
 /// <summary>
 /// Whose storage this is. Where a member of the group has its records already, no group of this name is founded again: the node has most

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// To a replica that founds its group with the nodes of a cluster: these are the oldest so many. Told again when it changes, and heeded

@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Records;
 
-namespace Akka.Smr.Feeds;
+namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>What of a feed need not be kept. It is for the leader to judge; what goes is decided by the log.</summary>
 internal static class FeedRetention

@@ -8,7 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas.Members;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// Where a member is added, promoted and removed, and what the group has agreed on is changed: a leader makes of each the whole membership that is

@@ -9,7 +9,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
 
-namespace Akka.Smr.Feeds;
+namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>
 /// A replica's feed: stores the chunks that the state machine closes, fetches those that are missing, and serves readers. It is made when there is

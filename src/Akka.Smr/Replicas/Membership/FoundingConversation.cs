@@ -7,7 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// How a replica on an empty disk finds its group. It introduces itself to everybody expected, again and again; the founder, who has

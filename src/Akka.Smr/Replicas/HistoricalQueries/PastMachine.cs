@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Replicas.Past;
+namespace Akka.Smr.Replicas.HistoricalQueries;
 
 /// <summary>To the replica, from a <see cref="PastMachine"/>: how the query ended. It comes once.</summary>
 /// <param name="Outcome">The outcome; null if the state could not be made.</param>

@@ -1,7 +1,7 @@
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Scheduling;
 
-namespace Akka.Smr.Outside;
+namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>From a replica that leads: these calls are to be made from now on, and no others.</summary>
 /// <param name="Group">What all their keys begin with.</param>

@@ -2,7 +2,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 
-namespace Akka.Smr.Replicas.Past;
+namespace Akka.Smr.Replicas.HistoricalQueries;
 
 /// <summary>
 /// The snapshots of one life from which past states can be made: the newest, and older ones as long as the log begins no later than behind

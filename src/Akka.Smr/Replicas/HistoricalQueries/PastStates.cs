@@ -6,7 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas.Past;
+namespace Akka.Smr.Replicas.HistoricalQueries;
 
 /// <summary>Queries on past states, one at a time: each takes memory for another state, and the time of a start.</summary>
 internal sealed class PastStates(

@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Feeds;
 
-namespace Akka.Smr.Feeds;
+namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>
 /// Fetches a chunk that is missing here from whichever other replica has it, as any reader would, and believes nothing but the digest that the

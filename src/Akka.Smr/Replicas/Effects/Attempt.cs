@@ -3,7 +3,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
-namespace Akka.Smr.Outside;
+namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>From an attempt: the user's actor has answered.</summary>
 internal sealed record AttemptAnswered(Origin Call, int Number, object Answer) : ILocalMessage;

@@ -3,10 +3,9 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Replicas.Residents;
 using Akka.Smr.Storage.Journal;
 
-namespace Akka.Smr.Replicas.Journal;
+namespace Akka.Smr.Replicas;
 
 /// <summary>Has the journal write the core's records, one at a time, and watches how long it takes.</summary>
 internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageResidents residents)

@@ -9,7 +9,7 @@ using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
-namespace Akka.Smr.Replicas.Members;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// Who the group counts among its members, this replica above all. Who is removed is not told so by the protocol, which sends nothing to

@@ -8,7 +8,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
-namespace Akka.Smr.Outside;
+namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>
 /// Makes a group's calls to the outside while the replica of its node leads: each again and again until its answer is in the log, or until it is

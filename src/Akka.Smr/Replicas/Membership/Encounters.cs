@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Replicas;
+namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
 /// When to ask which node of the cluster whether another group lives there under this one's name. One that has come up is asked at

@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Feeds;
+namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>To <see cref="FeedActor"/>, from its replica: somebody asks for events.</summary>
 /// <param name="Question">What.</param>
