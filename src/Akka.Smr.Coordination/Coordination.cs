@@ -7,8 +7,8 @@ using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.Watching;
-using Akka.Smr.Groups;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination;

@@ -1,4 +1,4 @@
-using Akka.Smr.Groups;
+using Akka.Smr.Node;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Groups;
+using Akka.Smr.Node;
 using Akka.Smr.Protocol.Messages;
 using Akka.TestKit;
 using Xunit;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Smr.Groups;
+using Akka.Smr.Node;
 using Akka.TestKit;
 using Xunit;
 

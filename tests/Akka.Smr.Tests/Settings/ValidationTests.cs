@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node;
 using Akka.Smr.Raft.Tests;
-using Akka.Smr.Settings;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;

@@ -1,8 +1,8 @@
 using Akka.Configuration;
+using Akka.Smr.Node;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Settings;
 
 namespace Akka.Smr.Model.Settings;
 

@@ -4,10 +4,9 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 using Akka.Smr.Storage.Journal;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>A group as it runs on this node, with a replica or without.</summary>
 internal sealed class RunningGroup

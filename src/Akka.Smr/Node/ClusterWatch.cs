@@ -5,7 +5,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas.Membership;
 using static Akka.Cluster.ClusterEvent;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>
 /// Tells a group that has no static list what the cluster knows: its replica here, which nodes are to found the group (the oldest so

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>The actors of a group that are named in HOCON alone.</summary>
 internal static class DeclaredActors

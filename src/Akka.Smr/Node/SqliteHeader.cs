@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Akka.Configuration;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Node;
 
 /// <summary>
 /// What can be told of a journal on SQLite without SQLite: its file says by two bytes whether it has a write-ahead log. Without one a

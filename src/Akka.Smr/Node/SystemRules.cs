@@ -5,7 +5,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 
-namespace Akka.Smr.Settings;
+namespace Akka.Smr.Node;
 
 /// <summary>What a group's settings must obey in the actor system that uses them. What can't work throws; what works badly is warned of.</summary>
 internal static class SystemRules

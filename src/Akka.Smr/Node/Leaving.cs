@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>The plugin's part in the coordinated shutdown: leadership is handed over before the node leaves its cluster, and the group's actors stop while everything they need is still there.</summary>
 internal static class Leaving

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using static Akka.Cluster.ClusterEvent;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>
 /// Groups need no cluster, but what else runs on their nodes may, and without its first seed node a cluster does not form. So when a

@@ -3,9 +3,8 @@ using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
-using Akka.Smr.Settings;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>To the guardian: a group runs on this node.</summary>
 internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage

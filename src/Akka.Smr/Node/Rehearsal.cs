@@ -11,7 +11,7 @@ using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Groups;
+namespace Akka.Smr.Node;
 
 /// <summary>
 /// Has .NET compile the way of a command while the first replica of a process reads its disk: three cores in memory elect a leader and commit one, through
