@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Starting;
 

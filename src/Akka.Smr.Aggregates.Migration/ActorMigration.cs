@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Persistence;
 using Akka.Persistence.Query;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Migration;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Events;
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
 using Akka.Streams.Dsl;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
 
 namespace Akka.Smr.Aggregates;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Globalization;
-using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Xunit;

@@ -1,5 +1,4 @@
-using Akka.Smr.Aggregates.Histories;
-using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.StateMachines;

@@ -1,8 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Serialization;
-using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Hosting.Page;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Definitions;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Definitions;

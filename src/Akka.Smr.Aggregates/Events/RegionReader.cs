@@ -1,4 +1,4 @@
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
 using Akka.Smr.Protocol.Records;
 using Akka.Streams.Dsl;

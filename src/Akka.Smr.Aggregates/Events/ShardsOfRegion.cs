@@ -1,5 +1,7 @@
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Streams;
 using Akka.Streams.Dsl;

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;

@@ -1,4 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Handovers;
 

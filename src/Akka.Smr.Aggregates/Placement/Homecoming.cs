@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Plans;
+
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Plans;
+
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <content>Splits and merges, by the rules of <see cref="Reshaping"/>.</content>

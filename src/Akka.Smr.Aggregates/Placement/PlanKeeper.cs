@@ -1,4 +1,5 @@
-using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Placement;

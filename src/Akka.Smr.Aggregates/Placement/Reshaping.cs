@@ -1,3 +1,6 @@
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Plans;
+
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;

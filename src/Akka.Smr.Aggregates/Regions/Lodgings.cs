@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;

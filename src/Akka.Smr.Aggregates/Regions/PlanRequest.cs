@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
-using Akka.Smr.Groups;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;

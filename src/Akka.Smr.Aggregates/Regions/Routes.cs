@@ -1,6 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Runtime;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 
 namespace Akka.Smr.Aggregates.Regions;

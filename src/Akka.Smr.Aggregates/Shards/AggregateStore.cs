@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Akka.Smr.Aggregates.Histories;
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;
 

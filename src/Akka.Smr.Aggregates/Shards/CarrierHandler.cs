@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 

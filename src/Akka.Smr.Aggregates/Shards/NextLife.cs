@@ -1,4 +1,4 @@
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;
 

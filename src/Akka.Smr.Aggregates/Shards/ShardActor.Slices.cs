@@ -1,6 +1,6 @@
-using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;

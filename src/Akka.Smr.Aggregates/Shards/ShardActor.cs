@@ -3,8 +3,7 @@ using System.Text.Json;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;

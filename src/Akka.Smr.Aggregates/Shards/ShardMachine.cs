@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;

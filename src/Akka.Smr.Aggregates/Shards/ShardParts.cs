@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;

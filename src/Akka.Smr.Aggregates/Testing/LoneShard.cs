@@ -1,5 +1,7 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Protocol.Serialization;

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Raft.Tests;
 using Xunit;

@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Aggregates.Histories;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;

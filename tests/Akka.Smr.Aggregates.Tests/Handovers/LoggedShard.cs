@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Protocol.Messages;

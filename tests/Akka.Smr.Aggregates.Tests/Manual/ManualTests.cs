@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Protocol;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Manual;

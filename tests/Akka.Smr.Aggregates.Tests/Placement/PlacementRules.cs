@@ -1,4 +1,6 @@
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;

@@ -1,5 +1,6 @@
-using Akka.Smr.Aggregates.Handovers;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Raft.Tests;
 using Xunit;

@@ -1,4 +1,4 @@
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;

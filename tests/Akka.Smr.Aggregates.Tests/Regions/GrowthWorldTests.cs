@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.TestKit;
 using Xunit;
 

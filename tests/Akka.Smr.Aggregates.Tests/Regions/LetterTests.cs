@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Aggregates.Handovers;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Clients;
 using Xunit;

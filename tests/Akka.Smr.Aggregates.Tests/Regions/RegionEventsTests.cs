@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Events;
-using Akka.Smr.Aggregates.Handovers;
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Records;
 using Akka.Streams;
 using Akka.Streams.Dsl;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
-using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
 using Akka.Smr.Events.Tests;
 using Akka.Smr.Raft.Tests;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Model;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

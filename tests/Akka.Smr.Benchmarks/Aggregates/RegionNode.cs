@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates;
-using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Benchmarks.Nodes;
 
 namespace Akka.Smr.Benchmarks.Aggregates;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using BenchmarkDotNet.Attributes;

@@ -1,0 +1,121 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Serialization;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Serialization;
+
+/// <summary>
+/// What travels between regions, shards and those who follow events. What users send, keep and publish is in it with whatever serializer it has. It throws
+/// nothing but <see cref="SerializationException"/>: anything else would end the connection to another node.
+/// </summary>
+public sealed class AggregateSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+{
+    internal const int Id = 4110;
+
+    // They stand in logs, snapshots and feeds: none is ever used for anything else.
+    private const string Command = "c1";
+    private const string Query = "q1";
+    private const string Timer = "t1";
+    private const string Call = "o1";
+    private const string Answer = "a1";
+    private const string Event = "e1";
+    private const string Part = "p1";
+    private const string Past = "h1";
+    private const string AdaptedPast = "h2";
+    private const string EndedImportQuery = "i1";
+
+    private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>("Akka.Smr.Aggregates.serialization.conf");
+
+    /// <inheritdoc />
+    public override int Identifier => Id;
+
+    /// <summary>
+    /// Has an actor system use it. That is needed before aggregates are started or their events are read, whoever was started first; more often does no harm.
+    /// </summary>
+    /// <param name="system">The actor system.</param>
+    public static void Bind(ActorSystem system)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+
+        // The serializers are made anew with it, those that are bound already included.
+        system.Settings.InjectTopLevelFallback(Binding);
+    }
+
+    /// <inheritdoc />
+    public override string Manifest(object o) => o switch
+    {
+        AggregateCommand => Command,
+        AggregateQuery => Query,
+        AggregateTimer => Timer,
+        AggregateCall => Call,
+        AggregateAnswer => Answer,
+        AggregateEvent => Event,
+        ShardPart => Part,
+        History => Past,
+        AdaptedHistory => AdaptedPast,
+        GetEndedImport => EndedImportQuery,
+        _ => throw Unknown(o),
+    };
+
+    /// <inheritdoc />
+    public override byte[] ToBinary(object obj)
+    {
+        try
+        {
+            return obj switch
+            {
+                Carrier carrier => CarrierCodec.Write(carrier, system.Serialization),
+                AggregateEvent happened => EventCodec.Write(happened, system.Serialization),
+                ShardPart part => PartCodec.Write(part),
+                History history => HistoryCodec.Write(history, system.Serialization),
+                AdaptedHistory adapted => HistoryCodec.Write(adapted.History, system.Serialization),
+                GetEndedImport => [],
+                _ => throw Unknown(obj),
+            };
+        }
+        catch (Exception failure) when (failure is not SerializationException)
+        {
+            throw new SerializationException($"What an aggregate is told, or publishes, could not be written: {failure.Message}", failure);
+        }
+    }
+
+    /// <inheritdoc />
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        try
+        {
+            return manifest switch
+            {
+                Command or Query or Timer or Call or Answer => Read(new CarrierCodec(bytes, system.Serialization), manifest),
+                Event => EventCodec.Read(bytes, system.Serialization),
+                Part => PartCodec.Read(bytes),
+                Past => HistoryCodec.Read(bytes, system.Serialization),
+                AdaptedPast => new AdaptedHistory(HistoryCodec.Read(bytes, system.Serialization)),
+                EndedImportQuery => GetEndedImport.Instance,
+                _ => throw new SerializationException($"No form of an aggregate's is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
+            };
+        }
+        catch (Exception failure) when (failure is not SerializationException)
+        {
+            throw new SerializationException($"What an aggregate is told, or has published, could not be read: {failure.Message}", failure);
+        }
+    }
+
+    private static Carrier Read(in CarrierCodec read, string manifest)
+    {
+        Carrier carrier = manifest switch
+        {
+            Command => new AggregateCommand(read.Id, read.Message),
+            Query => new AggregateQuery(read.Id, read.Message),
+            Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
+            Call => new AggregateCall(read.Id, read.Message, read.Born) { Key = read.Key },
+            _ => new AggregateAnswer(read.Id, read.Message, read.Born),
+        };
+        return carrier with { Payload = read.Payload };
+    }
+
+    private static SerializationException Unknown(object message) => new($"{message?.GetType().ToString() ?? "null"} is no message of aggregates.");
+}

@@ -1,0 +1,130 @@
+using System.Runtime.Serialization;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+
+namespace Akka.Smr.Aggregates.Protocol.Serialization;
+
+/// <summary>
+/// Events of aggregates as protocol buffers:
+/// <code>
+/// message AggregateEvent {
+///   string aggregate_id = 1;
+///   uint64 sequence = 2;
+///   bytes event = 3;            // a UserPayload
+///   fixed64 utc_ticks = 4;
+///   repeated string tags = 5;
+///   bool is_last = 6;
+///   repeated FeedPlace follows = 7;
+/// }
+/// message FeedPlace { uint32 shard = 1; uint64 offset = 2; }
+/// </code>
+/// </summary>
+internal static class EventCodec
+{
+    private const int ExpectedHead = 96;
+
+    public static byte[] Write(AggregateEvent happened, Akka.Serialization.Serialization serialization)
+    {
+        var body = UserPayload.Encode(serialization, happened.Event, PayloadUse.Request, PayloadForm.Second);
+        var writer = new ProtoWriter(ExpectedHead + body.Length);
+        writer.String(1, happened.AggregateId);
+        writer.Int64(2, happened.Sequence);
+        writer.Bytes(3, body);
+        writer.Fixed64(4, happened.At.UtcTicks);
+        foreach (var tag in happened.Tags)
+            writer.String(5, tag);
+        writer.Bool(6, happened.IsLast);
+        foreach (var place in happened.Follows)
+        {
+            var start = writer.Begin(7);
+            writer.Int64(1, place.Shard);
+            writer.Int64(2, place.Offset);
+            writer.End(start);
+        }
+
+        return writer.ToArray();
+    }
+
+    public static AggregateEvent Read(byte[] bytes, Akka.Serialization.Serialization serialization)
+    {
+        var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
+        List<string>? tags = null;
+        List<FeedPlace>? follows = null;
+        var reader = new ProtoReader(bytes);
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    id = reader.String();
+                    break;
+                case 2:
+                    sequence = reader.Count();
+                    break;
+                case 3:
+                    body = reader.Bytes();
+                    break;
+                case 4:
+                    utcTicks = reader.Fixed64();
+                    break;
+                case 5:
+                    (tags ??= []).Add(reader.String());
+                    break;
+                case 6:
+                    isLast = reader.Bool();
+                    break;
+                case 7:
+                    (follows ??= []).Add(ReadPlace(reader.Message()));
+                    break;
+            }
+        }
+
+        if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
+            throw ProtoReader.Malformed("an event is of no time");
+        var happened = Decode(body, id, sequence, serialization);
+        return new AggregateEvent(id, sequence, happened)
+        {
+            At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
+            Tags = tags ?? (IReadOnlyList<string>)[],
+            IsLast = isLast,
+            Follows = follows?.ToArray() ?? [],
+        };
+    }
+
+    /// <summary>An event as what it is today.</summary>
+    public static object Today(object happened)
+    {
+        while (happened is IFormerEvent former)
+            happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} does not say what it is today.");
+        return happened;
+    }
+
+    private static object Decode(ReadOnlyMemory<byte> body, string id, long sequence, Akka.Serialization.Serialization serialization)
+    {
+        try
+        {
+            return Today(UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing"));
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            var message = $"Event {sequence} of aggregate \"{id}\" cannot be deserialized: {cause.Message}";
+            throw EventTypeName.Attach(new SerializationException(message, cause), body);
+        }
+    }
+
+    private static FeedPlace ReadPlace(ProtoReader reader)
+    {
+        var place = default(FeedPlace);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                place = place with { Shard = reader.Small(int.MaxValue) };
+            else if (reader.Field == 2)
+                place = place with { Offset = reader.Count() };
+        }
+
+        return place;
+    }
+}

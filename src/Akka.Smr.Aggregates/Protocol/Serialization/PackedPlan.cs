@@ -1,0 +1,66 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using System.Runtime.Serialization;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+
+namespace Akka.Smr.Aggregates.Protocol.Serialization;
+
+/// <summary>
+/// A plan as bytes that are read in pages: the number of nodes and when each was heard, as 8 bytes each, little-endian, then the JSON of all else, deflated.
+/// </summary>
+/// <remarks>
+/// The times change with every beacon, within one version. They stand apart and outside the stamp, or a reader would have to begin anew for each of them.
+/// Pages are multiples of 8 bytes, so each time is whole, though they may be of different moments.
+/// </remarks>
+internal static class PackedPlan
+{
+    private const int Word = sizeof(long);
+
+    public static PlanPage PageOf(RegionPlan plan, ReadPlan asked)
+    {
+        using var packed = new MemoryStream();
+        using var writer = new BinaryWriter(packed);
+        writer.Write((long)plan.Nodes.Count);
+        foreach (var node in plan.Nodes)
+            writer.Write(node.HeardAt.Ticks);
+        var head = (int)packed.Length;
+        using (var deflated = new DeflateStream(packed, CompressionLevel.Optimal, leaveOpen: true))
+            JsonSerializer.Serialize(deflated, plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] }, PlanSerializer.Form);
+
+        // Not the version: two replicas may deflate one plan differently, and both may be asked.
+        var bytes = packed.ToArray();
+        var stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(bytes.AsSpan(head)));
+        var from = Math.Clamp(asked.Offset, 0, bytes.Length);
+        return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(asked.MostBytes, 0, bytes.Length - from))]);
+    }
+
+    /// <summary>The plan of all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>
+    public static RegionPlan Read(byte[] bytes)
+    {
+        var nodes = bytes.Length < Word ? -1 : WordAt(0);
+        if (nodes < 0 || nodes >= bytes.Length / Word)
+            throw new SerializationException($"The pages of a plan have {bytes.Length} bytes, which is too few for their list of nodes.");
+        var plan = Inflate(bytes, (int)(1 + nodes) * Word);
+        if (plan?.Nodes is null || plan.Nodes.Count != nodes || plan.Nodes.Any(static node => node is null))
+            throw new SerializationException($"The pages of a plan do not describe the {nodes} nodes that they announce.");
+        return plan with { Nodes = [.. plan.Nodes.Select((node, place) => node with { HeardAt = new TimeSpan(WordAt(1 + place)) })] };
+
+        long WordAt(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(place * Word));
+    }
+
+    private static RegionPlan? Inflate(byte[] bytes, int start)
+    {
+        try
+        {
+            using var deflated = new DeflateStream(new MemoryStream(bytes, start, bytes.Length - start), CompressionMode.Decompress);
+            return JsonSerializer.Deserialize<RegionPlan>(deflated, PlanSerializer.Form);
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidDataException)
+        {
+            throw new SerializationException($"The pages of a plan are malformed: {malformed.Message}", malformed);
+        }
+    }
+}

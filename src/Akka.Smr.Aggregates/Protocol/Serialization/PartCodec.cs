@@ -1,0 +1,82 @@
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Protocol.Serialization;
+
+/// <summary>
+/// Parts of a shard's snapshot as protocol buffers:
+/// <code>
+/// message ShardPart { repeated Aggregate aggregates = 1; repeated EndedImport ended_imports = 2; }
+/// message EndedImport { string id = 1; uint64 sequence = 2; }
+/// message Aggregate { string id = 1; bytes life = 2; }
+/// </code>
+/// </summary>
+internal static class PartCodec
+{
+    private const int ExpectedBytes = 36 * 1024;
+
+    public static byte[] Write(ShardPart part)
+    {
+        var writer = new ProtoWriter(ExpectedBytes);
+        foreach (var (id, life) in part.Aggregates)
+        {
+            var start = writer.Begin(1, id.Length + life.Length + 6);
+            writer.String(1, id);
+            writer.Bytes(2, life.Span);
+            writer.End(start);
+        }
+
+        foreach (var (id, sequence) in part.EndedImports)
+        {
+            var start = writer.Begin(2, id.Length + 12);
+            writer.String(1, id);
+            writer.Int64(2, sequence);
+            writer.End(start);
+        }
+
+        return writer.ToArray();
+    }
+
+    public static ShardPart Read(ReadOnlyMemory<byte> bytes)
+    {
+        var aggregates = new List<(string, ReadOnlyMemory<byte>)>();
+        var ended = new List<EndedImport>();
+        var reader = new ProtoReader(bytes);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                aggregates.Add(ReadOne(reader.Message()));
+            else if (reader.Field == 2)
+                ended.Add(ReadEnded(reader.Message()));
+        }
+
+        return new ShardPart(aggregates) { EndedImports = ended };
+    }
+
+    private static EndedImport ReadEnded(ProtoReader reader)
+    {
+        var (id, sequence) = ("", 0L);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                id = reader.String();
+            else if (reader.Field == 2)
+                sequence = reader.Count();
+        }
+
+        return id.Length > 0 ? new EndedImport(id, sequence) : throw ProtoReader.Malformed("an ended import has no id");
+    }
+
+    private static (string Id, ReadOnlyMemory<byte> Life) ReadOne(ProtoReader reader)
+    {
+        var (id, life) = ("", ReadOnlyMemory<byte>.Empty);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                id = reader.String();
+            else if (reader.Field == 2)
+                life = reader.Bytes();
+        }
+
+        return id.Length > 0 ? (id, life) : throw ProtoReader.Malformed("an aggregate has no id");
+    }
+}
