@@ -1,6 +1,6 @@
-using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Locks;
 using Akka.Smr.Coordination.Sessions;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Coordination.Model;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests;

@@ -1,5 +1,5 @@
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Store;
+using Akka.Smr.Coordination.Model;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Errors;

@@ -2,10 +2,11 @@ using Akka.Smr.Coordination.Etcd.Lines;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.WaitQueues;
 using Google.Protobuf;
 using Grpc.Core;
 using Change = Akka.Smr.Coordination.Protos.Event;
-using Participant = Akka.Smr.Coordination.Lines.Participant;
+using Participant = Akka.Smr.Coordination.WaitQueues.Participant;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 

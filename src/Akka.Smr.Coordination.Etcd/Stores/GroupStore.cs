@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Coordination.Clients;
-using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Coordination.Watching;
+using Akka.Smr.Coordination.WaitQueues;
+using Akka.Smr.Coordination.Watches;
 using Google.Protobuf;
 using Change = Akka.Smr.Coordination.Protos.Event;
 using SessionList = Akka.Smr.Coordination.Protos.Sessions;

@@ -15,7 +15,7 @@ internal sealed class RunningWatch : IDisposable
     private readonly WatchStream _stream;
     private readonly WatchCreateRequest _request;
     private readonly CancellationTokenSource _ended;
-    private readonly Watching.Watch _watch;
+    private readonly Watches.Watch _watch;
     private readonly long _after;
     private long _toldUpTo;
     private bool _isQuiet;
@@ -30,7 +30,7 @@ internal sealed class RunningWatch : IDisposable
     {
         (_front, _stream, Id, _request) = (front, stream, id, request);
         _after = request.StartRevision > 0 ? request.StartRevision - 1 : revision;
-        _watch = new Watching.Watch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
+        _watch = new Watches.Watch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
         _toldUpTo = Math.Min(_after, revision);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     }

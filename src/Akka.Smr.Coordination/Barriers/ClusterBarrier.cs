@@ -1,7 +1,8 @@
 using System.Globalization;
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Lines;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Barriers;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Coordination.Store;
+using Akka.Smr.Coordination.Model;
 
 namespace Akka.Smr.Coordination.Clients;
 

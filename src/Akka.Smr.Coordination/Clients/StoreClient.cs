@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
-using Akka.Smr.Coordination.Caching;
-using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Protocol.Messages;

@@ -1,4 +1,4 @@
-using Akka.Smr.Coordination.Store;
+using Akka.Smr.Coordination.Model;
 
 namespace Akka.Smr.Coordination.Clients;
 

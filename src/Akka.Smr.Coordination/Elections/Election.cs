@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Lines;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Elections;
 

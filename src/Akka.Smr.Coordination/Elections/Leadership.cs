@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Lines;
 using Akka.Smr.Coordination.Locks;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Elections;
 

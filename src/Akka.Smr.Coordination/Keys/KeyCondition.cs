@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Coordination.Model;
 using Google.Protobuf;
 using Result = Akka.Smr.Coordination.Protos.Compare.Types.CompareResult;
 using Target = Akka.Smr.Coordination.Protos.Compare.Types.CompareTarget;

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Sessions;
 using Google.Protobuf;

@@ -3,9 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.Coordination.Caching;
 using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Sessions;
-using Akka.Smr.Coordination.Watching;
+using Akka.Smr.Coordination.Watches;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Keys;
@@ -175,7 +176,7 @@ public sealed class KeyStore
         await foreach (var page in _changes.Read(watch, await after.ConfigureAwait(false), cancellationToken).ConfigureAwait(false))
         {
             // A revision is delivered whole or not at all.
-            var incomplete = watch.WithPrevious ? page.Events.FirstOrDefault(Watching.Watch.LacksPrevious)?.Kv : null;
+            var incomplete = watch.WithPrevious ? page.Events.FirstOrDefault(Watches.Watch.LacksPrevious)?.Kv : null;
             foreach (var happened in page.Events)
             {
                 if (happened.Kv.ModRevision == incomplete?.ModRevision)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Leases;

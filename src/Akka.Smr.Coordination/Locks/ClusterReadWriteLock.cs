@@ -1,4 +1,4 @@
-using Akka.Smr.Coordination.Lines;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Locks;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Coordination.Keys;
-using Akka.Smr.Coordination.Lines;
+using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Locks;
 

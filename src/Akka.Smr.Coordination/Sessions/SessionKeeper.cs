@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;

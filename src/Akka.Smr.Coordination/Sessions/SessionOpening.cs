@@ -1,4 +1,5 @@
 using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.StateMachines;
 

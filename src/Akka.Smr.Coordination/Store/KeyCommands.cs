@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
 

@@ -1,3 +1,5 @@
+using Akka.Smr.Coordination.Model;
+
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>All that the store knows. It never changes: a command makes the next one of it.</summary>

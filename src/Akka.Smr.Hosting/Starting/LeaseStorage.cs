@@ -12,7 +12,7 @@ internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtensi
         var config = system.Settings.Config;
         var dataFolder = config.GetString($"akka.persistence.smr.{SmrLeaseExtensions.Group}.journal.folder");
         var settings = GroupSettings.Create(SmrLeaseExtensions.Group, config);
-        if (!settings.AllowVolatileJournal && Coordination.Membership.IsMember(system, settings))
+        if (!settings.AllowVolatileJournal && Coordination.Model.Membership.IsMember(system, settings))
             Storage.CheckFolder(system, "The lease", dataFolder);
         SharedStorage.Place(system, settings, dataFolder);
         return this;

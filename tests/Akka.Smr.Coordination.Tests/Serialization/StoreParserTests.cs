@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Services;
-using Akka.Smr.Coordination.Store;
 using CsCheck;
 using Xunit;
 using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Google.Protobuf;

@@ -1,5 +1,5 @@
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Coordination.Store;
 using Google.Protobuf;
 using static Akka.Smr.Coordination.Protos.Compare.Types;
 using static Akka.Smr.Coordination.Protos.RangeRequest.Types;

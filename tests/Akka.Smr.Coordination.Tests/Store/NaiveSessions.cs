@@ -1,5 +1,5 @@
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Coordination.Store;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 

@@ -1,6 +1,0 @@
-namespace Akka.Smr.Coordination.Caching;
-
-/// <summary>What is configured for caches.</summary>
-/// <param name="TimeToLive">Of the session in whose name a node has keys in memory.</param>
-/// <param name="KeepFor">So long they stay there without being read.</param>
-internal sealed record CacheLimits(TimeSpan TimeToLive, TimeSpan KeepFor);

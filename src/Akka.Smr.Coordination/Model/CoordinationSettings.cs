@@ -1,0 +1,98 @@
+using System.Globalization;
+using Akka.Configuration;
+using Akka.Smr.Coordination.Serialization;
+using Akka.Smr.Coordination.Sessions;
+using Akka.Smr.Model.Settings;
+
+namespace Akka.Smr.Coordination.Model;
+
+/// <summary>The settings of <c>akka.smr.coordination</c> on one node.</summary>
+internal sealed record CoordinationSettings
+{
+    private const string Path = "akka.smr.coordination";
+
+    /// <summary>The embedded reference configuration, and what binds the store's messages to their serializer.</summary>
+    public static Config Reference { get; } =
+        ConfigurationFactory.FromResource<CoordinationSettings>("Akka.Smr.Coordination.reference.conf").WithFallback(StoreSerializer.Bindings);
+
+    public required string Group { get; init; }
+
+    public required ReplicaChoice Replica { get; init; }
+
+    public required SessionLimits Session { get; init; }
+
+    public required string Zone { get; init; }
+
+    public required int MaxTransactionReplyBytes { get; init; }
+
+    public required long WatchBufferBytes { get; init; }
+
+    public required CacheLimits Cache { get; init; }
+
+    /// <summary>The limit that this member sets for the group; null keeps the group's.</summary>
+    public long? MaxHistoryRevisions { get; init; }
+
+    /// <inheritdoc cref="MaxHistoryRevisions"/>
+    public long? MaxHistoryBytes { get; init; }
+
+    /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
+    public static CoordinationSettings Create(Config config)
+    {
+        var whole = ByteOrderMark.Over(config, Reference);
+        KnownKeys.Check(whole, Reference, Path);
+        var section = new SettingsReader(whole.GetConfig(Path), Path);
+        var session = section.Section("session");
+        var settings = new CoordinationSettings
+        {
+            Group = section.Text("group"),
+            Replica = ReadReplica(section.Text("replica")),
+            Zone = section.Text("zone"),
+            MaxTransactionReplyBytes = section.Bytes("max-transaction-reply-bytes"),
+            Session = new SessionLimits(session.Time("time-to-live"), session.Time("lock-delay"), ReadPart(session.Text("margin"))),
+            Cache = new CacheLimits(section.Time("cache.time-to-live"), section.Time("cache.keep-for")),
+            WatchBufferBytes = section.LongBytes("watch-buffer-bytes"),
+            MaxHistoryRevisions = UnlessKept("history.max-revisions", section.LongCount),
+            MaxHistoryBytes = UnlessKept("history.max-bytes", section.LongBytes),
+        };
+        settings.Check();
+        return settings;
+
+        long? UnlessKept(string key, Func<string, long> read) =>
+            section.Text(key).Equals("keep", StringComparison.OrdinalIgnoreCase) ? null : read(key);
+    }
+
+    /// <summary>Logs the warnings about this section.</summary>
+    public static void LogWarnings(Actor.ActorSystem system) => SettingsWarnings.Log(system, Path, Reference.GetValue(Path));
+
+    private static ReplicaChoice ReadReplica(string text) => ValueText.Switch(text) switch
+    {
+        true => ReplicaChoice.On,
+        false => ReplicaChoice.Off,
+        _ when ValueText.Trim(text).Equals("auto", StringComparison.OrdinalIgnoreCase) => ReplicaChoice.Auto,
+        _ => throw new ConfigurationException($"{Path}.replica = \"{text}\": it must be auto, on or off."),
+    };
+
+    // What is no number is out of bounds, too.
+    private static double ReadPart(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var part) ? part : double.NaN;
+
+    private void Check()
+    {
+        GroupRules.CheckName(Group);
+        var complaints = new Complaints($"{Path}.session");
+        complaints.Between("time-to-live", Session.TimeToLive, SessionOptions.ShortestTimeToLive, SessionOptions.LongestTimeToLive);
+        complaints.Between("lock-delay", Session.LockDelay, TimeSpan.Zero, SessionOptions.LongestLockDelay);
+        complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a part between 0.01 and 0.5");
+        complaints.Throw();
+        complaints = new Complaints(Path);
+        complaints.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);
+        complaints.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+        complaints.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
+        complaints.Between("watch-buffer-bytes", WatchBufferBytes, 64 << 10, 1 << 30);
+        if (MaxHistoryRevisions is { } revisions)
+            complaints.Between("history.max-revisions", revisions, 100, 100_000_000);
+        if (MaxHistoryBytes is { } bytes)
+            complaints.Between("history.max-bytes", bytes, 1 << 20, 64L << 30);
+        complaints.Throw();
+    }
+}
