@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Hosting.Defaults;
-using Akka.Smr.Hosting.Starting;
+using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Aggregates.Hosting;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Aggregates.Hosting.Routes;
+using Akka.Smr.Aggregates.Hosting.Endpoints;
 using Akka.Smr.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;

@@ -1,4 +1,4 @@
-using Akka.Smr.Analyzers.Marks;
+using Akka.Smr.Analyzers.Detectors;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Composition;
-using Akka.Smr.Analyzers.Marks;
+using Akka.Smr.Analyzers.Detectors;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeActions;
 using Microsoft.CodeAnalysis.CodeFixes;

@@ -1,4 +1,4 @@
-using Akka.Smr.Analyzers.Reach;
+using Akka.Smr.Analyzers.CallGraph;
 using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers;

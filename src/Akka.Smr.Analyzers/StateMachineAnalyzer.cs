@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Analyzers.Reach;
+using Akka.Smr.Analyzers.CallGraph;
 using Akka.Smr.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;

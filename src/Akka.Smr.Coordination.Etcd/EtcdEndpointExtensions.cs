@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Coordination.Etcd.Access;
-using Akka.Smr.Coordination.Etcd.Listening;
+using Akka.Smr.Coordination.Etcd.Auth;
+using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Coordination.Etcd.Services;
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Builder;

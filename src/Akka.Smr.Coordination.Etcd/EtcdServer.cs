@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Coordination.Etcd.Listening;
 using Akka.Smr.Coordination.Etcd.Members;
+using Akka.Smr.Coordination.Etcd.Server;
 
 namespace Akka.Smr.Coordination.Etcd;
 

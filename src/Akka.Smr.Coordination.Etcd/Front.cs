@@ -1,8 +1,8 @@
 using Akka.Event;
-using Akka.Smr.Coordination.Etcd.Access;
+using Akka.Smr.Coordination.Etcd.Auth;
 using Akka.Smr.Coordination.Etcd.Members;
+using Akka.Smr.Coordination.Etcd.Services;
 using Akka.Smr.Coordination.Etcd.Settings;
-using Akka.Smr.Coordination.Etcd.Stores;
 using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Etcd;

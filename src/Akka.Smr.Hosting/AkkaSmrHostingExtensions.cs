@@ -4,7 +4,7 @@ using Akka.DependencyInjection;
 using Akka.Hosting;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Health;
-using Akka.Smr.Hosting.Starting;
+using Akka.Smr.Hosting.Startup;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.StateMachines;
 

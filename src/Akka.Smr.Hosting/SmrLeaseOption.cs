@@ -4,7 +4,7 @@ using Akka.Hosting.Coordination;
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Hosting.Defaults;
-using Akka.Smr.Hosting.Starting;
+using Akka.Smr.Hosting.Startup;
 
 namespace Akka.Smr.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Smr.StateMachines;
-using Akka.Smr.TestKit.Systems;
+using Akka.Smr.TestKit.InProcess;
 
 namespace Akka.Smr.TestKit;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit;
 

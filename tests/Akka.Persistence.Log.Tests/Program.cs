@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Akka.Persistence.Log.Disks;
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Processes;

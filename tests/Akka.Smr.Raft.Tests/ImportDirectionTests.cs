@@ -9,9 +9,9 @@ public class ImportDirectionTests
 
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
-        ["Roles"] = ["Election", "Leading", "Snapshots", "Storage", "Membership", "Messages", "Log", ""],
+        ["Roles"] = ["Election", "Leadership", "Snapshots", "Storage", "Membership", "Messages", "Log", ""],
         ["Election"] = ["Membership", "Messages", "Storage", "Log", ""],
-        ["Leading"] = ["Snapshots", "Storage", "Membership", "Messages", "Log", ""],
+        ["Leadership"] = ["Snapshots", "Storage", "Membership", "Messages", "Log", ""],
         ["Snapshots"] = ["Storage", "Membership", "Log", ""],
         ["Storage"] = ["Snapshots", "Membership", "Log"],
         ["Messages"] = ["Snapshots", "Membership", "Log"],

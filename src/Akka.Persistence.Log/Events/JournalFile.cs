@@ -1,4 +1,4 @@
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Events;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Snapshots;

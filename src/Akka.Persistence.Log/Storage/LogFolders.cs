@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Persistence.Log.Storage;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Analyzers.Reach;
+using Akka.Smr.Analyzers.CallGraph;
 using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Rules;

@@ -1,5 +1,5 @@
-using Akka.Smr.Coordination.Etcd.Lines;
 using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Etcd.WaitQueues;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.WaitQueues;

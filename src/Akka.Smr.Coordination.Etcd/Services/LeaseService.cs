@@ -1,5 +1,4 @@
 using Akka.Smr.Coordination.Etcd.Errors;
-using Akka.Smr.Coordination.Etcd.Leases;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Protos;
 using Grpc.Core;

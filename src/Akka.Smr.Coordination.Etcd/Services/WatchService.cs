@@ -1,4 +1,4 @@
-using Akka.Smr.Coordination.Etcd.Access;
+using Akka.Smr.Coordination.Etcd.Auth;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Watches;
 using Grpc.Core;

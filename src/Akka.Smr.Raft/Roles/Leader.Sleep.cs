@@ -1,4 +1,4 @@
-using Akka.Smr.Raft.Leading;
+using Akka.Smr.Raft.Leadership;
 
 namespace Akka.Smr.Raft.Roles;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Raft.Election;
-using Akka.Smr.Raft.Leading;
+using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;

@@ -1,5 +1,5 @@
 using Akka.Smr.TestKit.Linearizability;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.TestKit.Linearizability;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.Linearizability;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 using Position = Akka.Smr.StateMachines.Position;
 
 namespace Akka.Smr.TestKit.Clusters;

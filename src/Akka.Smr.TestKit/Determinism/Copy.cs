@@ -1,6 +1,6 @@
 using System.Globalization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 

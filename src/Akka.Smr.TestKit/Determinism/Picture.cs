@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.TestKit.Machines;
+using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 

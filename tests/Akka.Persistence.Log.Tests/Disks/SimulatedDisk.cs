@@ -1,4 +1,4 @@
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 
 namespace Akka.Persistence.Log.Tests.Disks;
 

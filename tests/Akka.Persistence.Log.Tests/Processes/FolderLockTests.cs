@@ -1,5 +1,5 @@
-using Akka.Persistence.Log.Disks;
 using Akka.Persistence.Log.Events;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Contracts;
 using Akka.Smr.Raft.Tests;

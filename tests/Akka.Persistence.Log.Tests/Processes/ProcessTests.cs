@@ -1,5 +1,5 @@
 using System.Globalization;
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Workloads;
 using Xunit;

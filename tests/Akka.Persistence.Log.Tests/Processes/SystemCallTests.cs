@@ -1,4 +1,4 @@
-using Akka.Persistence.Log.Disks;
+using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Storage;
 using Akka.Smr.Raft.Tests;
 using Xunit;

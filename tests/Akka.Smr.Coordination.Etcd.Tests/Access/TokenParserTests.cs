@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Configuration;
-using Akka.Smr.Coordination.Etcd.Access;
+using Akka.Smr.Coordination.Etcd.Auth;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;

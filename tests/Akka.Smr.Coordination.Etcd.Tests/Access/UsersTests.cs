@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Akka.Smr.Coordination.Etcd.Access;
+using Akka.Smr.Coordination.Etcd.Auth;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Grpc.Core;
 using Xunit;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
-using Akka.Smr.TestKit.Systems;
+using Akka.Smr.TestKit.InProcess;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Support;

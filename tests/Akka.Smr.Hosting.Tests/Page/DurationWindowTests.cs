@@ -1,4 +1,4 @@
-using Akka.Smr.Hosting.Page.Watching;
+using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Page;

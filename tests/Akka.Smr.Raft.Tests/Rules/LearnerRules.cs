@@ -1,4 +1,4 @@
-using Akka.Smr.Raft.Leading;
+using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Tests.Support;

@@ -1,4 +1,4 @@
-using Akka.Smr.Raft.Leading;
+using Akka.Smr.Raft.Leadership;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Tests.Support;

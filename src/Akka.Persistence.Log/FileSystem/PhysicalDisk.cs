@@ -1,0 +1,86 @@
+using Akka.Shared;
+
+namespace Akka.Persistence.Log.FileSystem;
+
+/// <summary>The file system of this machine.</summary>
+internal sealed class PhysicalDisk : IDisk
+{
+    // The bytes that SQLite locks: https://sqlite.org/fileformat2.html#the_lock_byte_page.
+    private const long SqliteLockOffset = 1 << 30;
+    private const long SqliteLockLength = 512;
+
+    private PhysicalDisk()
+    {
+    }
+
+    public static PhysicalDisk Instance { get; } = new();
+
+    public void CreateFolder(string path)
+    {
+        if (Directory.Exists(path))
+            return;
+        var parent = Path.GetDirectoryName(path);
+        if (parent is not null)
+            CreateFolder(parent);
+        Directory.CreateDirectory(path);
+        try
+        {
+            if (parent is not null)
+                FlushFolder(parent);
+        }
+        catch (IOException)
+        {
+            // Otherwise the next call would find the folder and assume that it is durable.
+            DeleteFolder(path);
+            throw;
+        }
+    }
+
+    public IDisposable? LockFolder(string path) => FolderLock.TryAcquire(path);
+
+    public IDisposable? LockDatabase(string path)
+    {
+        var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        try
+        {
+            // .NET has no range locks on macOS, and Windows refuses to replace a file that SQLite has open.
+            if (OperatingSystem.IsLinux())
+                file.Lock(SqliteLockOffset, SqliteLockLength);
+            return file;
+        }
+        catch (IOException failure)
+        {
+            file.Dispose();
+            if (failure.HResult == FolderLock.WouldBlock)
+                return null;
+            throw;
+        }
+    }
+
+    public IReadOnlyList<string> Files(string folder) =>
+        Directory.Exists(folder) ? [.. Directory.EnumerateFiles(folder).Select(static path => Path.GetFileName(path))] : [];
+
+    public bool IsEmpty(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
+
+    public byte[]? Read(string path) => File.Exists(path) ? File.ReadAllBytes(path) : null;
+
+    public void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
+    {
+        using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);
+        RandomAccess.Write(file, head, 0);
+        RandomAccess.Write(file, body, head.Length);
+        DurableFiles.Flush(file, path);
+    }
+
+    public void Move(string from, string to) => DurableFiles.Replace(from, to);
+
+    public void Delete(string path) => File.Delete(path);
+
+    public void DeleteFolder(string path)
+    {
+        if (!Directory.EnumerateFileSystemEntries(path).Any())
+            Directory.Delete(path);
+    }
+
+    public void FlushFolder(string path) => DurableFiles.FlushFolder(path);
+}

@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Hosting.Dashboard;
+
+namespace Akka.Smr.Aggregates.Hosting.Endpoints;
+
+/// <summary>How requests and answers look in JSON.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
+[JsonSerializable(typeof(RegionOrder))]
+[JsonSerializable(typeof(PlanView))]
+[JsonSerializable(typeof(RegionLoad))]
+internal sealed partial class RegionJson : JsonSerializerContext;
+
+/// <summary>The body of any change; each reads the fields that it needs.</summary>
+internal sealed record RegionOrder(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
+
+/// <summary>A plan for people: slices and members are counted, so that what is uneven shows.</summary>
+internal sealed record PlanView(long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)
+{
+    public static PlanView Of(RegionPlan plan) => new(
+        plan.Version,
+        plan.IsHeld,
+        plan.IsMoving,
+        [.. plan.Nodes.Select(node => new PlannedNode(node.Name, node.Address, node.Zone, node.IsLeaving, plan.Groups.Count(group => group.Needs(node.Name))))],
+        [.. plan.Groups.Select(group => new PlannedGroup(group.Number, plan.SlicesOf(group.Number).Count, group.Members, group.Joining, group.Leaving))],
+        [.. plan.Handovers.Select(static handover => new PlannedHandover(handover.From, handover.To, handover.Slices.Count))]);
+}
+
+internal sealed record PlannedNode(string Name, string Address, string Zone, bool Dismissed, int Groups);
+
+internal sealed record PlannedGroup(int Number, int Slices, IReadOnlyList<string> Members, string? Joining, string? Leaving);
+
+internal sealed record PlannedHandover(int From, int To, int Slices);

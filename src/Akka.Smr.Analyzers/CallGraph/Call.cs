@@ -1,0 +1,42 @@
+using Akka.Smr.Analyzers.Detectors;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.CallGraph;
+
+/// <summary>A place where a function runs another one of the project, or hands it on to be run.</summary>
+/// <param name="target">What is run.</param>
+/// <param name="at">Where.</param>
+internal sealed class Call(ISymbol target, IOperation at)
+{
+    public ISymbol Target => target;
+
+    public IOperation At => at;
+
+    /// <summary>What an operation runs, its children not included.</summary>
+    public static IEnumerable<Call> In(IOperation operation)
+    {
+        foreach (var target in TargetsOf(operation))
+        {
+            if (target is not null && (target.IsInSource() || (target.IsImplicitlyDeclared && target.ContainingType.IsInSource())))
+                yield return new Call(target, operation);
+        }
+    }
+
+    private static IEnumerable<ISymbol?> TargetsOf(IOperation operation) => operation switch
+    {
+        IAnonymousFunctionOperation lambda => [lambda.Symbol],
+        IInvocationOperation call => [call.TargetMethod],
+        IObjectCreationOperation creation => [creation.Constructor],
+        IMethodReferenceOperation reference => [reference.Method],
+        IPropertyReferenceOperation { Property.IsStatic: true } reference => [reference.Property, reference.Property.GetMethod],
+        IPropertyReferenceOperation { Parent: ISimpleAssignmentOperation assignment } reference when assignment.Target == operation => [reference.Property.SetMethod],
+        IPropertyReferenceOperation { Parent: IAssignmentOperation or IIncrementOrDecrementOperation } reference => [reference.Property.GetMethod, reference.Property.SetMethod],
+        IPropertyReferenceOperation reference => [reference.Property.GetMethod],
+        IFieldReferenceOperation { Field: { IsStatic: true, IsConst: false } field } => [field],
+        IBinaryOperation { OperatorMethod: { } method } => [method],
+        IUnaryOperation { OperatorMethod: { } method } => [method],
+        IConversionOperation { OperatorMethod: { } method } => [method],
+        _ => [],
+    };
+}

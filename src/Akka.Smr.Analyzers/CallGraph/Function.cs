@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using Akka.Smr.Analyzers.Detectors;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.CallGraph;
+
+/// <summary>A method, a lambda or an initializer: what it would do wrong in a state machine, and what it runs.</summary>
+internal sealed class Function
+{
+    private Function(ISymbol symbol, IEnumerable<IOperation> bodies, Code code)
+    {
+        Symbol = symbol;
+        var marks = ImmutableArray.CreateBuilder<Mark>();
+        var calls = ImmutableArray.CreateBuilder<Call>();
+        var rest = new Stack<IOperation>(bodies);
+        while (rest.Count > 0)
+        {
+            code.Cancellation.ThrowIfCancellationRequested();
+            var operation = rest.Pop();
+            Judges.Judge(operation, code, marks);
+            calls.AddRange(Call.In(operation));
+
+            // Functions inside are functions of their own.
+            if (operation is IAnonymousFunctionOperation)
+                continue;
+            foreach (var child in operation.ChildOperations)
+            {
+                if (child is not ILocalFunctionOperation)
+                    rest.Push(child);
+            }
+        }
+
+        Marks = marks.ToImmutable();
+        Calls = calls.ToImmutable();
+    }
+
+    public ISymbol Symbol { get; }
+
+    public ImmutableArray<Mark> Marks { get; }
+
+    public ImmutableArray<Call> Calls { get; }
+
+    /// <summary>A function that has a name.</summary>
+    public static Function Of(ISymbol symbol, Code code) =>
+        new(symbol, code.BodiesOf(symbol).SelectMany(body => body is ILocalFunctionOperation local ? local.ChildOperations.AsEnumerable() : [body]), code);
+
+    /// <summary>A lambda.</summary>
+    public static Function Of(IAnonymousFunctionOperation lambda, Code code) => new(lambda.Symbol, [lambda.Body], code);
+}

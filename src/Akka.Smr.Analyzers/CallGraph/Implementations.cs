@@ -1,0 +1,80 @@
+using Akka.Smr.Analyzers.Detectors;
+using Microsoft.CodeAnalysis;
+
+namespace Akka.Smr.Analyzers.CallGraph;
+
+/// <summary>Finds the types of a project, and what a call through an interface or an abstract class arrives at.</summary>
+internal sealed class Implementations(Code code)
+{
+    private readonly Dictionary<ISymbol, ISymbol?> _known = new(SymbolEqualityComparer.Default);
+    private List<INamedTypeSymbol>? _types;
+    private ILookup<ISymbol, INamedTypeSymbol>? _heirs;
+
+    /// <summary>All classes, records and structs of the project.</summary>
+    public IReadOnlyList<INamedTypeSymbol> Types => _types ??= [.. TypesIn(code.Compilation.Assembly.GlobalNamespace)];
+
+    /// <summary>The same by each interface and base class of the project, so that a call need not ask all of them.</summary>
+    private ILookup<ISymbol, INamedTypeSymbol> Heirs => _heirs ??= Types
+        .SelectMany(type => AncestorsOf(type).Select(ancestor => (Ancestor: ancestor, Type: type)))
+        .ToLookup(pair => pair.Ancestor, pair => pair.Type, SymbolEqualityComparer.Default);
+
+    /// <summary>The method that runs: the only implementation of an abstract one, the method itself if it has a body, or null.</summary>
+    public ISymbol? Of(IMethodSymbol method)
+    {
+        method = method.OriginalDefinition;
+        if (!method.IsAbstract || method.DeclaringSyntaxReferences.IsEmpty)
+            return method;
+        if (!_known.TryGetValue(method, out var found))
+            _known.Add(method, found = Find(method));
+        return found;
+    }
+
+    private static IEnumerable<ISymbol> AncestorsOf(INamedTypeSymbol type)
+    {
+        var ancestors = type.AllInterfaces.ToList();
+        for (var home = type.BaseType; home is not null; home = home.BaseType)
+            ancestors.Add(home);
+        return ancestors.Where(ancestor => ancestor.IsInSource()).Select(ancestor => ancestor.OriginalDefinition);
+    }
+
+    private static IMethodSymbol? In(INamedTypeSymbol type, IMethodSymbol method)
+    {
+        if (method.ContainingType.TypeKind != TypeKind.Interface)
+            return type.GetMembers(method.Name).OfType<IMethodSymbol>().FirstOrDefault(own => SymbolEqualityComparer.Default.Equals(own.OverriddenMethod?.OriginalDefinition, method));
+
+        // Of a generic interface the type implements a constructed one.
+        var declared = type.AllInterfaces.FirstOrDefault(one => SymbolEqualityComparer.Default.Equals(one.OriginalDefinition, method.ContainingType))
+            ?.GetMembers(method.Name).FirstOrDefault(member => SymbolEqualityComparer.Default.Equals(member.OriginalDefinition, method));
+        return declared is null ? null : type.FindImplementationForInterfaceMember(declared) as IMethodSymbol;
+    }
+
+    private IMethodSymbol? Find(IMethodSymbol method)
+    {
+        IMethodSymbol? only = null;
+        foreach (var type in Heirs[method.ContainingType])
+        {
+            if (In(type, method) is not { IsAbstract: false } found || SymbolEqualityComparer.Default.Equals(found, only))
+                continue;
+            if (only is not null)
+                return null;
+            only = found;
+        }
+
+        return only?.OriginalDefinition;
+    }
+
+    private IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol home)
+    {
+        foreach (var member in home.GetMembers())
+        {
+            code.Cancellation.ThrowIfCancellationRequested();
+            if (member is INamedTypeSymbol { TypeKind: TypeKind.Class or TypeKind.Struct } type)
+                yield return type;
+            if (member is INamespaceOrTypeSymbol inner)
+            {
+                foreach (var nested in TypesIn(inner))
+                    yield return nested;
+            }
+        }
+    }
+}

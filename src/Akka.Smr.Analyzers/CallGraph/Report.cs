@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Akka.Smr.Analyzers.Detectors;
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.CallGraph;
+
+/// <summary>Decides which marks matter where they were found, and puts them into words, once for each place.</summary>
+internal sealed class Report(AggregateStates states)
+{
+    public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
+    private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
+    private const string NoComparer = "an aggregate's state loses its comparers, so keep a list that the handler sorts with StringComparer.Ordinal";
+    private const int MostCharacters = 40;
+
+    private readonly HashSet<(SyntaxNode, Rule)> _places = [];
+    private readonly List<Diagnostic> _diagnostics = [];
+
+    /// <summary>Whether replicas run it: it is a state machine, or one of the aggregates that a state machine holds.</summary>
+    public static bool IsReplicated(INamedTypeSymbol? type) => type.IsOrDerivesFrom(Machine) || type.IsOrDerivesFrom(Aggregate);
+
+    public ILookup<SyntaxTree, Diagnostic> ByFile() => _diagnostics.ToLookup(diagnostic => diagnostic.Location.SourceTree!);
+
+    public void Add(Mark mark, Step step)
+    {
+        if (!Matters(mark, step) || !_places.Add((mark.Value.Syntax, mark.Rule)))
+            return;
+        var losesComparer = mark.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine) && states.Hold(mark.Value);
+        var advice = losesComparer ? NoComparer : mark.Rule.AdviceFor(step.Role);
+        var properties = mark.Fix is { } fix && !losesComparer && CanHave(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
+        _diagnostics.Add(Diagnostic.Create(mark.Rule.Descriptor, PlaceOf(mark.Value), properties, NameOf(mark.Value), advice, step.Way));
+    }
+
+    private static bool Matters(Mark mark, Step step)
+    {
+        if (!mark.Rule.MattersIn(step.Role) || (mark.Only & step.Role) == 0 || (mark.IsOfReply && !step.IsHandler) || (mark.IsOfBytes && step.ReturnsState))
+            return false;
+        if (mark.IsDeed)
+            return true;
+        var ends = ValueFlow.Of(mark.Value);
+        return step.Role == Roles.Construction ? (ends & (Ends.Stored | Ends.Returned)) != 0 : ends != Ends.Told;
+    }
+
+    /// <summary><c>Apply</c> belongs to the state machine and speaks in its handlers alone; in a query it has no chance to give.</summary>
+    private static bool CanHave(Fix fix, Step step)
+    {
+        if (!fix.Text.StartsWith("Apply.", StringComparison.Ordinal))
+            return true;
+        if (step.Role != Roles.Command && (step.Role != Roles.Query || fix.Text is "Apply.Random" or "Apply.NewGuid()"))
+            return false;
+        var home = step.Symbol;
+        for (; home is not null and not INamedTypeSymbol; home = home.ContainingSymbol)
+        {
+            if (home.IsStatic)
+                return false;
+        }
+
+        return IsReplicated(home as INamedTypeSymbol);
+    }
+
+    /// <summary>Of a call the method's name, with its type if that is how it is called; of anything else all of it.</summary>
+    private static Location PlaceOf(IOperation operation) => operation.Syntax switch
+    {
+        AwaitExpressionSyntax wait => wait.AwaitKeyword.GetLocation(),
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member } when (operation as IInvocationOperation)?.TargetMethod is not { IsStatic: true, IsExtensionMethod: false } =>
+            member.Name.GetLocation(),
+        InvocationExpressionSyntax { Expression: MemberBindingExpressionSyntax member } => member.Name.GetLocation(),
+        InvocationExpressionSyntax call => call.Expression.GetLocation(),
+        var other => other.GetLocation(),
+    };
+
+    private static string NameOf(IOperation operation)
+    {
+        var member = operation switch
+        {
+            IInvocationOperation call => call.TargetMethod,
+            IObjectCreationOperation creation => creation.Constructor,
+            IMemberReferenceOperation { Instance: null } reference => reference.Member,
+            _ => null,
+        };
+        if (operation is IAwaitOperation)
+            return "await";
+        var name = member?.Spell() ?? operation.Syntax.ToString().Split('\n')[0].Trim();
+        return name.Length <= MostCharacters || member is not null ? name : name.Substring(0, MostCharacters) + "...";
+    }
+}

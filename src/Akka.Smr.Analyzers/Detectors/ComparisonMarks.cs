@@ -1,0 +1,79 @@
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Marks where texts are compared or sorted, and nobody says how: .NET then does it by the culture of the node.</summary>
+internal static class ComparisonMarks
+{
+    private const string Comparison = "System.StringComparison";
+    private const string Ordinal = "System.StringComparer.Ordinal";
+
+    private static readonly string[] LinqSorts = ["OrderBy", "OrderByDescending", "ThenBy", "ThenByDescending", "Order", "OrderDescending", "Min", "Max", "MinBy", "MaxBy"];
+
+    private static readonly string[] SortedTypes =
+    [
+        "System.Collections.Generic.SortedDictionary`2", "System.Collections.Generic.SortedSet`1", "System.Collections.Generic.SortedList`2",
+        "System.Collections.Immutable.ImmutableSortedDictionary`2", "System.Collections.Immutable.ImmutableSortedSet`1",
+    ];
+
+    public static Mark? Of(IOperation operation) => operation switch
+    {
+        IInvocationOperation call => OfCall(call, call.TargetMethod),
+        IObjectCreationOperation { Constructor: { } constructor } creation when IsSortedByText(creation.Type) && !TakesComparer(constructor) => Add(creation, Ordinal),
+        ICollectionExpressionOperation list when IsSortedByText(list.Type) =>
+            new Mark(Catalogue.Comparison, list, list.Elements.IsEmpty ? new Fix(FixKind.Replace, $"new({Ordinal})") : null),
+        IFieldReferenceOperation { Field: { Name: "Empty", IsStatic: true } field } empty when IsSortedByText(field.ContainingType) && !IsGivenComparer(empty) =>
+            new Mark(Catalogue.Comparison, empty, new Fix(FixKind.Replace, $"{empty.Syntax}.{(field.ContainingType.Arity == 1 ? "WithComparer" : "WithComparers")}({Ordinal})")),
+        _ => null,
+    };
+
+    private static Mark? OfCall(IInvocationOperation call, IMethodSymbol method)
+    {
+        var home = method.ContainingType;
+        if (home.SpecialType == SpecialType.System_String)
+            return OfText(call, method);
+        if (TakesComparer(method))
+            return null;
+        var isSort = home.Is("System.Linq.Enumerable") && LinqSorts.Contains(method.Name) && HoldsText(method.TypeArguments.LastOrDefault());
+
+        // These alone have no form that takes both a selector and a comparer.
+        if (isSort && method.Name is ("Min" or "Max") && method.TypeArguments.Length > 1)
+            return new Mark(Catalogue.Comparison, call);
+        isSort |= method.Name == "Sort" && (home.Is("System.Collections.Generic.List`1") || home.SpecialType == SpecialType.System_Array)
+            && method.Parameters.All(parameter => parameter.Type.TypeKind != TypeKind.Delegate)
+            && HoldsText(method.TypeArguments.FirstOrDefault() ?? home.TypeArguments.FirstOrDefault());
+        isSort |= home.IsIn("System.Collections.Immutable") && home.IsStatic && IsSortedByText(method.ReturnType);
+        return isSort ? Add(call, Ordinal) : null;
+    }
+
+    private static Mark? OfText(IInvocationOperation call, IMethodSymbol method)
+    {
+        var isFirstText = method.Parameters.FirstOrDefault()?.Type.SpecialType == SpecialType.System_String;
+        if (!isFirstText || method.Takes(Comparison) || method.Takes("System.Globalization.CultureInfo"))
+            return null;
+        return method.Name switch
+        {
+            "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf" => Add(call, Comparison + ".Ordinal"),
+            "Compare" => method.Parameters.Length == 2 ? Add(call, Comparison + ".Ordinal") : new Mark(Catalogue.Comparison, call),
+            "CompareTo" => new Mark(Catalogue.Comparison, call, new Fix(FixKind.Replace, $"string.CompareOrdinal({call.Instance?.Syntax}, {call.Arguments[0].Syntax})")),
+            _ => null,
+        };
+    }
+
+    private static Mark Add(IOperation call, string argument) => new(Catalogue.Comparison, call, new Fix(FixKind.Argument, argument));
+
+    private static bool TakesComparer(IMethodSymbol method) =>
+        method.Parameters.Any(parameter => parameter.Type.Is("System.Collections.Generic.IComparer`1") || parameter.Type.Is("System.Collections.IComparer"));
+
+    private static bool IsGivenComparer(IOperation empty) =>
+        empty.Parent is IInvocationOperation { TargetMethod.Name: "WithComparer" or "WithComparers" };
+
+    private static bool IsSortedByText(ITypeSymbol? type) =>
+        type is INamedTypeSymbol { TypeArguments: { Length: > 0 } keys } && HoldsText(keys[0]) && SortedTypes.Any(type.Is);
+
+    /// <summary>Whether it is a text, or a tuple with one in it.</summary>
+    private static bool HoldsText(ITypeSymbol? type) =>
+        type?.SpecialType == SpecialType.System_String || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TypeArguments.Any(HoldsText));
+}

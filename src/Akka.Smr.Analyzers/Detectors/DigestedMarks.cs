@@ -1,0 +1,60 @@
+using Akka.Smr.Analyzers.CallGraph;
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>
+/// Marks collections without an order of their own that go into the digest, by themselves or inside of something. Nobody enumerates them but the
+/// serializer, so this begins at the call and looks into what it is given.
+/// </summary>
+internal static class DigestedMarks
+{
+    public static IEnumerable<Mark> Of(IOperation operation, Code code) => operation is IInvocationOperation call && Digested.By(call.TargetMethod)
+        ? call.Arguments.SelectMany(argument => In(argument.Value, code)).Select(found => new Mark(Catalogue.Order, found) { IsDeed = true, Only = Roles.Command })
+        : [];
+
+    private static IEnumerable<IOperation> In(IOperation value, Code code) =>
+        PartsOf(value, code) is { } parts ? parts.SelectMany(part => In(part, code)) : HasNoOrder(value, code) ? [value] : [];
+
+    /// <summary>What a value is put together of here; null if only its type says what is in it.</summary>
+    private static IEnumerable<IOperation>? PartsOf(IOperation value, Code code) => value switch
+    {
+        IDefaultValueOperation or IThrowOperation or ICollectionExpressionOperation { Elements.IsEmpty: true } or IMemberReferenceOperation { Instance: null, Member.Name: "Empty" } => [],
+        IConversionOperation { OperatorMethod: null } conversion => [conversion.Operand],
+        IConditionalOperation { WhenFalse: { } otherwise } choice => [choice.WhenTrue, otherwise],
+        ISwitchExpressionOperation @switch => @switch.Arms.Select(arm => arm.Value),
+        ISimpleAssignmentOperation assignment => [assignment.Value],
+        ICoalesceOperation or ITupleOperation or IAnonymousObjectCreationOperation or IObjectOrCollectionInitializerOperation or IArrayCreationOperation
+            or IArrayInitializerOperation => value.ChildOperations,
+        ICollectionExpressionOperation list when Unordered.IsList(list.Type) => list.Elements,
+        IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } => ReturnedBy(lambda),
+        IDelegateCreationOperation { Target: IMethodReferenceOperation named } when Digested.IsReply(named) => code.BodiesOf(named.Method.OriginalDefinition).SelectMany(ReturnedBy),
+        IObjectCreationOperation { Type: { } type } creation when !type.IsIn("System.Collections") => KeptBy(creation, type),
+
+        // A copy has the order of what it is made of.
+        IObjectCreationOperation or IInvocationOperation when Unordered.Is(value.Type) && !OrderMarks.IsScattered(value.Type) =>
+            value.ChildOperations.OfType<IArgumentOperation>().Select(argument => argument.Value.WithoutConversions()).Where(from => Unordered.Is(from.Type)),
+        _ => null,
+    };
+
+    /// <summary>A constructor may as well take the state only to count something in it.</summary>
+    private static IEnumerable<IOperation> KeptBy(IObjectCreationOperation creation, ITypeSymbol type) => creation.Arguments
+        .Where(argument => argument.Parameter is { } parameter && Written.PartsOf(type).Contains(parameter.Type, SymbolEqualityComparer.Default))
+        .Select(argument => argument.Value)
+        .Concat(creation.Initializer?.Initializers ?? []);
+
+    private static IEnumerable<IOperation> ReturnedBy(IOperation function) => function.ChildOperations.SelectMany(step => step switch
+    {
+        IReturnOperation { ReturnedValue: { } value } => [value],
+        IAnonymousFunctionOperation or ILocalFunctionOperation => [],
+        _ => ReturnedBy(step),
+    });
+
+    private static bool HasNoOrder(IOperation value, Code code) => value.Type is { } type
+        && Written.TypesIn(type).Any(part => Unordered.Is(part) && (OrderMarks.IsScattered(part) || IsOfState(value, code)));
+
+    /// <summary>A <c>Dictionary</c> that the command has brought has one order on all replicas.</summary>
+    private static bool IsOfState(IOperation value, Code code) => OrderMarks.IsOfState(value, code) && !OrderMarks.IsOfMessage(value, code);
+}

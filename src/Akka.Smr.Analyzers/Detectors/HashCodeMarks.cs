@@ -1,0 +1,23 @@
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Marks calls of <c>GetHashCode</c>, but on types whose hash code is made of their bits alone.</summary>
+internal static class HashCodeMarks
+{
+    private static readonly string[] Plain = ["System.Guid", "System.TimeSpan", "System.DateTimeOffset", "System.DateOnly", "System.TimeOnly"];
+
+    public static Mark? Of(IOperation operation) =>
+        operation is IInvocationOperation { TargetMethod: { Name: "GetHashCode", Parameters.Length: 0, IsStatic: false }, Instance: { } instance } && !IsPlain(instance.Type)
+            ? new Mark(Catalogue.HashCode, operation)
+            : null;
+
+    private static bool IsPlain(ITypeSymbol? type) => type.WithoutNullable() switch
+    {
+        null or { TypeKind: TypeKind.Enum or TypeKind.Error } => true,
+        { SpecialType: >= SpecialType.System_Boolean and <= SpecialType.System_Double or SpecialType.System_DateTime } => true,
+        var other => Plain.Any(other.Is),
+    };
+}

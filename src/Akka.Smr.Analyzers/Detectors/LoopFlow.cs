@@ -1,0 +1,83 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Looks into a loop over a sequence without an order of its own, for what would come out otherwise in another order.</summary>
+internal static class LoopFlow
+{
+    private static readonly HashSet<string> Additions = new(StringComparer.Ordinal)
+    {
+        "Add", "AddFirst", "AddLast", "AddRange", "Append", "AppendFormat", "AppendLine", "Enqueue", "Insert", "Push",
+    };
+
+    /// <summary>Whether the order is seen after the loop.</summary>
+    /// <param name="loop">The loop.</param>
+    /// <param name="ofList">Says what becomes of a local list that the loop fills.</param>
+    public static Ends Of(IForEachLoopOperation loop, Func<ILocalSymbol, Ends> ofList)
+    {
+        var ends = Ends.None;
+        foreach (var step in loop.Body.DescendantsAndSelf())
+        {
+            ends |= step switch
+            {
+                IReturnOperation { Kind: OperationKind.YieldReturn } => Ends.Returned,
+                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsOf(loop, part)) && !IsLookUp(loop, step) => Ends.Used,
+                IInvocationOperation { Instance: { } list } call when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
+                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } told } when Digested.By(told) => Ends.Used,
+                ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } => OfTarget(loop, text, ofList),
+                IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,
+                IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,
+                _ => Ends.None,
+            };
+        }
+
+        return ends;
+    }
+
+    /// <summary>Whether two things are asked to be equal.</summary>
+    public static bool IsEquality(IOperation operation) =>
+        operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } or IInvocationOperation { TargetMethod.Name: "Equals" } or IIsPatternOperation { Pattern: IConstantPatternOperation };
+
+    /// <summary>An immutable list is not changed by an addition: what counts is where the new one goes.</summary>
+    private static Ends OfReceiver(IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, Ends> ofList)
+    {
+        // `text.Append(a).Append(b)` adds to `text`.
+        while (list is IInvocationOperation { Instance: { } earlier })
+            list = earlier;
+        if (!list.Type.IsIn("System.Collections.Immutable") || list.Type?.Name == "Builder")
+            return OfTarget(loop, list, ofList);
+        return call.Parent is ISimpleAssignmentOperation assignment ? OfTarget(loop, assignment.Target, ofList) : Ends.None;
+    }
+
+    private static Ends OfTarget(IForEachLoopOperation loop, IOperation target, Func<ILocalSymbol, Ends> ofList)
+    {
+        if (target.DescendantsAndSelf().Any(part => IsOf(loop, part)))
+            return Ends.None;
+        return target switch
+        {
+            ILocalReferenceOperation { Local: { } local } => local.Type.SpecialType == SpecialType.System_String
+                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(Ends.None, (ends, use) => ends | (ValueFlow.Of(use) == Ends.Told ? Ends.None : Ends.Used))
+                : ofList(local),
+            IMemberReferenceOperation => Ends.Used,
+            _ => Ends.None,
+        };
+    }
+
+    /// <summary>Whether it is a local that each round of the loop has for itself.</summary>
+    private static bool IsOf(IForEachLoopOperation loop, IOperation part) =>
+        part is ILocalReferenceOperation { Local: { } local }
+        && local.DeclaringSyntaxReferences.Any(place => place.SyntaxTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.Span));
+
+    /// <summary>Whether the loop is left with the one that equals something. As a rule there is one at most.</summary>
+    private static bool IsLookUp(IForEachLoopOperation loop, IOperation step)
+    {
+        for (var at = step.Parent; at is not null && at != loop; at = at.Parent)
+        {
+            if (at is IConditionalOperation choice && choice.Condition.DescendantsAndSelf().Any(IsEquality))
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,155 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Follows a sequence without an order of its own, to see whether its order comes to light.</summary>
+internal static class OrderFlow
+{
+    /// <summary>
+    /// <see cref="Ends.Used"/> if the order is seen in the state, in a text or in a choice; <see cref="Ends.Returned"/> if the method
+    /// gives a sequence in this order to its caller.
+    /// </summary>
+    public static Ends Of(IOperation sequence) => Of(sequence, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
+
+    private static Ends Of(IOperation sequence, HashSet<ISymbol> seen)
+    {
+        // The collection itself has not been enumerated yet, and may be handed on as what it is.
+        var isEnumerated = false;
+        for (var at = sequence; at.Parent is { } parent; at = parent)
+        {
+            isEnumerated |= !Unordered.Is(at.Type);
+            switch (parent)
+            {
+                case IConversionOperation or ICoalesceOperation or ITupleOperation or IConditionalAccessOperation:
+                case IConditionalOperation choice when at != choice.Condition:
+                case ISwitchExpressionArmOperation arm when at == arm.Value:
+                case ISwitchExpressionOperation @switch when at != @switch.Value:
+                    continue;
+
+                case IForEachLoopOperation loop when loop.Collection == at:
+                    return LoopFlow.Of(loop, list => OfLocal(list, loop, seen));
+
+                case ISpreadOperation { Parent: ICollectionExpressionOperation list }:
+                    if (!Unordered.IsList(list.Type))
+                        return Ends.None;
+                    isEnumerated = true;
+                    parent = list;
+                    continue;
+
+                case IArgumentOperation { Parent: { } call } argument:
+                    if (Through(argument, call, isEnumerated, seen) is { } end)
+                        return end;
+                    isEnumerated = true;
+                    parent = call;
+                    continue;
+
+                // A list's own methods: only those that hand out another sequence, or a text, go on.
+                case IInvocationOperation call when call.Instance == at:
+                    if (call.TargetMethod.Name == "ToString")
+                        return SeenUnlessTold(call);
+                    if (!Unordered.IsList(call.Type) || call.TargetMethod.Name is "Add" or "Remove" or "SetItem")
+                        return Ends.None;
+                    continue;
+
+                case IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator }:
+                    return isEnumerated ? OfLocal(declarator.Symbol, declarator, seen) : Ends.None;
+
+                case ISimpleAssignmentOperation assignment when at == assignment.Value && isEnumerated:
+                    return assignment.Target is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen) : Ends.Used;
+
+                case IReturnOperation when LinqCallAround(parent) is { } linq:
+                    isEnumerated = true;
+                    parent = linq;
+                    continue;
+
+                case IReturnOperation:
+                    return isEnumerated ? Ends.Returned : Ends.None;
+
+                default:
+                    return Ends.None;
+            }
+        }
+
+        return Ends.None;
+    }
+
+    /// <summary>What becomes of the order in a call that is given the sequence; null if the call's result has it still.</summary>
+    private static Ends? Through(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
+    {
+        switch (call)
+        {
+            // The collection itself is for DigestedMarks.
+            case IInvocationOperation digested when Digested.By(digested.TargetMethod):
+                return Unordered.Is(argument.Value.WithoutConversions().Type) ? Ends.None : Ends.Used;
+
+            case IInvocationOperation { TargetMethod: { } method } invocation:
+                var home = method.ContainingType;
+                if (home.Is("System.Linq.Enumerable") || home.Is("System.Collections.Immutable.ImmutableExtensions") || (home.IsIn("System.Collections") && home.IsStatic))
+                {
+                    if (Unordered.IsFree(method.Name) || Unordered.Is(method.ReturnType))
+                        return Ends.None;
+                    return Unordered.IsPick(method.Name) ? (LooksOneUp(invocation) ? Ends.None : SeenUnlessTold(invocation)) : null;
+                }
+
+                if (home.SpecialType == SpecialType.System_String)
+                    return SeenUnlessTold(invocation);
+
+                // Lists that take the sequence in.
+                if (invocation.Instance is not { } list || !Unordered.IsList(list.Type) || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
+                    return Ends.None;
+                return !method.ReturnsVoid && !list.Type.Is("System.Text.StringBuilder") ? null
+                    : list is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen)
+                    : Ends.Used;
+
+            case IObjectCreationOperation creation when creation.Type.IsIn("System.Collections"):
+                return Unordered.IsList(creation.Type) ? null : Ends.None;
+
+            case IObjectCreationOperation creation:
+                return isEnumerated && creation.Constructor is { } made && !Told.By(made) ? Ends.Used : Ends.None;
+
+            default:
+                return Ends.None;
+        }
+    }
+
+    /// <summary>What becomes of a list that was filled in an order that is none.</summary>
+    private static Ends OfLocal(ILocalSymbol list, IOperation inside, HashSet<ISymbol> seen)
+    {
+        if (!seen.Add(list))
+            return Ends.None;
+        var uses = ValueFlow.UsesOf(list, inside).ToList();
+        if (uses.Any(IsSorted))
+            return Ends.None;
+        return uses.Aggregate(Ends.None, (ends, use) => ends | (IsPicked(use) ? SeenUnlessTold(use.Parent!) : Of(use, seen)));
+    }
+
+    private static bool IsSorted(IOperation use) => use.Parent switch
+    {
+        IInvocationOperation call => call.Instance == use && call.TargetMethod.Name == "Sort",
+        IArgumentOperation { Parent: IInvocationOperation { TargetMethod: { Name: "Sort", ContainingType.SpecialType: SpecialType.System_Array } } } => true,
+        _ => false,
+    };
+
+    /// <summary>Whether it is asked for the one at a fixed place.</summary>
+    private static bool IsPicked(IOperation use) => use.Parent switch
+    {
+        IPropertyReferenceOperation { Property.IsIndexer: true, Arguments: var at } => at.All(index => index.Value.ConstantValue.HasValue),
+        IArrayElementReferenceOperation { Indices: var at } => at.All(index => index.ConstantValue.HasValue),
+        _ => false,
+    };
+
+    /// <summary>Whether the first one is asked for that equals something. As a rule there is one at most.</summary>
+    private static bool LooksOneUp(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
+        && call.Arguments.Skip(1).Any(argument => argument.Descendants().Any(LoopFlow.IsEquality));
+
+    private static Ends SeenUnlessTold(IOperation value) => ValueFlow.Of(value) == Ends.Told ? Ends.None : Ends.Used;
+
+    /// <summary>The LINQ method to which a lambda returns its sequence.</summary>
+    private static IOperation? LinqCallAround(IOperation back)
+    {
+        while (back is not null and not IAnonymousFunctionOperation and not ILocalFunctionOperation)
+            back = back.Parent!;
+        return back?.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation { TargetMethod: { Name: "SelectMany" } } call } } ? call : null;
+    }
+}

@@ -1,0 +1,40 @@
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Marks static fields and properties that change, and changes of static collections. Tables that are only read are fine.</summary>
+internal static class StaticMarks
+{
+    /// <summary>Without <c>GetOrAdd</c>: what is kept by it can be had again, as in a cache.</summary>
+    private static readonly HashSet<string> Changes = new(StringComparer.Ordinal)
+    {
+        "Add", "AddFirst", "AddLast", "AddOrUpdate", "AddRange", "Clear", "Dequeue", "Enqueue", "ExceptWith", "Insert", "InsertRange", "IntersectWith", "Pop", "Push",
+        "Remove", "RemoveAll", "RemoveAt", "RemoveFirst", "RemoveLast", "RemoveRange", "RemoveWhere", "Reverse", "Sort", "SymmetricExceptWith", "TryAdd", "TryDequeue",
+        "TryPop", "TryRemove", "TryTake", "TryUpdate", "UnionWith",
+    };
+
+    public static Mark? Of(IOperation operation) => operation switch
+    {
+        IFieldReferenceOperation { Field: { IsStatic: true, IsReadOnly: false, IsConst: false } field } when field.IsInSource() => new Mark(Catalogue.StaticState, operation),
+        IPropertyReferenceOperation { Property: { IsStatic: true, SetMethod: not null } property } when property.IsInSource() && IsKept(property) => new Mark(Catalogue.StaticState, operation),
+        IInvocationOperation { Instance: { } instance } call when Changes.Contains(call.TargetMethod.Name) && IsStaticCollection(instance) => new Mark(Catalogue.StaticState, instance) { IsDeed = true },
+        IPropertyReferenceOperation { Property.IsIndexer: true, Instance: { } instance, Parent: IAssignmentOperation assignment } when assignment.Target == operation && IsStaticCollection(instance) =>
+            new Mark(Catalogue.StaticState, instance) { IsDeed = true },
+        _ => null,
+    };
+
+    private static bool IsKept(IPropertySymbol property) =>
+        property.ContainingType.GetMembers().Any(member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
+
+    private static bool IsStaticCollection(IOperation instance) => instance switch
+    {
+        IFieldReferenceOperation { Field: { IsStatic: true, IsReadOnly: true } field } => field.IsInSource() && IsChangeable(instance.Type),
+        IPropertyReferenceOperation { Property: { IsStatic: true, SetMethod: null } property } => property.IsInSource() && IsChangeable(instance.Type),
+        _ => false,
+    };
+
+    private static bool IsChangeable(ITypeSymbol? type) =>
+        type.IsIn("System.Collections") && !type.IsIn("System.Collections.Immutable") && !type.IsIn("System.Collections.Frozen");
+}

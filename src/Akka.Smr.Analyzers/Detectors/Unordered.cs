@@ -1,0 +1,57 @@
+using Microsoft.CodeAnalysis;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Knows which collections have an order of their own, and what LINQ and collections do with the order of what they are given.</summary>
+internal static class Unordered
+{
+    private static readonly string[] Kinds =
+    [
+        "System.Collections.Generic.Dictionary`2",
+        "System.Collections.Generic.HashSet`1", "System.Collections.Generic.IDictionary`2", "System.Collections.Generic.IReadOnlyDictionary`2",
+        "System.Collections.Generic.ISet`1", "System.Collections.Generic.IReadOnlySet`1", "System.Collections.Hashtable",
+        "System.Collections.Concurrent.ConcurrentDictionary`2", "System.Collections.Concurrent.ConcurrentBag`1",
+        "System.Collections.Immutable.ImmutableDictionary`2", "System.Collections.Immutable.ImmutableHashSet`1",
+        "System.Collections.Immutable.IImmutableDictionary`2", "System.Collections.Immutable.IImmutableSet`1",
+        "System.Collections.Frozen.FrozenDictionary`2", "System.Collections.Frozen.FrozenSet`1",
+    ];
+
+    private static readonly string[] Lists =
+    [
+        "System.Collections.Generic.List`1", "System.Collections.Generic.Queue`1", "System.Collections.Generic.Stack`1", "System.Collections.Generic.LinkedList`1",
+        "System.Collections.Generic.IList`1", "System.Collections.Generic.ICollection`1", "System.Collections.Generic.IEnumerable`1",
+        "System.Collections.Generic.IReadOnlyList`1", "System.Collections.Generic.IReadOnlyCollection`1", "System.Collections.ObjectModel.Collection`1",
+        "System.Collections.ObjectModel.ReadOnlyCollection`1", "System.Collections.Immutable.ImmutableArray`1", "System.Collections.Immutable.ImmutableList`1",
+        "System.Collections.Immutable.ImmutableQueue`1", "System.Collections.Immutable.ImmutableStack`1", "System.Collections.Immutable.IImmutableList`1",
+        "System.Text.StringBuilder",
+    ];
+
+    private static readonly HashSet<string> Free = new(StringComparer.Ordinal)
+    {
+        "All", "Any", "Average", "Contains", "Count", "Except", "ExceptBy", "Intersect", "IntersectBy", "LongCount", "Max", "MaxBy", "Min", "MinBy", "Order", "OrderBy",
+        "OrderByDescending", "OrderDescending", "Single", "SingleOrDefault", "Sum", "ToDictionary", "ToFrozenDictionary", "ToFrozenSet", "ToHashSet",
+        "ToImmutableDictionary", "ToImmutableHashSet", "ToImmutableSortedDictionary", "ToImmutableSortedSet", "ToLookup", "TryGetNonEnumeratedCount",
+    };
+
+    private static readonly HashSet<string> Picks = new(StringComparer.Ordinal)
+    {
+        "Aggregate", "Chunk", "ElementAt", "ElementAtOrDefault", "First", "FirstOrDefault", "Index", "Last", "LastOrDefault", "SequenceEqual", "Skip", "SkipLast",
+        "SkipWhile", "Take", "TakeLast", "TakeWhile", "Zip",
+    };
+
+    /// <summary>Whether a collection of this type has no order of its own.</summary>
+    public static bool Is(ITypeSymbol? type) => type is INamedTypeSymbol && (Kinds.Any(type.Is) || IsSideOf(type));
+
+    /// <summary>Whether a collection of this type keeps the order in which it was filled.</summary>
+    public static bool IsList(ITypeSymbol? type) =>
+        type is IArrayTypeSymbol || Lists.Any(type.Is) || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } home } && Lists.Any(home.Is));
+
+    /// <summary>Whether this LINQ method gives the same whatever order it is given.</summary>
+    public static bool IsFree(string linq) => Free.Contains(linq);
+
+    /// <summary>Whether this LINQ method chooses by the order that it is given.</summary>
+    public static bool IsPick(string linq) => Picks.Contains(linq);
+
+    /// <summary>The keys or the values of a dictionary.</summary>
+    private static bool IsSideOf(ITypeSymbol type) => type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
+}

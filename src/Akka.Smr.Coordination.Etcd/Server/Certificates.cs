@@ -1,0 +1,105 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Smr.Coordination.Etcd.Settings;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace Akka.Smr.Coordination.Etcd.Server;
+
+/// <summary>What the server shows, and what it wants to see. Files that have changed are read again, so that certificates are renewed without a restart.</summary>
+internal sealed class Certificates
+{
+    private const string ForClients = "1.3.6.1.5.5.7.3.2";
+
+    private readonly TlsSettings _settings;
+    private readonly Lock _reading = new();
+    private DateTime _writtenAt;
+    private SslServerAuthenticationOptions _options;
+
+    /// <summary>Throws <see cref="ConfigurationException"/> if a file can't be read.</summary>
+    public Certificates(TlsSettings settings)
+    {
+        _settings = settings;
+        _writtenAt = WrittenAt();
+        _options = Read();
+    }
+
+    public TlsHandshakeCallbackOptions Handshake => new() { OnConnection = _ => ValueTask.FromResult(Current()) };
+
+    private SslServerAuthenticationOptions Current()
+    {
+        lock (_reading)
+        {
+            if (WrittenAt() is var writtenAt && writtenAt != _writtenAt)
+            {
+                try
+                {
+                    (_options, _writtenAt) = (Read(), writtenAt);
+                }
+                catch (ConfigurationException)
+                {
+                    // Perhaps only half of the files are there yet: the old ones serve until the next connection looks again.
+                }
+            }
+
+            return _options;
+        }
+    }
+
+    private DateTime WrittenAt() =>
+        new[] { _settings.Certificate, _settings.Key, _settings.ClientAuthorities }.Where(static file => file.Length > 0).Max(File.GetLastWriteTimeUtc);
+
+    private SslServerAuthenticationOptions Read()
+    {
+        var authorities = new X509Certificate2Collection();
+        if (_settings.AsksClients)
+            Load("client-authorities", () => authorities.ImportFromPemFile(_settings.ClientAuthorities));
+        var chain = new X509Certificate2Collection();
+        X509Certificate2? own = null;
+        Load("certificate", () => own = ReadOwn(chain));
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = SslStreamCertificateContext.Create(own!, chain, offline: true),
+            ClientCertificateRequired = _settings.AsksClients,
+            RemoteCertificateValidationCallback = (_, shown, _, _) => !_settings.AsksClients || IsOfAuthority(shown, authorities),
+        };
+    }
+
+    private X509Certificate2 ReadOwn(X509Certificate2Collection chain)
+    {
+        if (_settings.Key.Length == 0)
+            return X509CertificateLoader.LoadPkcs12FromFile(_settings.Certificate, _settings.Password);
+        chain.ImportFromPemFile(_settings.Certificate);
+        using var read = _settings.Password.Length > 0
+            ? X509Certificate2.CreateFromEncryptedPemFile(_settings.Certificate, _settings.Password, _settings.Key)
+            : X509Certificate2.CreateFromPemFile(_settings.Certificate, _settings.Key);
+
+        // Windows takes no key for TLS that was never in one of its stores.
+        return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
+    }
+
+    private static void Load(string key, Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new ConfigurationException($"{EtcdSettings.Path}.tls.{key} can't be read: {unreadable.Message}", unreadable);
+        }
+    }
+
+    private static bool IsOfAuthority(X509Certificate? shown, X509Certificate2Collection authorities)
+    {
+        if (shown is not X509Certificate2 certificate)
+            return false;
+        using var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ForClients));
+        return chain.Build(certificate);
+    }
+}

@@ -1,0 +1,28 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Coordination.Etcd.Auth;
+using Akka.Smr.Coordination.Etcd.Members;
+using Akka.Smr.Coordination.Etcd.Services;
+using Akka.Smr.Coordination.Etcd.Settings;
+
+namespace Akka.Smr.Coordination.Etcd.Server;
+
+/// <summary>Puts a front before the store of an actor system.</summary>
+internal static class Fronts
+{
+    /// <summary>Starts the coordination of the actor system, if need be. Throws <see cref="Akka.Configuration.ConfigurationException"/> for settings that make no sense.</summary>
+    public static Front Open(ActorSystem system, CancellationToken stopping)
+    {
+        var settings = EtcdSettings.Create(system.Settings.Config);
+        EtcdSettings.LogWarnings(system);
+        var coordination = Coordination.Get(system);
+        var group = coordination.Settings.Group;
+        return new Front(
+            settings,
+            new GroupStore(coordination),
+            new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}"),
+            Users.Of(settings, () => system.Scheduler.Now),
+            Logging.GetLogger(system, typeof(EtcdServer)),
+            stopping);
+    }
+}

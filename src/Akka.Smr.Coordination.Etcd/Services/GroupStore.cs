@@ -1,0 +1,81 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.WaitQueues;
+using Akka.Smr.Coordination.Watches;
+using Google.Protobuf;
+using Change = Akka.Smr.Coordination.Protos.Event;
+using SessionList = Akka.Smr.Coordination.Protos.Sessions;
+
+namespace Akka.Smr.Coordination.Etcd.Services;
+
+/// <summary>The store of this actor system's coordination, as the services use it. Refusals and failures are exceptions, which <see cref="Errors.Failures"/> reads.</summary>
+internal sealed class GroupStore(Coordination coordination)
+{
+    /// <summary>Has a command done once.</summary>
+    public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken)
+        where T : class, IMessage => coordination.Store.Execute<T>(command, cancellationToken);
+
+    /// <summary>Asks what is so now, or, if it may be old, what this node knows.</summary>
+    public Task<T> Query<T>(IMessage query, bool mayBeOld, CancellationToken cancellationToken)
+        where T : class, IMessage => coordination.Store.Query<T>(query, ConsistencyOf(mayBeOld), cancellationToken);
+
+    /// <summary>Reads keys, however many there are.</summary>
+    public Task<RangeResponse> Range(RangeRequest request, CancellationToken cancellationToken) =>
+        RangePages.Read(
+            coordination.Store, request, page => Read<RangeResponse>(page, request.Serializable, cancellationToken), cancellationToken);
+
+    /// <summary>Runs a transaction. One that is read-only does not enter the log, and may be serializable.</summary>
+    public Task<TxnResponse> Transact(TxnRequest request, bool isSerializable, CancellationToken cancellationToken) => isSerializable
+        ? TransactionPages.Query(coordination.Store, request, read => Read<TxnResponse>(read, true, cancellationToken), cancellationToken)
+        : coordination.Store.Transact(request, cancellationToken);
+
+    /// <summary>Deletes keys, however large their previous values are within the limit of a transaction.</summary>
+    public async Task<DeleteRangeResponse> Delete(DeleteRangeRequest request, CancellationToken cancellationToken)
+    {
+        if (!request.PrevKv || request.RangeEnd.IsEmpty)
+            return await Execute<DeleteRangeResponse>(request, cancellationToken).ConfigureAwait(false);
+        var transaction = new TxnRequest { Success = { new RequestOp { RequestDeleteRange = request } } };
+        var done = await coordination.Store.Transact(transaction, cancellationToken).ConfigureAwait(false);
+        var deleted = done.Responses[0].ResponseDeleteRange;
+        deleted.Header = done.Header;
+        return deleted;
+    }
+
+    /// <summary>Lists all sessions, however many there are.</summary>
+    public Task<SessionList> Sessions(CancellationToken cancellationToken) => SessionPages.ReadAll(coordination.Store, cancellationToken);
+
+    /// <summary>Reads one session, however many keys it has.</summary>
+    public Task<SessionList> Session(long id, bool withKeys, CancellationToken cancellationToken) =>
+        SessionPages.ReadOne(coordination.Store, id, withKeys, cancellationToken);
+
+    /// <summary>The holders and waiters under a prefix. As in etcd, those of nested names count too.</summary>
+    public WaitQueue QueueAt(ByteString prefix) => new(coordination, prefix, includesNested: true);
+
+    /// <summary>The revision that is newest now. What this node writes after the call has a greater one.</summary>
+    public Task<long> Revision(CancellationToken cancellationToken) => coordination.Store.Revision(cancellationToken);
+
+    /// <summary>
+    /// What changes in a span of keys after a revision, on and on, over any failure. Every answer goes on where the one before has ended; some have no
+    /// changes, and say only how far it is. A revision is never cut in two: clients go on behind the last one that they have seen.
+    /// </summary>
+    public async IAsyncEnumerable<Changes> Follow(Watch watch, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var begun = new List<Change>();
+        await foreach (var page in coordination.Changes.Read(watch, after, cancellationToken).ConfigureAwait(false))
+        {
+            begun.AddRange(page.Events);
+            var told = begun.TakeWhile(change => change.Kv.ModRevision <= page.UpToRevision).ToList();
+            begun.RemoveRange(0, told.Count);
+            yield return new Changes { Events = { told }, UpToRevision = page.UpToRevision };
+        }
+    }
+
+    // An etcd member replies after it has applied a write, so clients expect a serializable read there to include that write.
+    private Task<T> Read<T>(IMessage query, bool isSerializable, CancellationToken cancellationToken)
+        where T : class, IMessage => isSerializable
+        ? coordination.Store.QueryMonotonic<T>(query, cancellationToken)
+        : Query<T>(query, mayBeOld: false, cancellationToken);
+
+    private static ReadConsistency ConsistencyOf(bool mayBeOld) => mayBeOld ? ReadConsistency.Local : ReadConsistency.Linearizable;
+}

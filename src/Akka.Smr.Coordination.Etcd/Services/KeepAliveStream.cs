@@ -1,0 +1,72 @@
+using System.Threading.Channels;
+using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Protos;
+using Grpc.Core;
+using SessionList = Akka.Smr.Coordination.Protos.Sessions;
+
+namespace Akka.Smr.Coordination.Etcd.Services;
+
+/// <summary>
+/// One client's stream of signs of life. All that came while the last ones were on their way go to the store as one command, so that a client with
+/// thousands of leases costs the log a few entries.
+/// </summary>
+internal sealed class KeepAliveStream(Front front, IServerStreamWriter<LeaseKeepAliveResponse> client)
+{
+    /// <summary>More than these are left to the connection, which slows the client down.</summary>
+    private const int MostAtOnce = 1024;
+
+    private readonly Channel<long> _waiting = Channel.CreateBounded<long>(new BoundedChannelOptions(MostAtOnce) { SingleReader = true, SingleWriter = true });
+
+    /// <summary>Ends with what the client has to say, or by an exception.</summary>
+    public async Task Run(IAsyncStreamReader<LeaseKeepAliveRequest> requests, CancellationToken cancellationToken)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
+        var reading = Read(requests, ended.Token);
+        try
+        {
+            await Answer(ended.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            await ended.CancelAsync().ConfigureAwait(false);
+            await reading.ConfigureAwait(false);
+        }
+    }
+
+    private async Task Read(IAsyncStreamReader<LeaseKeepAliveRequest> requests, CancellationToken cancellationToken)
+    {
+        Exception? failure = null;
+        try
+        {
+            while (await requests.MoveNext(cancellationToken).ConfigureAwait(false))
+                await _waiting.Writer.WriteAsync(requests.Current.Id, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception broken)
+        {
+            failure = broken;
+        }
+
+        _waiting.Writer.Complete(failure);
+    }
+
+    private async Task Answer(CancellationToken cancellationToken)
+    {
+        var ids = new List<long>();
+        while (await _waiting.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            ids.Clear();
+            while (ids.Count < MostAtOnce && _waiting.Reader.TryRead(out var id))
+                ids.Add(id);
+
+            var alive = await front.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken).ConfigureAwait(false);
+            var header = await front.Members.Complete(alive.Header).ConfigureAwait(false);
+            var timesToLive = alive.Sessions_.ToDictionary(static session => session.Id, static session => session.TimeToLiveMs / 1000);
+            foreach (var id in ids)
+            {
+                // The client waits for an answer to each, in order. gRPC aborts the stream when a write is cancelled.
+                var answer = new LeaseKeepAliveResponse { Header = header, Id = id, Ttl = timesToLive.GetValueOrDefault(id) };
+                await client.WriteAsync(answer, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+    }
+}

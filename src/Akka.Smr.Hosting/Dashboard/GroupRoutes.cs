@@ -1,0 +1,149 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Membership;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using SessionOptions = Akka.Smr.Raft.Sessions.SessionOptions;
+
+namespace Akka.Smr.Hosting.Dashboard;
+
+/// <summary>One group in JSON: what operators look at and order.</summary>
+internal static class GroupRoutes
+{
+    private const long MostEntries = 1000;
+
+    private delegate Task<IResult> Work(SmrClient client, HttpContext http);
+
+    public static void Map(IEndpointRouteBuilder routes, Desk desk, Func<HttpContext, string> groupOf)
+    {
+        routes.MapGet("/token", desk.Answer(desk.Token));
+        routes.MapGet("/members", desk.Answer(async http => Json.Of(await desk.Node.Group(groupOf(http)).Look().ConfigureAwait(false))));
+        routes.MapGet("/status", With(Status));
+        routes.MapGet("/digest", With(Digest));
+        routes.MapGet("/log", With(Log));
+        routes.MapPost("/admin/transfer", With(Transfer));
+        routes.MapPost("/admin/snapshot", With(TakeSnapshot));
+        routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, desk.Node.System, http)));
+        routes.MapPost("/admin/lease", With(ChangeLease));
+        routes.MapPost("/admin/sessions", With(ChangeSessions));
+
+        RequestDelegate With(Work work) => desk.Answer(http => work(desk.Node.Group(groupOf(http)).Client, http));
+    }
+
+    private static async Task<IResult> Status(SmrClient client, HttpContext http) =>
+        Json.Of(StatusView.Of(await client.Status(http.RequestAborted).ConfigureAwait(false)));
+
+    private static async Task<IResult> Digest(SmrClient client, HttpContext http)
+    {
+        var digest = await client.Digest(http.RequestAborted).ConfigureAwait(false);
+        var whole = SHA256.HashData(Encoding.UTF8.GetBytes($"{digest.Chain} {digest.Sessions} {digest.State}"));
+        return Json.Of(new DigestView(digest.AppliedIndex, Convert.ToHexStringLower(whole), digest.Chain, digest.Sessions, digest.State));
+    }
+
+    private static async Task<IResult> Log(SmrClient client, HttpContext http)
+    {
+        var first = Math.Max(Index(http, "from") ?? 1, 1);
+        var last = Math.Min(Index(http, "to") ?? long.MaxValue, first > long.MaxValue - MostEntries ? long.MaxValue : first + MostEntries - 1);
+        var lines = await client.Log(first, last, http.RequestAborted).ConfigureAwait(false);
+        return Json.Of(new LogView([.. lines.Select(line => new EntryView(line.Index, line.Term, line.Kind, line.Checksum.ToString("x16", CultureInfo.InvariantCulture)))]));
+    }
+
+    private static async Task<IResult> Transfer(SmrClient client, HttpContext http)
+    {
+        var asked = await Json.Read(http, PageJson.Default.TransferRequest).ConfigureAwait(false);
+        return Json.Of(await client.TransferLeadership(asked.To ?? "", http.RequestAborted).ConfigureAwait(false));
+    }
+
+    private static async Task<IResult> TakeSnapshot(SmrClient client, HttpContext http)
+    {
+        if (http.Request.Query["on"].ToString() is not { Length: > 0 } name)
+            return Json.Of(await client.TakeSnapshot(http.RequestAborted).ConfigureAwait(false));
+        var members = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Members;
+        var member = members.FirstOrDefault(member => member.Name == name)
+            ?? throw new BadRequestException($"No member is called {name}: choose one of {string.Join(", ", members.Select(member => member.Name))}.");
+        return Json.Of(await client.TakeSnapshotOn(member, http.RequestAborted).ConfigureAwait(false));
+    }
+
+    private static async Task<IResult> ChangeMembers(SmrClient client, ActorSystem system, HttpContext http)
+    {
+        var asked = await Json.Read(http, PageJson.Default.MembersRequest).ConfigureAwait(false);
+        var deadline = http.RequestAborted;
+        var force = asked.Force == true;
+        var result = await (asked switch
+        {
+            { Add: { } add } => Add(client, add, force, system, deadline),
+            { Promote: { } promote } => client.PromoteMember(Given(promote.Name, "name"), deadline),
+            { Remove: { } remove } => client.RemoveMember(Given(remove.Name, "name"), force, deadline),
+            { Prioritize: { } member } => client.ChangePriority(
+                Given(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"), deadline),
+            _ => throw new BadRequestException("the body must have add, promote, prioritize or remove"),
+        }).ConfigureAwait(false);
+        return result.Detail?.Contains(AdministrationDone.NoLiveMajority, StringComparison.Ordinal) == true
+            ? Json.Failed(StatusCodes.Status409Conflict, "no_live_majority", result.Detail, result.Leader)
+            : Json.Of(result);
+    }
+
+    /// <summary>A member is added as a learner, to be promoted once it has caught up; a kind of "voter" asks for both at once, and so does "witness".</summary>
+    private static Task<SmrResult<bool>> Add(
+        SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
+    {
+        var name = Given(member.Name, "name");
+        var address = NodeAddress.Read(Given(member.Address, "address"), system);
+        return member.Kind switch
+        {
+            null or "learner" => client.AddLearner(name, address, force, deadline),
+            "voter" => client.AddMember(name, address, deadline),
+            "witness" => client.AddWitness(name, address, deadline),
+            var kind => throw new BadRequestException($"kind is learner, voter or witness, not [{kind}]"),
+        };
+    }
+
+    /// <summary>Without a duration the group gives its leases up.</summary>
+    private static async Task<IResult> ChangeLease(SmrClient client, HttpContext http)
+    {
+        var asked = await Json.Read(http, PageJson.Default.LeaseRequest).ConfigureAwait(false);
+        var terms = Time(asked.DurationMs, "duration_ms") is { } duration ? new LeaseTerms(duration, Time(asked.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero) : null;
+        return Json.Of(await client.ChangeLease(terms, http.RequestAborted).ConfigureAwait(false));
+    }
+
+    /// <summary>What is not named stays as it is; where nothing is in force yet, as the group's settings have it by default.</summary>
+    private static async Task<IResult> ChangeSessions(SmrClient client, HttpContext http)
+    {
+        var asked = await Json.Read(http, PageJson.Default.SessionsRequest).ConfigureAwait(false);
+        var now = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Sessions ?? new SessionOptions();
+        var limits = now with
+        {
+            MaxSessions = Count(asked.MaxSessions, "max_sessions") ?? now.MaxSessions,
+            WindowCommands = Count(asked.WindowCommands, "window_commands") ?? now.WindowCommands,
+            MaxReplyBytes = Count(asked.MaxReplyBytes, "max_reply_bytes") ?? now.MaxReplyBytes,
+            ExpireAfter = Time(asked.ExpireAfterMs, "expire_after_ms") ?? now.ExpireAfter,
+            MaxNameBytes = Count(asked.MaxNameBytes, "max_name_bytes") ?? now.MaxNameBytes,
+            MaxExpiredNames = Count(asked.MaxExpiredNames, "max_expired_names") ?? now.MaxExpiredNames,
+        };
+        return Json.Of(await client.ChangeSessions(limits, http.RequestAborted).ConfigureAwait(false));
+    }
+
+    private static string Given(string? text, string name) => text is { Length: > 0 } ? text : throw new BadRequestException($"{name} is missing");
+
+    private static int? Count(long? number, string name) => (int?)Within(number, int.MaxValue, name);
+
+    /// <summary>At most a day.</summary>
+    private static TimeSpan? Time(long? milliseconds, string name) =>
+        Within(milliseconds, 86_400_000, name) is { } time ? TimeSpan.FromMilliseconds(time) : null;
+
+    private static long? Within(long? number, long most, string name) =>
+        number is null || (number >= 0 && number <= most) ? number : throw new BadRequestException($"{name} must be between 0 and {most}");
+
+    private static long? Index(HttpContext http, string name)
+    {
+        if (!http.Request.Query.TryGetValue(name, out var text))
+            return null;
+        return long.TryParse(text.ToString(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var index)
+            ? index
+            : throw new BadRequestException($"{name} must be a whole number");
+    }
+}

@@ -1,0 +1,69 @@
+namespace Akka.Smr.Hosting.Dashboard.Monitoring;
+
+/// <summary>
+/// How long things took in the last minute: counted in buckets of which each is a fifth wider than the one before, so that a quantile is a
+/// tenth off at the most. Any thread may call.
+/// </summary>
+internal sealed class DurationWindow(TimeProvider time)
+{
+    private const int Slots = 12;
+    private const int BucketsPerDoubling = 4;
+    private const int Buckets = 27 * BucketsPerDoubling;
+    private const double SmallestSeconds = 1e-6;
+
+    private static readonly TimeSpan SlotLength = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly long[,] _counts = new long[Slots, Buckets];
+    private readonly long[] _slots = new long[Slots];
+
+    public void Add(double seconds)
+    {
+        var bucket = seconds <= SmallestSeconds ? 0 : Math.Min(Buckets - 1, (int)Math.Round(Math.Log2(seconds / SmallestSeconds) * BucketsPerDoubling));
+        lock (_gate)
+            _counts[Turn(), bucket]++;
+    }
+
+    /// <summary>Null if nothing was done.</summary>
+    public DurationsView? Read()
+    {
+        var sums = new long[Buckets];
+        lock (_gate)
+        {
+            var now = _slots[Turn()];
+            for (var slot = 0; slot < Slots; slot++)
+            {
+                for (var bucket = 0; bucket < Buckets && _slots[slot] > now - Slots; bucket++)
+                    sums[bucket] += _counts[slot, bucket];
+            }
+        }
+
+        var count = sums.Sum();
+        return count == 0 ? null : new DurationsView(count, Quantile(sums, count, 0.5), Quantile(sums, count, 0.99));
+    }
+
+    /// <summary>The present slot, emptied of what was in it a minute ago.</summary>
+    private int Turn()
+    {
+        // From one, so that a slot that was never used is old.
+        var number = 1 + Slots + (long)(time.GetElapsedTime(0) / SlotLength);
+        var slot = (int)(number % Slots);
+        if (_slots[slot] != number)
+        {
+            _slots[slot] = number;
+            for (var bucket = 0; bucket < Buckets; bucket++)
+                _counts[slot, bucket] = 0;
+        }
+
+        return slot;
+    }
+
+    private static double Quantile(long[] sums, long count, double share)
+    {
+        var left = (long)Math.Ceiling(count * share);
+        var bucket = 0;
+        while ((left -= sums[bucket]) > 0)
+            bucket++;
+        return Math.Round(SmallestSeconds * 1000 * Math.Pow(2, (double)bucket / BucketsPerDoubling), 3);
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Smr.Observability;
+
+namespace Akka.Smr.Hosting.Dashboard.Monitoring;
+
+/// <summary>Remembers, in sentences, what the replicas of a node told of lately.</summary>
+internal sealed class EventLog(TimeProvider time)
+{
+    private const int MostOfAGroup = 50;
+
+    private readonly Dictionary<string, LinkedList<EventView>> _events = new(StringComparer.Ordinal);
+
+    /// <summary>Listens until the actor that is returned is stopped.</summary>
+    public IActorRef Follow(ActorSystem system)
+    {
+        var listener = system.ActorOf(Props.Create(() => new Listener(this)));
+        system.EventStream.Subscribe(listener, typeof(SmrEvent));
+        return listener;
+    }
+
+    /// <summary>The latest first.</summary>
+    public IReadOnlyList<EventView> Of(string group)
+    {
+        lock (_events)
+            return _events.TryGetValue(group, out var events) ? [.. events] : [];
+    }
+
+    public void Add(SmrEvent happened)
+    {
+        var (weight, text) = Describe(happened);
+        lock (_events)
+        {
+            if (!_events.TryGetValue(happened.Group, out var events))
+                _events.Add(happened.Group, events = []);
+            if (events.First?.Value.Text == text)
+                return;
+            events.AddFirst(new EventView(time.GetUtcNow(), weight, text));
+            if (events.Count > MostOfAGroup)
+                events.RemoveLast();
+        }
+    }
+
+    private static (string Weight, string Text) Describe(SmrEvent happened) => happened switch
+    {
+        SmrRoleChanged { Leader: { } leader } role => ("good", $"{leader} leads in term {role.Term}."),
+        SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role => ("plain", $"Nobody leads. This node stands for election after term {role.Term}."),
+        SmrRoleChanged role => ("plain", $"No leader is known in term {role.Term}."),
+        SmrReplicaFaulted fault => ("bad", fault.Detail),
+        SmrReplicaRecovered => ("good", "This node's replica takes part again."),
+        SmrSnapshotTaken taken => ("plain", string.Create(null, $"A snapshot covers the log up to {taken.Index:N0}, in {(taken.Bytes < 100_000 ? $"{taken.Bytes:N0} bytes" : $"{taken.Bytes / 1e6:N1} MB")}.")),
+        SmrSnapshotFailed failed => ("bad", $"No snapshot: {failed.Reason}"),
+        SmrMembershipChanged change => ("plain", $"Members: {string.Join(", ", change.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(Describe))}."),
+        SmrDiverged diverged => ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
+        _ => ("plain", happened.ToString()),
+    };
+
+    private static string Describe(GroupMember member) => member.Kind == "voter" ? member.Name : $"{member.Name} ({member.Kind})";
+
+    private sealed class Listener(EventLog log) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is SmrEvent happened)
+                log.Add(happened);
+            else
+                Unhandled(message);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Smr.Hosting.Dashboard.Monitoring;
+
+/// <summary>One group as a whole: what its members say of themselves, put together.</summary>
+internal sealed class GroupWatch(StartedGroup group, SmrClient client, Traffic traffic, EventLog events, TimeProvider time)
+{
+    private readonly Correspondent _here = new(() => client.Status(), time);
+    private readonly ConcurrentDictionary<string, Correspondent> _members = new(StringComparer.Ordinal);
+
+    // The members are those of whoever knew the most; a node that was shut out long ago would show others that are gone.
+    private volatile GroupStatus? _wisest;
+
+    public SmrClient Client => client;
+
+    /// <summary>The group in a line, without asking anybody elsewhere.</summary>
+    public async Task<GroupSummary> Summarize()
+    {
+        await _here.Ask().ConfigureAwait(false);
+        var status = _here.Answers ? _here.Said : null;
+        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
+    }
+
+    /// <summary>Asks all members, and shows those who do not answer as they were.</summary>
+    public async Task<GroupView> Look()
+    {
+        if (_wisest is null)
+            await _here.Ask().ConfigureAwait(false);
+        await Task.WhenAll((_wisest ?? _here.Said)?.Members.Select(member => Of(member).Ask()).Append(_here.Ask()) ?? []).ConfigureAwait(false);
+
+        var said = _members.Values.Append(_here).Select(each => (Status: each.Said, each.Answers)).Where(each => each.Status is not null).ToArray();
+        var wisest = said.OrderByDescending(each => each.Answers).ThenByDescending(each => each.Status!.Term).ThenByDescending(each => each.Status!.Role == "Leader")
+            .ThenByDescending(each => each.Status!.LastLogIndex).FirstOrDefault().Status;
+        _wisest = wisest is { Members.Count: > 0 } ? wisest : _wisest;
+        var known = _wisest ?? wisest;
+        foreach (var address in _members.Keys.Except(known?.Members.Select(member => member.Address) ?? []))
+            _members.TryRemove(address, out _);
+
+        var commit = said.Select(each => each.Status!.CommitIndex).DefaultIfEmpty().Max();
+        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => Report(member, known, commit)).ToArray() ?? [];
+        return new GroupView(
+            group.Name,
+            group.Node,
+            said.Where(each => each.Answers).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(status => status.Leader is not null)?.Leader,
+            said.Select(each => each.Status!.Term).DefaultIfEmpty().Max(),
+            commit,
+            Quorum.MayFail(members),
+            members,
+            LeaseView.Of(known?.Lease),
+            SessionsView.Of(known?.Sessions),
+            traffic.Read(),
+            events.Of(group.Name));
+    }
+
+    private Correspondent Of(GroupMember member) =>
+        _members.GetOrAdd(member.Address, static (_, asked) => new Correspondent(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
+
+    private MemberReport Report(GroupMember member, GroupStatus known, long commit)
+    {
+        var asked = Of(member);
+        var said = asked.Said;
+        var intended = known.IntendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind ?? (known.IntendedMembers.Count > 0 ? "removed" : member.Kind);
+        return new MemberReport(
+            member.Name,
+            NodeAddress.Shorten(member.Address),
+            member.Kind,
+            member.Priority,
+            intended == member.Kind ? null : intended,
+            asked.Answers,
+            asked.Answers ? null : (long?)asked.SilentFor?.TotalMilliseconds,
+            said is null ? null : Math.Max(0, commit - said.AppliedIndex),
+            said is null ? null : ReplicaView.Of(said));
+    }
+}

@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Monitoring;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Smr.Hosting.Dashboard;
+
+/// <summary>The groups of the application's actor system, watched from its start to its end, so that whoever comes later sees what has been.</summary>
+internal sealed class NodeWatch
+{
+    // An application may map a page and groups beside it; one watch serves them all.
+    private static readonly ConditionalWeakTable<IServiceProvider, NodeWatch> Watches = [];
+
+    private readonly Lazy<(ActorSystem System, TrafficListener Traffic, EventLog Events)> _watched;
+    private readonly ConcurrentDictionary<string, GroupWatch> _groups = new(StringComparer.Ordinal);
+
+    private NodeWatch(IServiceProvider services)
+    {
+        var lifetime = services.GetService<IHostApplicationLifetime>();
+        _watched = new(() => Watch(services.GetRequiredService<ActorSystem>(), lifetime?.ApplicationStopped ?? CancellationToken.None));
+
+        // Whoever gets the actor system creates it; that is for the application to do, in its time.
+        lifetime?.ApplicationStarted.Register(() => _ = _watched.Value);
+    }
+
+    public ActorSystem System => _watched.Value.System;
+
+    /// <summary>All that were started so far.</summary>
+    public IEnumerable<GroupWatch> Groups => Smr.Get(System).Groups.Select(Of);
+
+    /// <summary>The watch of an application.</summary>
+    public static NodeWatch In(IServiceProvider services) => Watches.GetValue(services, static services => new NodeWatch(services));
+
+    /// <summary>The group of a name. Throws a <see cref="BadRequestException"/> for one that was not started here.</summary>
+    public GroupWatch Group(string name)
+    {
+        var groups = Smr.Get(System).Groups;
+        return groups.FirstOrDefault(group => group.Name == name) is { } found
+            ? Of(found)
+            : throw new BadRequestException(
+                groups.Count == 0 ? "No group was started on this node yet." : $"No group called {name} was started on this node: choose one of {string.Join(", ", groups.Select(group => group.Name))}.",
+                StatusCodes.Status404NotFound);
+    }
+
+    private static (ActorSystem System, TrafficListener Traffic, EventLog Events) Watch(ActorSystem system, CancellationToken stopped)
+    {
+        var traffic = new TrafficListener(TimeProvider.System);
+        var events = new EventLog(TimeProvider.System);
+        var listener = events.Follow(system);
+        _ = system.WhenTerminated.ContinueWith(_ => traffic.Dispose(), TaskScheduler.Default);
+        stopped.Register(() =>
+        {
+            traffic.Dispose();
+            system.Stop(listener);
+        });
+        return (system, traffic, events);
+    }
+
+    private GroupWatch Of(StartedGroup group) => _groups.GetOrAdd(group.Name, _ =>
+        new GroupWatch(group, Smr.Get(System).Client(group.Name), _watched.Value.Traffic.Of(group.Name, group.Node), _watched.Value.Events, TimeProvider.System));
+}

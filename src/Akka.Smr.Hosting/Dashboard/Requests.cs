@@ -1,0 +1,86 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Akka.Smr.Hosting.Dashboard;
+
+/// <summary>Hand leadership over, to whoever suits best if nobody is named.</summary>
+internal sealed record TransferRequest(string? To);
+
+/// <summary>One change of members; the first that is there counts.</summary>
+internal sealed record MembersRequest(
+    AddedMember? Add,
+    [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Promote,
+    [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Remove,
+    PrioritizedMember? Prioritize,
+    [property: JsonConverter(typeof(SwitchConverter))] bool? Force);
+
+internal sealed record AddedMember(string? Name, string? Address, string? Kind);
+
+internal sealed record PrioritizedMember(string? Name, long? Priority);
+
+internal sealed record NamedMember(string? Name);
+
+internal sealed record LeaseRequest(long? DurationMs, long? MaxDriftMs);
+
+internal sealed record SessionsRequest(long? MaxSessions, long? WindowCommands, long? MaxReplyBytes, long? ExpireAfterMs, long? MaxNameBytes, long? MaxExpiredNames);
+
+/// <summary>Reads a member by its name: <c>{"name":"n4"}</c>, or <c>"n4"</c>.</summary>
+internal sealed class NamedMemberConverter : JsonConverter<NamedMember>
+{
+    public override NamedMember? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.String ? new NamedMember(reader.GetString()) : JsonSerializer.Deserialize(ref reader, PageJson.Default.NamedMember);
+
+    public override void Write(Utf8JsonWriter writer, NamedMember value, JsonSerializerOptions options) => writer.WriteStringValue(value.Name);
+}
+
+/// <summary>Reads texts. A number stands for its text: a member may well be called 4.</summary>
+internal sealed class TextConverter : JsonConverter<string>
+{
+    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        try
+        {
+            if (reader.TokenType == JsonTokenType.String)
+                return reader.GetString();
+        }
+        catch (InvalidOperationException)
+        {
+            // Half a surrogate pair is no text.
+            throw new JsonException(Expected.Opening + "valid Unicode");
+        }
+
+        if (reader.TokenType != JsonTokenType.Number)
+            throw new JsonException(Expected.Opening + "a string");
+        using var number = JsonDocument.ParseValue(ref reader);
+        return number.RootElement.GetRawText();
+    }
+
+    public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+}
+
+/// <summary>Reads whole numbers.</summary>
+internal sealed class NumberConverter : JsonConverter<long>
+{
+    public override long Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number) ? number : throw new JsonException(Expected.Opening + "a whole number");
+
+    public override void Write(Utf8JsonWriter writer, long value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
+}
+
+/// <summary>Reads true or false.</summary>
+internal sealed class SwitchConverter : JsonConverter<bool?>
+{
+    public override bool? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType is JsonTokenType.True or JsonTokenType.False
+            ? reader.GetBoolean()
+            : throw new JsonException(Expected.Opening + "true or false");
+
+    public override void Write(Utf8JsonWriter writer, bool? value, JsonSerializerOptions options) =>
+        writer.WriteBooleanValue(value == true);
+}
+
+/// <summary>How converters begin to say what a field is to be; its name stands before it.</summary>
+internal static class Expected
+{
+    public const string Opening = "must be ";
+}

@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Discovery;
+using Akka.Event;
+using Akka.Smr.Model.Settings;
+using static Akka.Discovery.ServiceDiscovery;
+
+namespace Akka.Smr.Hosting.Startup;
+
+/// <summary>
+/// Members whose addresses Akka.Discovery knows. It is asked for addresses alone: who belongs to the group is written down, for nodes that
+/// are told different members, each at another moment, could found two groups.
+/// </summary>
+internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group, ReplicatedActorProxyOptions options)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Address _own = system.Provider.DefaultAddress;
+    private readonly TimeSpan _patience = options.DiscoveryTimeout ?? TimeSpan.FromSeconds(10);
+    private readonly string[] _names =
+        [.. string.Join(',', options.Members ?? []).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+
+    /// <summary>
+    /// The members with their addresses. Whoever is not found in time stands at its name: it finds the others when it comes, for they are
+    /// there by then. Throws <see cref="ConfigurationException"/> with what to do.
+    /// </summary>
+    /// <param name="nodeName">The name of this node; empty if it is told from its host.</param>
+    /// <param name="isMember">Whether this node may be one of them; a proxy needs only one address.</param>
+    public async Task<IReadOnlyList<MemberAddress>> Find(string nodeName, bool isMember)
+    {
+        if (isMember)
+            CheckNames();
+        var discovery = Discovery.Discovery.Get(system).Default;
+        var deadline = system.Scheduler.MonotonicClock + _patience;
+        while (true)
+        {
+            var found = await Look(discovery).ConfigureAwait(false);
+            var isLate = system.Scheduler.MonotonicClock >= deadline;
+            if (isMember && (isLate || _names.All(name => name == nodeName || found.Any(address => IsOf(name, address)))))
+                return Match(found, nodeName);
+            if (!isMember && found.Count > 0)
+                return [.. found.Select(address => new MemberAddress(MemberList.NameOf(address), address.ToString()))];
+            if (isLate)
+            {
+                throw new ConfigurationException(
+                    $"The replicated actor \"{group}\": Akka.Discovery has found nobody under \"{options.ServiceName}\" within {_patience.TotalSeconds} s. " +
+                    "Look at akka.discovery.method and its settings, or list the addresses of the members.");
+            }
+
+            await Task.Delay(Interval).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<IReadOnlyList<Address>> Look(ServiceDiscovery discovery)
+    {
+        try
+        {
+            var resolved = await discovery.Lookup(new Lookup(options.ServiceName!, options.PortName), _patience).ConfigureAwait(false);
+            return [.. resolved.Addresses.Select(AddressOf).Distinct()];
+        }
+        catch (Exception failed) when (failed is not ConfigurationException)
+        {
+            system.Log.Warning(failed, "Akka.Discovery could not look up {0}, and is asked again.", options.ServiceName);
+            return [];
+        }
+    }
+
+    private List<MemberAddress> Match(IReadOnlyList<Address> found, string nodeName)
+    {
+        var lines = new List<MemberAddress>();
+        foreach (var name in _names)
+        {
+            var isSelf = nodeName.Length > 0 ? name == nodeName : IsOf(name, _own);
+            var address = isSelf ? _own : found.FirstOrDefault(address => IsOf(name, address));
+            if (address is null)
+                system.Log.Info("The member {0} of the replicated actor {1} is not there yet.", name, group);
+            lines.Add(new MemberAddress(name, (address ?? _own.WithHost(name)).ToString()));
+        }
+
+        return lines;
+    }
+
+    private void CheckNames()
+    {
+        if (_names.Length == 0 || _names.Any(name => name.Contains("://", StringComparison.Ordinal)))
+        {
+            throw new ConfigurationException(
+                $"The replicated actor \"{group}\": with ServiceName = \"{options.ServiceName}\" the Members are names alone, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.");
+        }
+    }
+
+    private Address AddressOf(ResolvedTarget target) => new(_own.Protocol, _own.System, target.Host.ToLowerInvariant(), target.Port ?? _own.Port);
+
+    private static bool IsOf(string name, Address address) =>
+        address.Host is { } host && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
+}

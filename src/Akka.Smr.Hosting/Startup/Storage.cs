@@ -1,0 +1,47 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Model.Settings;
+
+namespace Akka.Smr.Hosting.Startup;
+
+/// <summary>What a replica needs to remember, looked at before it starts, while the host can still say what is missing.</summary>
+internal static class Storage
+{
+    private const string Journal = "akka.persistence.journal.plugin";
+
+    /// <summary>Throws <see cref="ConfigurationException"/> with what to do, if there is no journal or the folder can't be used.</summary>
+    public static void Check(ExtendedActorSystem system, GroupSettings settings, ReplicatedActorOptions options)
+    {
+        if (settings.JournalPluginId.Length == 0 && !settings.AllowVolatileJournal && system.Settings.Config.GetString(Journal, "") is null or "" or "akka.persistence.journal.inmem")
+        {
+            throw new ConfigurationException(
+                $"The replicated actor \"{settings.Name}\" has no place for what it must not forget: name a folder on this node's disk, as in options.DataFolder = \"data\", " +
+                $"or a journal, by {Journal} or options.JournalPluginId; in tests, options.InMemory = true will do.");
+        }
+
+        if (options.DataFolder is { } folder)
+            Create($"The replicated actor \"{settings.Name}\"", folder);
+    }
+
+    /// <summary>Checks the <c>DataFolder</c> of a region or of the leases. An empty one is valid if the common folder is set.</summary>
+    public static void CheckFolder(ActorSystem system, string owner, string? folder)
+    {
+        var common = system.Settings.Config.GetString("akka.persistence.log.folder", "");
+        if (folder is not null && (!string.IsNullOrWhiteSpace(folder) || string.IsNullOrWhiteSpace(common)))
+            Create(owner, folder);
+    }
+
+    private static void Create(string owner, string folder)
+    {
+        try
+        {
+            Directory.CreateDirectory(ValueText.ExpandHome(folder.Trim()));
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            var cause = string.IsNullOrWhiteSpace(folder) ? "It is empty." : refused.Message;
+            throw new ConfigurationException(
+                $"{owner} can't use its DataFolder, \"{folder}\": {cause} Name a folder that this process may write to.", refused);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Akka.Smr.Raft.Membership;
+
+namespace Akka.Smr.Raft.Leadership;
+
+/// <summary>
+/// The voters of a new configuration must have a live majority. A configuration takes effect when it is appended (§4.1). Without such a
+/// majority the group can commit nothing, so it cannot undo the change either.
+/// </summary>
+internal static class LiveMajorityRule
+{
+    /// <summary>
+    /// Checks a change before it starts. A change that only adds voters always passes, and new voters count as live, because the change
+    /// waits until they have caught up.
+    /// </summary>
+    public static RefusalReason Check(MembershipIntent intent, RaftState state, Followers followers)
+    {
+        var (keptVoters, newVoters, live, confirmed) = (0, 0, 0, 0);
+        foreach (var member in intent.Members)
+        {
+            if (!member.IsIncomingVoter)
+                continue;
+            if (followers.Find(member.Identity) is not { Member.IsVoter: true } voter)
+            {
+                newVoters++;
+                continue;
+            }
+
+            keptVoters++;
+            if (!IsLive(state, voter))
+                continue;
+            live++;
+            confirmed += voter.IsSelf || voter.RespondedAt + state.Options.ElectionTimeoutMin > state.Now.Monotonic ? 1 : 0;
+        }
+
+        var needed = ((keptVoters + newVoters) / 2) + 1 - newVoters;
+        if (confirmed >= needed || keptVoters == CountVoters(followers))
+            return RefusalReason.None;
+        return live >= needed ? RefusalReason.MajorityUnconfirmed : RefusalReason.NoLiveMajority;
+    }
+
+    /// <summary>Checks again before the joint configuration is appended: members may have failed while the new voters caught up.</summary>
+    public static bool StillHolds(MembershipIntent intent, RaftState state, Followers followers)
+    {
+        var (voters, live) = (0, 0);
+        foreach (var member in intent.Members)
+        {
+            if (!member.IsIncomingVoter)
+                continue;
+            voters++;
+            live += followers.Find(member.Identity) is { } voter && IsLive(state, voter) ? 1 : 0;
+        }
+
+        return live > voters / 2;
+    }
+
+    /// <summary>False if the member has been silent, or has owed an acknowledgement, for an election timeout.</summary>
+    public static bool IsLive(RaftState state, Progress member)
+    {
+        var since = state.Now.Monotonic - state.Options.ElectionTimeoutMin;
+        return member.IsSelf || (member.ContactAt > since && !(member.StuckSince <= since));
+    }
+
+    private static int CountVoters(Followers followers)
+    {
+        var voters = 0;
+        foreach (var member in followers.All)
+            voters += member.Member.IsVoter ? 1 : 0;
+        return voters;
+    }
+}

@@ -1,0 +1,102 @@
+using Akka.Actor;
+using Akka.Configuration;
+
+namespace Akka.Smr.TestKit.InProcess;
+
+/// <summary>A node in this process: an actor system at a time, and what it has stored.</summary>
+internal sealed class LocalNode : IDisposable
+{
+    private const string SystemName = "replicated";
+
+    private readonly ReplicatedSystemsSettings _settings;
+    private readonly string _disk = KeptStorage.NewDisk();
+    private ActorSystem? _system;
+    private IActorRef? _group;
+    private int _port;
+
+    public LocalNode(string name, ReplicatedSystemsSettings settings) => (Name, _settings) = (name, settings);
+
+    public string Name { get; }
+
+    public bool IsRunning => _group is not null;
+
+    public ActorSystem System => _system ?? throw NotRunning();
+
+    public IActorRef Group => _group ?? throw NotRunning();
+
+    private MemberAddress Address => new(Name, $"akka.tcp://{SystemName}@127.0.0.1:{_port}");
+
+    /// <summary>Starts the actor system where it was before, or at a port that is free.</summary>
+    public void StartSystem()
+    {
+        try
+        {
+            _system = Create(_port);
+        }
+        catch (Exception taken) when (_port != 0 && taken is not ConfigurationException)
+        {
+            // Somebody else has the port by now. Members may come back anywhere.
+            _system = Create(port: 0);
+        }
+
+        _port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port!.Value;
+    }
+
+    /// <summary>Starts the replica.</summary>
+    public void StartGroup(IEnumerable<LocalNode> members)
+    {
+        var settings = GroupSettings.Create(_settings.Group, System.Settings.Config) with { Members = [.. members.Select(static member => member.Address)] };
+        _group = Smr.Get(System).Start(settings, _settings.StateMachine!);
+    }
+
+    /// <summary>What the replica says of the group; null if it says nothing.</summary>
+    public async Task<GroupStatus?> Status()
+    {
+        try
+        {
+            return await Smr.Get(System).Status(_settings.Group).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException)
+        {
+            return null;
+        }
+    }
+
+    public Task Kill() => End(static system => system.Terminate());
+
+    public Task Leave() => End(static async system =>
+    {
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
+        await system.Terminate().ConfigureAwait(false);
+    });
+
+    public void Dispose() => KeptStorage.Forget(_disk);
+
+    private async Task End(Func<ActorSystem, Task> end)
+    {
+        if (_system is not { } system)
+            return;
+        (_system, _group) = (null, null);
+        await end(system).ConfigureAwait(false);
+    }
+
+    private InvalidOperationException NotRunning() => new($"{Name} does not run: call Restart first.");
+
+    private ActorSystem Create(int port) => ActorSystem.Create(SystemName, (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
+        akka {
+          loglevel = OFF
+          stdout-loglevel = OFF
+          actor.provider = remote
+          remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off, exit-clr = off }
+          smr {
+            node-name = {{Name}}
+            group.request-timeout = 20 s
+          }
+          persistence {
+            journal { plugin = akka.persistence.journal.kept, kept { class = "{{KeptJournal.TypeName}}", disk = "{{_disk}}" } }
+            snapshot-store { plugin = akka.persistence.snapshot-store.kept, kept { class = "{{KeptSnapshotStore.TypeName}}", disk = "{{_disk}}" } }
+          }
+        }
+        """)).WithFallback(SmrDefaults.Config));
+}
