@@ -5,8 +5,8 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
-using Akka.Smr.Tests.Agendas;
 using Akka.Smr.Tests.Feeds;
+using Akka.Smr.Tests.Scheduling;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;
 

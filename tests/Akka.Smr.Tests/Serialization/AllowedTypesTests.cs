@@ -28,7 +28,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
         object[] contents =
         [
             "text", 1.5m, Guid.Empty, DayOfWeek.Friday, TestActor, TestActor.Path, TestActor.Path.Address, new Listed(new Label("a")),
-            new Agendas.Expire("a"), new List<Listed>(), new Dictionary<string, int[]>(), ImmutableList.Create(1), (1, "a"),
+            new Scheduling.Expire("a"), new List<Listed>(), new Dictionary<string, int[]>(), ImmutableList.Create(1), (1, "a"),
         ];
         object[] requests = [new Circle(new Point(1, 2)), .. contents.Select(content => new Wrapper(content))];
 

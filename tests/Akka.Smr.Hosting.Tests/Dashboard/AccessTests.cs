@@ -1,0 +1,128 @@
+using System.Net;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>Who is let in, and which changes are taken.</summary>
+public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
+{
+    [Fact]
+    public async Task Nobody_comes_in_before_the_application_has_said_who_may()
+    {
+        await using var site = await Site.Start(group.System, static app =>
+        {
+            app.MapSmr();
+            app.MapSmrGroup("/v1", "store").DisableAntiforgery();
+        });
+
+        foreach (var path in new[] { "smr", "smr/groups", "smr/store/status", "smr/store/token", "v1/status" })
+        {
+            var answer = await site.Http.GetAsync(path);
+            Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
+            Assert.Contains(").RequireAuthorization()", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Post("smr/store/admin/snapshot", "")).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Post("v1/admin/snapshot", "")).StatusCode);
+    }
+
+    [Fact]
+    public async Task AllowAnonymous_on_an_outer_group_does_not_open_the_routes()
+    {
+        await using var site = await Site.Start(
+            group.System,
+            static app =>
+            {
+                var outer = app.MapGroup("/public").AllowAnonymous();
+                outer.MapGet("/hello", static () => "hello");
+                outer.MapSmr("/undecided");
+                outer.MapSmrGroup("/guarded", "store").RequireAuthorization();
+                outer.MapSmrGroup("/open", "store").AllowAnonymous();
+                app.MapGroup("/private").RequireAuthorization().MapSmrGroup("/store", "store");
+            },
+            static services => services.AddAuthorization().AddAuthentication("Cookies").AddCookie());
+        site.Http.DefaultRequestHeaders.Add("X-Requested-With", "XMLHttpRequest");
+
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Http.GetAsync("public/undecided/store/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("public/guarded/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("private/store/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/open/status")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("public/hello")).StatusCode);
+    }
+
+    [Fact]
+    public async Task Authorization_is_the_applications()
+    {
+        await using var site = await Site.Start(
+            group.System,
+            static app =>
+            {
+                app.MapGet("/enter", static (string role) => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "Cookies")), null, "Cookies"));
+                app.MapSmr("/ops").RequireAuthorization("operators");
+            },
+            static services =>
+            {
+                services.AddAuthentication("Cookies").AddCookie();
+                services.AddAuthorizationBuilder().AddPolicy("operators", static policy => policy.RequireRole("operator"));
+            });
+        // So that it is told a status, and not sent to sign in.
+        site.Http.DefaultRequestHeaders.Add("X-Requested-With", "XMLHttpRequest");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("ops")).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.Post("ops/store/admin/snapshot", "", "Smr-Change", "yes")).StatusCode);
+        await site.Http.GetAsync("enter?role=guest");
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.Http.GetAsync("ops")).StatusCode);
+        await site.Http.GetAsync("enter?role=operator");
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("ops")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await site.Change("ops/store", "snapshot", "")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_change_needs_the_token_that_the_page_and_scripts_can_fetch(bool hasAntiforgery)
+    {
+        await using var site = await Site.Start(group.System, add: services =>
+        {
+            if (hasAntiforgery)
+                services.AddAntiforgery(options => options.HeaderName = "X-Token");
+        });
+
+        var refused = await site.Post("smr/store/admin/snapshot", "{}");
+        Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
+        Assert.Contains("GET token", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        if (hasAntiforgery)
+            Assert.Equal(HttpStatusCode.BadRequest, (await site.Post("smr/store/admin/snapshot", "{}", "X-Token", "made-up")).StatusCode);
+
+        Assert.Equal(hasAntiforgery ? "X-Token" : "Smr-Change", (string?)(await site.Get("smr/store/token"))["header"]);
+        Assert.Equal(HttpStatusCode.OK, (await site.Change("smr/store", "snapshot", "")).StatusCode);
+    }
+
+    [Fact]
+    public async Task What_can_not_work_is_said_when_it_is_mapped()
+    {
+        var system = Assert.Throws<InvalidOperationException>(() => WebApplication.CreateSlimBuilder().Build().MapSmr());
+        Assert.Contains("AddAkka", system.Message, StringComparison.Ordinal);
+
+        var header = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => Site.Start(group.System, add: static services => services.AddAntiforgery(static options => options.HeaderName = null)));
+        Assert.Contains("AntiforgeryOptions.HeaderName", header.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_page_may_load_nothing_and_runs_only_its_own_scripts()
+    {
+        await using var site = await Site.Start(group.System);
+        var first = await site.Http.GetAsync("smr");
+        var policy = first.Headers.GetValues("Content-Security-Policy").Single();
+        var nonce = policy.Split("script-src 'nonce-")[1].Split('\'')[0];
+
+        Assert.StartsWith("default-src 'none';", policy, StringComparison.Ordinal);
+        Assert.Contains($"<script type=\"module\" nonce=\"{nonce}\">", await first.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain(nonce, (await site.Http.GetAsync("smr")).Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,134 @@
+using System.Text.Json.Nodes;
+using Akka.Smr.Cluster.Tests;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>The page as operators see and use it.</summary>
+[Trait("Category", "Slow")]
+public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThree>, IAsyncLifetime
+{
+    private Site _site = null!;
+
+    public async Task InitializeAsync() => _site = await Site.Start(group.Nodes["n1"]);
+
+    public async Task DisposeAsync() => await _site.DisposeAsync();
+
+    [BrowserFact]
+    public async Task A_member_is_added_handed_leadership_and_removed()
+    {
+        await using var tab = await Tab.Open();
+        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Shows("All members are up to date.");
+        await tab.Shows("One more member may fail, and it goes on writing.");
+
+        group.Nodes.Start("n4");
+        await tab.Press("Add a member");
+        await tab.Page.GetByLabel("Name").FillAsync("n4");
+        await tab.Page.GetByLabel("Address").FillAsync(group.Nodes.AddressOf("n4"));
+        await tab.Press("Go on");
+        await tab.Shows("Sure?");
+        await tab.Hear("Done: n4 is a voter.", () => tab.Press("Add"));
+
+        await tab.Press("Manage n4");
+        await tab.Page.GetByText("Hand leadership over to it").ClickAsync();
+        await tab.Hear("Done: n4 leads.", () => tab.Press("Hand over"));
+        await tab.Shows("n4 leads. All members are up to date.");
+
+        await tab.Press("Manage n4");
+        await tab.Page.GetByText("Remove from the group").ClickAsync();
+        await tab.Shows("It leads now, and another member will take over.");
+        await tab.Press("Remove");
+        await Patience.Until("n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
+    }
+
+    [BrowserFact]
+    public async Task The_keyboard_is_enough_and_enter_alone_changes_nothing()
+    {
+        await using var tab = await Tab.Open();
+        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Shows("All members are up to date.");
+        var changes = 0;
+        tab.Page.Request += (_, request) => changes += request.Method == "POST" ? 1 : 0;
+
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Hand leadership over" }).FocusAsync();
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await tab.Shows("Sure?");
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await Patience.Until("the question is gone", () => tab.Page.Locator("dialog[open]").CountAsync(), count => count == 0);
+        Assert.Equal(0, changes);
+
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await tab.Shows("Sure?");
+        await tab.Page.Keyboard.PressAsync("Tab");
+        await tab.Hear("Done: another member leads.", () => tab.Page.Keyboard.PressAsync("Enter"));
+        Assert.Equal(1, changes);
+    }
+
+    [BrowserFact]
+    public async Task A_member_that_does_not_answer_is_shown_so()
+    {
+        await using var nodes = await Nodes.Found(3);
+        await using var site = await Site.Start(nodes["n1"]);
+        await using var tab = await Tab.Open(scheme: ColorScheme.Dark);
+        await tab.Page.GotoAsync($"{site.Url}smr");
+        await tab.Shows("All members are up to date.");
+
+        await nodes.Stop("n3");
+
+        await tab.Shows("n3 does not answer.");
+        await tab.Shows("One more failure would stop its writes.");
+        await tab.Shows("silent for");
+    }
+
+    [BrowserFact]
+    public async Task What_members_say_is_text_and_fits_a_phone()
+    {
+        const string nasty = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+        var view = await _site.Get("smr/store/members");
+        var member = view["members"]![1]!;
+        (member["name"], member["said"]!["fault"], member["said"]!["healthy"]) = (nasty, new string('w', 300) + nasty, false);
+        view["events"] = new JsonArray(new JsonObject { ["at"] = "2026-01-01T00:00:00Z", ["weight"] = "bad", ["text"] = nasty });
+
+        foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
+        {
+            await using var tab = await Tab.Open(width: 360, scheme);
+            await tab.Page.RouteAsync("**/smr/store/members", route => route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
+            await tab.Page.GotoAsync($"{_site.Url}smr");
+            await tab.Shows($"{nasty} takes no part.");
+            Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
+            Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
+        }
+    }
+
+    [BrowserFact]
+    public async Task A_hidden_page_asks_for_nothing()
+    {
+        const string hide = "isHidden => { Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden }); document.dispatchEvent(new Event('visibilitychange')); }";
+        await using var tab = await Tab.Open();
+        await tab.Page.Clock.InstallAsync();
+        await tab.Page.GotoAsync($"{_site.Url}smr");
+        await tab.Shows("leads.");
+        var looks = 0;
+        tab.Page.Request += (_, request) => looks += request.Url.EndsWith("/groups", StringComparison.Ordinal) ? 1 : 0;
+        await LooksAgain();
+
+        await tab.Page.EvaluateAsync(hide, true);
+        looks = 0;
+        await tab.Page.Clock.RunForAsync(60_000);
+        Assert.Equal(0, looks);
+
+        await tab.Page.EvaluateAsync(hide, false);
+        await LooksAgain();
+
+        Task LooksAgain() => Patience.Until(
+            "it asks",
+            async () =>
+            {
+                await tab.Page.Clock.RunForAsync(1000);
+                return looks;
+            },
+            seen => seen > 0);
+    }
+}

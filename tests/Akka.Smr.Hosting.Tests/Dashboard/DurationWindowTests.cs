@@ -1,0 +1,59 @@
+using Akka.Smr.Hosting.Dashboard.Monitoring;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>Figures of the last minute.</summary>
+public class DurationWindowTests
+{
+    private readonly Clock _clock = new();
+
+    [Fact]
+    public void Quantiles_are_a_tenth_off_at_the_most()
+    {
+        var window = new DurationWindow(_clock);
+        Assert.Null(window.Read());
+        for (var i = 1; i <= 1000; i++)
+            window.Add(i / 1000.0);
+        var read = window.Read()!;
+        Assert.Equal(1000, read.Count);
+        Assert.InRange(read.MedianMs, 450, 550);
+        Assert.InRange(read.P99Ms, 890, 1090);
+    }
+
+    [Fact]
+    public void What_is_older_than_a_minute_is_forgotten()
+    {
+        var window = new DurationWindow(_clock);
+        window.Add(0.001);
+        _clock.Now += TimeSpan.FromSeconds(50);
+        window.Add(1);
+        Assert.Equal(2, window.Read()!.Count);
+        _clock.Now += TimeSpan.FromSeconds(15);
+        Assert.Equal(1, window.Read()!.Count);
+        _clock.Now += TimeSpan.FromMinutes(10);
+        Assert.Null(window.Read());
+    }
+
+    [Fact]
+    public void A_replica_that_begins_anew_has_not_done_in_a_second_what_it_learns_then()
+    {
+        var traffic = new Traffic(_clock);
+        foreach (var index in new[] { 100, 150, 0, 5000, 5010 })
+        {
+            traffic.Committed(index);
+            _clock.Now += TimeSpan.FromSeconds(1);
+        }
+
+        Assert.Equal([50, 10], traffic.Read().CommitsPerSecond);
+    }
+
+    private sealed class Clock : TimeProvider
+    {
+        public TimeSpan Now { get; set; } = TimeSpan.FromDays(1);
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Now.Ticks;
+    }
+}

@@ -1,0 +1,64 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Cluster.Tests;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>Actor systems in this process, with a group called "store" that the first of them have founded.</summary>
+internal sealed class Nodes : IAsyncDisposable
+{
+    private readonly int[] _ports;
+    private readonly int _founders;
+    private readonly string _settings;
+    private readonly Dictionary<string, ActorSystem> _running = new(StringComparer.Ordinal);
+
+    private Nodes(int founders, int spare, string settings)
+    {
+        (_founders, _settings) = (founders, settings);
+        _ports = FreePorts.Take(founders + spare);
+        for (var node = 1; node <= founders; node++)
+            Start($"n{node}");
+    }
+
+    public ActorSystem this[string name] => _running[name];
+
+    /// <summary>Starts the founders, and waits until a command is done. There are addresses for some more nodes, and a test may have settings of its own.</summary>
+    public static async Task<Nodes> Found(int founders, int spare = 0, string settings = "")
+    {
+        var nodes = new Nodes(founders, spare, settings);
+        await Patience.Until("a command is done", () => Smr.Get(nodes["n1"]).Client("store").Execute<Text>(new Text("hello")), result => result.IsDone);
+        return nodes;
+    }
+
+    /// <summary>Host and port.</summary>
+    public string AddressOf(string name) => $"127.0.0.1:{_ports[name[^1] - '1']}";
+
+    /// <summary>Starts a node, as a rule with a replica; that of one that is no founder waits to be added.</summary>
+    public ActorSystem Start(string name, bool hasReplica = true)
+    {
+        var members = Enumerable.Range(1, _founders).Select(node => $"\"n{node}=akka.tcp://store@{AddressOf($"n{node}")}\"");
+        var system = ActorSystem.Create("store", ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = ERROR
+              actor.provider = remote
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[name[^1] - '1']}} }
+              persistence.journal.plugin = "akka.persistence.journal.inmem"
+              persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
+              smr.node-name = {{name}}
+              smr.group.allow-volatile-journal = on
+              smr.groups.store { members = [{{string.Join(", ", members)}}], bootstrap = {{(name[^1] - '0' <= _founders ? "new" : "join")}} }
+              {{_settings}}
+            }
+            """).WithFallback(SmrDefaults.Config));
+        _ = hasReplica ? Smr.Get(system).Start("store", Props.Create<Register>()) : Smr.Get(system).StartProxy("store");
+        return _running[name] = system;
+    }
+
+    public Task Stop(string name)
+    {
+        _running.Remove(name, out var system);
+        return system!.Terminate();
+    }
+
+    public async ValueTask DisposeAsync() => await Task.WhenAll(_running.Values.Select(system => system.Terminate()));
+}

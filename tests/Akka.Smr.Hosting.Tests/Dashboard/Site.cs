@@ -1,0 +1,54 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Akka.Actor;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>An application with the page, on a free port of the loopback.</summary>
+internal sealed class Site(WebApplication app) : IAsyncDisposable
+{
+    public HttpClient Http { get; } = new() { BaseAddress = new Uri(app.Urls.First()), Timeout = TimeSpan.FromMinutes(1) };
+
+    public string Url => Http.BaseAddress!.ToString();
+
+    /// <summary>Starts it, with the page open to all unless a test maps something else.</summary>
+    public static async Task<Site> Start(ActorSystem system, Action<WebApplication>? map = null, Action<IServiceCollection>? add = null)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddSingleton(system);
+        add?.Invoke(builder.Services);
+        var app = builder.Build();
+        (map ?? (static app => app.MapSmr().AllowAnonymous()))(app);
+        await app.StartAsync();
+        return new Site(app);
+    }
+
+    public async Task<JsonObject> Get(string path) => (await Http.GetFromJsonAsync<JsonObject>(path))!;
+
+    /// <summary>Posts as curl does, with a token as a script would fetch it.</summary>
+    public async Task<HttpResponseMessage> Change(string group, string path, string body)
+    {
+        var token = await Get($"{group}/token");
+        return await Post($"{group}/admin/{path}", body, (string)token["header"]!, (string)token["token"]!);
+    }
+
+    public async Task<HttpResponseMessage> Post(string path, string body, string? header = null, string? value = null)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body, null, "application/x-www-form-urlencoded") };
+        if (header is not null)
+            request.Headers.Add(header, value);
+        return await Http.SendAsync(request);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Http.Dispose();
+        await app.DisposeAsync();
+    }
+}

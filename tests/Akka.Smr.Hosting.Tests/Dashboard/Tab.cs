@@ -1,0 +1,62 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests.Dashboard;
+
+/// <summary>A page in a browser of its own. Whatever the browser complains of fails the test when the tab is closed.</summary>
+internal sealed class Tab : IAsyncDisposable
+{
+    private const int PatienceMilliseconds = 120_000;
+
+    private readonly IPlaywright _playwright;
+    private readonly IBrowser _browser;
+    private readonly List<string> _complaints = [];
+    private string? _tolerated;
+
+    private Tab(IPlaywright playwright, IBrowser browser, IPage page)
+    {
+        (_playwright, _browser, Page) = (playwright, browser, page);
+        page.Console += (_, message) =>
+        {
+            if (message.Type is "error" or "warning"
+                && (_tolerated is null || !message.Text.StartsWith(_tolerated, StringComparison.Ordinal)))
+                _complaints.Add(message.Text);
+        };
+        page.PageError += (_, error) => _complaints.Add(error);
+    }
+
+    public IPage Page { get; }
+
+    public static async Task<Tab> Open(int width = 1280, ColorScheme scheme = ColorScheme.Light)
+    {
+        var playwright = await Playwright.CreateAsync();
+        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = BrowserFactAttribute.Browser, Args = ["--no-sandbox", "--disable-dev-shm-usage"], Timeout = PatienceMilliseconds });
+        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = scheme });
+        page.SetDefaultTimeout(PatienceMilliseconds);
+        return new Tab(playwright, browser, page);
+    }
+
+    /// <summary>Ignores console messages that start with this text.</summary>
+    public void Tolerate(string complaint) => _tolerated = complaint;
+
+    /// <summary>Waits until the page has a text.</summary>
+    public async Task Shows(string text) => await Page.GetByText(text).First.WaitForAsync();
+
+    /// <summary>Presses a button by its whole name.</summary>
+    public Task Press(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
+
+    /// <summary>Does something that the page then tells of. Its news goes by itself, and so is waited for from before.</summary>
+    public async Task Hear(string news, Func<Task> after)
+    {
+        var told = Shows(news);
+        await after();
+        await told;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _browser.DisposeAsync();
+        _playwright.Dispose();
+        Assert.Empty(_complaints);
+    }
+}

@@ -1,0 +1,241 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Tests;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Tests.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Tests.Scheduling;
+
+/// <summary>What a state machine wants to happen later, as one replica keeps it: no leader, no clock but that of the log.</summary>
+public sealed class AgendaTests : MachineTest
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AtOnce = TimeSpan.Zero;
+
+    [Fact]
+    public void Timers_go_off_once_each_in_the_order_in_which_they_are_due_and_never_early()
+    {
+        var hotel = Open();
+        Do(hotel, new Book("late", 30 * Second), new Book("soon", 10 * Second), new Book("soon too", 10 * Second));
+        Assert.Equal([11 * Second, 11 * Second, 31 * Second], News(hotel, Pass(9 * Second)).Due.ToArray().Select(ticks => new TimeSpan(ticks)));
+        Do(hotel, Second, Second, AtOnce, AtOnce, 30 * Second, AtOnce);
+
+        Assert.Equal(
+            ["late booked", "soon booked", "soon too booked", "soon expired at 11", "soon too expired at 12", "late expired at 42"], DiaryOf(hotel));
+        Assert.Empty(News(hotel, Pass()).Due.ToArray());
+    }
+
+    [Fact]
+    public void What_was_cancelled_or_started_anew_never_goes_off_though_its_time_had_come()
+    {
+        var hotel = Open();
+        Do(hotel, new Book("a", Second), new Book("b", Second), new Book("c", Second));
+        Script.ClusterTime += 5 * Second;
+        Do(hotel, new Leave("a"), new Leave("nobody"), new Book("b", 10 * Second));
+        Do(hotel, AtOnce, AtOnce, AtOnce);
+        Assert.Equal("c expired at 6", DiaryOf(hotel)[^1]);
+
+        Do(hotel, new Book("d", Second), new LeaveAll(), TimeSpan.FromDays(1), AtOnce);
+        Assert.Equal("all left", DiaryOf(hotel)[^1]);
+    }
+
+    [Fact]
+    public void Periods_that_were_missed_are_made_up_for_once()
+    {
+        var hotel = Open();
+        Do(hotel, new BookAgainAndAgain("a", 10 * Second), 10 * Second, AtOnce, 35 * Second, AtOnce);
+        Assert.Equal(["a booked", "a expired at 11", "a expired at 46"], DiaryOf(hotel));
+        Assert.Equal([51 * Second.Ticks], News(hotel, Pass()).Due.ToArray());
+        Do(hotel, 5 * Second, new Leave("a"), 100 * Second);
+        Assert.Equal(["a expired at 51", "a left"], DiaryOf(hotel)[^2..]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Hazard(55)]
+    public void A_command_that_fails_leaves_timers_and_calls_as_they_were(bool throws)
+    {
+        var hotel = Open();
+        Do(hotel, new Book("a", 10 * Second));
+        var before = hotel.Digest();
+
+        hotel.Tell(new ApplyEntries(new[] { Script.Command(new Regret("a", throws)) }, WantReplies: true));
+        var applied = hotel.Probe.ExpectMsg<EntriesApplied>();
+
+        Assert.Equal(ReplyKind.Failed, applied.Outcomes.Span[0].Kind);
+        Assert.Null(applied.Agenda);
+        Assert.NotEqual(before.Chain, hotel.Digest().Chain);
+        hotel.Tell(DescribeAgenda.Instance);
+        Assert.Empty(hotel.Probe.ExpectMsg<AgendaNews>().Opened);
+        Do(hotel, 10 * Second, AtOnce);
+        Assert.Equal(["a booked", "a expired at 11"], DiaryOf(hotel));
+    }
+
+    [Fact]
+    [Hazard(55)]
+    public void Commands_that_are_run_again_after_a_rollback_hear_what_they_heard_the_first_time()
+    {
+        var hotel = Open();
+        Do(hotel, new BookIfFree("a", 10 * Second), new BookIfFree("a", 10 * Second), 10 * Second, new BookIfFree("a", 10 * Second), new Charge("a", 1));
+        var expected = DiaryOf(hotel);
+        Assert.Equal(["a booked, True", "a taken", "a expired at 11", "a booked, True", "a to be charged"], expected);
+
+        hotel.Apply(Script.Command(new Regret("a", Throws: true)));
+
+        Assert.Equal(expected, DiaryOf(hotel));
+        Assert.True((bool?)hotel.Value(new IsBooked("a")));
+        Do(hotel, 10 * Second, AtOnce);
+        Assert.Equal([.. expected, "a expired at 21"], DiaryOf(hotel));
+        hotel.Tell(DescribeAgenda.Instance);
+        Assert.Single(hotel.Probe.ExpectMsg<AgendaNews>().Opened);
+    }
+
+    [Fact]
+    public void A_command_of_a_timer_that_throws_changes_nothing_and_is_not_run_again()
+    {
+        var hotel = Open();
+        Do(hotel, new Book("broken", Second), new Book("a", Second));
+        Script.ClusterTime += Second;
+        Assert.Equal(ReplyKind.Failed, Assert.Single(hotel.Apply(Pass())).Kind);
+        Do(hotel, AtOnce, AtOnce);
+        Assert.Equal("a expired at 2", DiaryOf(hotel)[^1]);
+    }
+
+    [Fact]
+    public void The_first_answer_to_a_call_counts()
+    {
+        var hotel = Open();
+        var asked = Assert.Single(News(hotel, Script.Command(new Charge("a", 3))).Opened);
+        Assert.Equal(new Origin(Script.Last, 1), asked.Origin);
+
+        var news = News(hotel, Answer(asked.Origin, new Charged("a", 3)));
+        Do(hotel, (asked.Origin, (object)new Charged("a", 4)), (new Origin(77, 1), (object)new Charged("b", 5)));
+
+        Assert.Equal([asked.Origin], news.Closed);
+        Assert.Equal(["a to be charged", "a paid 3"], DiaryOf(hotel));
+    }
+
+    [Fact]
+    public void A_snapshot_carries_the_agenda_and_has_its_old_form_without_one()
+    {
+        var hotel = Open();
+        Do(hotel, new Leave("nobody"));
+        Assert.Equal(1, hotel.Capture(Script.All[^1].Id)[0][sizeof(int)]);
+        Do(hotel, new Book("a", 10 * Second), new BookAgainAndAgain("b", 3 * Second), new Charge("a", 1));
+        var pieces = hotel.Capture(Script.All[^1].Id);
+        Assert.Equal(2, pieces[0][sizeof(int)]);
+
+        var other = Open();
+        other.Restore(Script.All[^1].Id, pieces);
+
+        other.Tell(DescribeAgenda.Instance);
+        var agenda = other.Probe.ExpectMsg<AgendaNews>();
+        Assert.Equal((2, 1), (agenda.Due.Length, agenda.Opened.Count));
+        var entries = new[] { Pass(10 * Second), Pass(), Answer(agenda.Opened[0].Origin, new Charged("a", 1)) };
+        Do(hotel, entries);
+        Do(other, entries);
+        Assert.Equal(["b expired at 11", "a expired at 11", "a paid 1"], DiaryOf(other)[^3..]);
+        Assert.Equal(hotel.Digest(), other.Digest());
+    }
+
+    [Fact]
+    [Hazard(59)]
+    public void The_digest_tells_machines_apart_that_have_set_different_timers()
+    {
+        var (one, other) = (Open(), Open());
+        var entry = Script.Command(new Book("a", Second));
+        one.Apply(entry);
+        other.Apply(entry);
+        Assert.Equal(one.Digest().Chain, other.Digest().Chain);
+
+        // The same reply to the same entry, and another timer.
+        var (third, fourth) = (Start(Props.Create(() => new Moody(1))), Start(Props.Create(() => new Moody(2))));
+        entry = new LogScript(Sys).Command(new Leave("a"));
+        Assert.Equal(third.Reply(entry), fourth.Reply(entry));
+        Assert.NotEqual(third.Digest().Chain, fourth.Digest().Chain);
+    }
+
+    [Theory]
+    [InlineData("query in a timer", "declare Command<GetDiary>")]
+    [InlineData("negative time", "delay")]
+    [InlineData("no interval", "interval")]
+    [InlineData("no key", "key")]
+    public void What_makes_no_sense_fails_its_command_with_a_sentence(string how, string says)
+    {
+        var outcome = Assert.Single(Open().Apply(Script.Command(new Misuse(how))));
+        Assert.Equal(ReplyKind.Failed, outcome.Kind);
+        Assert.Contains(says, Text(outcome));
+    }
+
+    [Fact]
+    public void A_query_may_look_at_timers_and_change_none()
+    {
+        var hotel = Open();
+        Do(hotel, new Book("a", Second));
+        Assert.Equal((true, false), ((bool)hotel.Value(new IsBooked("a"))!, (bool)hotel.Value(new IsBooked("b"))!));
+        Assert.Contains("in a query", Text(hotel.Ask(new IsBooked("change"))));
+    }
+
+    [Fact]
+    public void Whoever_calls_outside_says_what_happens_when_nobody_answers()
+    {
+        var outcome = Assert.Single(Start(Props.Create(() => new Moody(1))).Apply(Script.Command(new Charge("a", 1))));
+        Assert.Contains("Declare Command<EffectGivenUp>", Text(outcome));
+    }
+
+    private Replica Open() => Start(Props.Create<Hotel>());
+
+    /// <summary>Has a hotel do things one after the other: commands, times that pass, and calls with their answers.</summary>
+    private void Do(Replica hotel, params object[] steps)
+    {
+        foreach (var step in steps)
+        {
+            hotel.Apply(step switch
+            {
+                TimeSpan time => Pass(time),
+                (Origin call, object answer) => Answer(call, answer),
+                Entry entry => entry,
+                _ => Script.Command(step),
+            });
+        }
+    }
+
+    /// <summary>Time passes, and a leader says so.</summary>
+    private Entry Pass(TimeSpan time = default)
+    {
+        Script.ClusterTime += time;
+        return Script.Write(EntryKind.TimeDue, []);
+    }
+
+    private Entry Answer(Origin call, object command) => Script.Write(EntryKind.EffectAnswer, CallAnswer.Encode(call, Encode(command)));
+
+    private static AgendaNews News(Replica hotel, Entry entry)
+    {
+        hotel.Tell(new ApplyEntries(new[] { entry }, WantReplies: false));
+        return hotel.Probe.ExpectMsg<EntriesApplied>().Agenda!;
+    }
+
+    private static string[] DiaryOf(Replica hotel) => [.. ((Diary)hotel.Value(new GetDiary())!).Lines];
+
+    private sealed class Moody : StateMachineActor
+    {
+        public Moody(int mood)
+        {
+            Command<Leave>(leave =>
+            {
+                Timers.StartSingleTimer(leave.Room, leave, TimeSpan.FromSeconds(mood));
+                return null;
+            });
+            Command<Charge>(charge =>
+            {
+                Effects.Run(charge);
+                return null;
+            });
+            Snapshot(() => 0, _ => { });
+        }
+    }
+}
