@@ -66,9 +66,9 @@ public static class AkkaSmrAggregatesHostingExtensions
     private static void Prepare(AkkaConfigurationBuilder builder, string region, AggregatesProxyOptions options)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        RegionRules.CheckName(region);
-        OwnPort.Check(builder.Configuration.GetOrElse(Config.Empty));
+        RegionSettingsValidator.CheckName(region);
+        PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
-        YieldingDefaults.AddTo(builder);
+        FallbackConfig.AddTo(builder);
     }
 }

@@ -113,7 +113,7 @@ public sealed class ActorMigration
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
             return ended;
         if (!_arrived.TryGetValue(persistenceId, out var arrived))
-            arrived = await Tell(id, new History(0, []), cancellationToken).ConfigureAwait(false);
+            arrived = await Tell(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
 
         // As the actor itself recovers: from its snapshot on. Later its events follow one by one.
         if (arrived == 0)
@@ -134,7 +134,7 @@ public sealed class ActorMigration
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
             return endedMeanwhile;
-        arrived = await Tell(id, new History(arrived, []) { IsWhole = true }, cancellationToken).ConfigureAwait(false);
+        arrived = await Tell(id, new ImportEvents(arrived, []) { IsWhole = true }, cancellationToken).ConfigureAwait(false);
         return _arrived[persistenceId] = arrived;
     }
 
@@ -159,7 +159,7 @@ public sealed class ActorMigration
 
     private async Task<long> Take(SelectedSnapshot? found, string id, long arrived, CancellationToken cancellationToken) => found is null
         ? arrived
-        : await Tell(id, new History(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) }, cancellationToken).ConfigureAwait(false);
+        : await Tell(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) }, cancellationToken).ConfigureAwait(false);
 
     private async Task<long> TakeEvents(string persistenceId, string id, long arrived, CancellationToken cancellationToken)
     {
@@ -195,13 +195,13 @@ public sealed class ActorMigration
     {
         if (events.Count == 0)
             return arrived;
-        arrived = await Tell(id, new History(arrived, [.. events]), cancellationToken).ConfigureAwait(false);
+        arrived = await Tell(id, new ImportEvents(arrived, [.. events]), cancellationToken).ConfigureAwait(false);
         events.Clear();
         return arrived;
     }
 
     /// <summary>Events that do not fit one command go in halves.</summary>
-    private async Task<long> Tell(string id, History history, CancellationToken cancellationToken)
+    private async Task<long> Tell(string id, ImportEvents history, CancellationToken cancellationToken)
     {
         try
         {
@@ -211,8 +211,8 @@ public sealed class ActorMigration
         catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge && history.Events.Count > 1)
         {
             var half = history.Events.Count / 2;
-            await Tell(id, new History(history.After, [.. history.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
-            return await Tell(id, new History(history.After + half, [.. history.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
+            await Tell(id, new ImportEvents(history.After, [.. history.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
+            return await Tell(id, new ImportEvents(history.After + half, [.. history.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge)
         {

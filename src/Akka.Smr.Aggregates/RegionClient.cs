@@ -20,7 +20,7 @@ public sealed class RegionClient
     /// <summary>Where everything is.</summary>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public Task<SmrResult<RegionPlan>> Plan(CancellationToken cancellationToken = default) =>
-        PlanRequest.Ask<RegionPlan>(_keepers, new ShowPlan(), Handling.Query, cancellationToken);
+        PlanRequest.Ask<RegionPlan>(_keepers, new ShowPlan(), MessageKind.Query, cancellationToken);
 
     /// <summary>Nothing moves, splits or merges by itself until <see cref="Release"/>, nor is anybody replaced. What has begun goes on.</summary>
     /// <param name="cancellationToken">Ends the waiting, not the command.</param>
@@ -77,5 +77,5 @@ public sealed class RegionClient
         Order(new MergeShard(shard, into), cancellationToken);
 
     private Task<SmrResult<RegionPlan>> Order(object command, CancellationToken cancellationToken) =>
-        PlanRequest.Ask<RegionPlan>(_keepers, command, Handling.Command, cancellationToken);
+        PlanRequest.Ask<RegionPlan>(_keepers, command, MessageKind.Command, cancellationToken);
 }

@@ -28,8 +28,8 @@ public sealed class StateMachineCodeFix : CodeFixProvider
         {
             if (Fix.From(diagnostic.Properties) is not { } fix || root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true) is not ExpressionSyntax marked)
                 continue;
-            var old = Mending.WholeOf(marked, fix);
-            if (Mending.Of(old, fix) is not { } mended)
+            var old = FixRewriter.WholeOf(marked, fix);
+            if (FixRewriter.Of(old, fix) is not { } mended)
                 continue;
             var title = TitleOf(fix);
             context.RegisterCodeFix(CodeAction.Create(title, cancellation => Apply(context.Document, root, old, mended, cancellation), title), diagnostic);

@@ -13,6 +13,6 @@ internal sealed class Findings(Compilation compilation, bool hasCultures)
     public IEnumerable<Diagnostic> In(SyntaxTree file, CancellationToken cancellation)
     {
         lock (_gate)
-            return (_all ??= Walk.Through(new Code(compilation, hasCultures, cancellation)))[file];
+            return (_all ??= CallGraphWalker.Through(new Code(compilation, hasCultures, cancellation)))[file];
     }
 }

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Coordination.Etcd.Auth;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Coordination.Etcd.Services;
 using Grpc.AspNetCore.Server;
@@ -20,7 +20,7 @@ public static class EtcdEndpointExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddGrpc();
-        services.TryAddSingleton<Gate>();
+        services.TryAddSingleton<AuthInterceptor>();
         services.TryAddSingleton(static provider =>
             Fronts.Open(provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         return services
@@ -41,7 +41,7 @@ public static class EtcdEndpointExtensions
     public static IEndpointConventionBuilder MapEtcd(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(Front)) == false)
+        if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(EtcdServiceContext)) == false)
             throw new InvalidOperationException($"{nameof(MapEtcd)} needs services.{nameof(AddEtcd)}() before.");
         var routes = endpoints.MapGroup("");
         routes.MapGrpcService<KvService>();
@@ -59,9 +59,9 @@ public static class EtcdEndpointExtensions
         where TService : class
     {
         services.TryAddSingleton<TService>();
-        services.AddOptions<GrpcServiceOptions<TService>>().Configure<Front>(static (options, front) =>
+        services.AddOptions<GrpcServiceOptions<TService>>().Configure<EtcdServiceContext>(static (options, front) =>
         {
-            options.Interceptors.Add<Gate>();
+            options.Interceptors.Add<AuthInterceptor>();
 
             // Around the largest request there is a little more, and the store says in etcd's words what is too large.
             options.MaxReceiveMessageSize = front.Settings.MaxRequestBytes + (512 * 1024);

@@ -15,7 +15,7 @@ public sealed class EtcdServer : IExtension
     {
         var listener = Listener.Start(system);
         Address = listener.Address;
-        Signpost.PutUp(system, Address);
+        ClientUrlAdvertiser.PutUp(system, Address);
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-etcd-stop", listener.Stop);
 
         // An actor system may end without a coordinated shutdown.

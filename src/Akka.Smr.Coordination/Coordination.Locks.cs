@@ -26,9 +26,9 @@ public sealed partial class Coordination
         return new ClusterSemaphore(this, name, permits, LineOf(name, ".permits/line/", options));
     }
 
-    private Line LineOf(string name, string kind, SessionOptions? options)
+    private SessionQueue LineOf(string name, string kind, SessionOptions? options)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return new Line(this, name + kind, options);
+        return new SessionQueue(this, name + kind, options);
     }
 }

@@ -33,15 +33,15 @@ public sealed partial class Coordination : IExtension
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);
-        var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnThreads(GroupThreads.Replicas), "smr-coordination-watches");
+        var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnThreads(SmrDispatchers.Replicas), "smr-coordination-watches");
         Changes = new ChangeReader(Store, Time, hub);
         var caches = system.SystemActorOf(
-            CacheKeeper.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnThreads(GroupThreads.Replicas), "smr-coordination-caches");
+            CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnThreads(SmrDispatchers.Replicas), "smr-coordination-caches");
         Keys = new KeyStore(Store, Changes, (store, keys) => new KeyCache(keys, store, Time, caches));
-        _keeper = system.SystemActorOf(SessionKeeper.Props(Store, Time, Settings.Session).OnThreads(GroupThreads.Replicas), "smr-coordination-sessions");
+        _keeper = system.SystemActorOf(SessionManager.Props(Store, Time, Settings.Session).OnThreads(SmrDispatchers.Replicas), "smr-coordination-sessions");
 
         // What uses sessions has stopped by then: singletons, shards, and the node's part in the cluster.
-        Leaving.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
+        ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
         if (isMember)
             _ = HistoryLimitsPublisher.Publish(this);
     }
@@ -91,7 +91,7 @@ public sealed partial class Coordination : IExtension
             smr.StartProxy(group);
 
         // An answer may be as large as a command.
-        var answerBytes = Placement.Complete(system, group, hostsReplica: false).MaxCommandBytes - BytesAroundAnswers;
+        var answerBytes = NodeSettingsResolver.Complete(system, group, hostsReplica: false).MaxCommandBytes - BytesAroundAnswers;
         return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, LargestAnswer))
         {
             EntryBytes = answerBytes,

@@ -115,10 +115,10 @@ public static class AkkaSmrHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
-        GroupRules.CheckName(groupName);
-        OwnPort.Check(builder.Configuration.GetOrElse(Config.Empty));
+        GroupSettingsValidator.CheckName(groupName);
+        PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
         builder.AddHocon(options.ToConfig(groupName), HoconAddMode.Prepend);
-        YieldingDefaults.AddTo(builder);
+        FallbackConfig.AddTo(builder);
         if (options.HealthChecks)
             builder.WithHealthCheck(AliveCheck.For(groupName)).WithHealthCheck(ReadyCheck.For(groupName));
     }

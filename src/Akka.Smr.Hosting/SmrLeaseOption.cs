@@ -59,6 +59,6 @@ public sealed class SmrLeaseOption : LeaseOptionBase
 
         // A member serves the others, whether it ever wants a lease itself or not.
         builder.WithExtension<CoordinationProvider>();
-        YieldingDefaults.AddTo(builder);
+        FallbackConfig.AddTo(builder);
     }
 }

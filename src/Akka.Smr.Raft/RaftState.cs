@@ -13,7 +13,7 @@ namespace Akka.Smr.Raft;
 /// </summary>
 internal sealed partial class RaftState
 {
-    private (Term Term, Configuration? Configuration, Turn Turn) _turn;
+    private (Term Term, Configuration? Configuration, CampaignOrder Turn) _turn;
 
     // Kept in memory alone: after a restart of all members time goes on from the end of the log.
     private long _heardClusterTime;
@@ -126,12 +126,12 @@ internal sealed partial class RaftState
     public LeaseTerms? Lease => Configurations.Latest?.Lease;
 
     /// <summary>This member's turn to stand for election in this term. Every message of a leader asks for it, so it is kept.</summary>
-    public Turn Turn
+    public CampaignOrder Turn
     {
         get
         {
             if (_turn.Turn.Of == 0 || _turn.Term != Term || !ReferenceEquals(_turn.Configuration, Configurations.Latest))
-                _turn = (Term, Configurations.Latest, Turn.Draw(Group, Configurations.Latest, Self, Term));
+                _turn = (Term, Configurations.Latest, CampaignOrder.Draw(Group, Configurations.Latest, Self, Term));
             return _turn.Turn;
         }
     }

@@ -64,7 +64,7 @@ public sealed class SimulatedNode
         if (!IsPowered)
             PowerUp();
         _process = new Incarnation(this, _loop, ++_starts);
-        AkkaChance.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
+        AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
         System = _process.Start(() => ActorSystem.Create(_systemName, _config));
         return System;
     }

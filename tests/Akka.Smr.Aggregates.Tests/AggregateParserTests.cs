@@ -31,8 +31,8 @@ public sealed class AggregateParserTests
     private static readonly Gen<ShardPart> Parts =
         Gen.Select(Ids, Bytes, static (id, life) => (id, (ReadOnlyMemory<byte>)life)).Array[0, 3].Select(static all => new ShardPart(all));
 
-    private static readonly Gen<Carrier> Carriers = Gen.Select(
-        Ids, Bytes, Text, Natural, Gen.Int[0, 5], static Carrier (id, message, key, born, kind) => kind switch
+    private static readonly Gen<AggregateEnvelope> Carriers = Gen.Select(
+        Ids, Bytes, Text, Natural, Gen.Int[0, 5], static AggregateEnvelope (id, message, key, born, kind) => kind switch
         {
             0 => new AggregateCommand(id, message),
             1 => new AggregateQuery(id, message),
@@ -51,24 +51,24 @@ public sealed class AggregateParserTests
             Follows = [.. follows.Select(static place => new FeedPlace(place.Item1, place.Item2))],
         });
 
-    private static readonly Gen<History> Histories = Gen.Select(
+    private static readonly Gen<ImportEvents> Histories = Gen.Select(
         Natural, Gen.Select(Bytes, Ticks, static (happened, ticks) => new PastEvent(happened, ticks)).Array[0, 3],
             Bytes.Null(), Gen.Bool, Gen.Bool,
         static (after, events, snapshot, isWhole, starts) =>
-            new History(after, events) { Snapshot = snapshot, IsWhole = isWhole, StartsPlans = starts });
+            new ImportEvents(after, events) { Snapshot = snapshot, IsWhole = isWhole, StartsPlans = starts });
 
     private static readonly Gen<object> Messages = Gen.OneOf<object>(Carriers, Events, Histories, Parts);
 
-    private static readonly Gen<Life> Lives = Gen.Select(
+    private static readonly Gen<AggregateRecord> Lives = Gen.Select(
         Natural.Array[3], Gen.Int, Ids.Array[0, 2], Gen.Bool, Bytes,
-        static (numbers, calls, timers, isArriving, state) => new Life(
+        static (numbers, calls, timers, isArriving, state) => new AggregateRecord(
             numbers[0],
-            new Plans(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { Arrived = numbers[2], IsArriving = isArriving },
+            new AggregateMetadata(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { Arrived = numbers[2], IsArriving = isArriving },
             state));
 
-    private static readonly Gen<Cargo> Cargos = Gen.Select(
-        Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new Cargo(
-            version, new Leg(new LegId(1, index), 2, Holdings.Untouched.Come, [new HaltedTimer("k", index, 0, sessions)], calls),
+    private static readonly Gen<TransferPayload> Cargos = Gen.Select(
+        Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new TransferPayload(
+            version, new TransferBatch(new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", index, 0, sessions)], calls),
                 part, sessions));
 
     private static readonly Gen<RegionNode> Nodes =
@@ -79,14 +79,14 @@ public sealed class AggregateParserTests
 
     private readonly ExtendedActorSystem _system;
     private readonly AggregateSerializer _serializer;
-    private readonly LifeCodec _lives;
+    private readonly AggregateRecordCodec _lives;
 
     public AggregateParserTests(OneSystem one)
     {
         AggregateSerializer.Bind(one.System);
         _system = (ExtendedActorSystem)one.System;
         _serializer = new AggregateSerializer(_system);
-        _lives = new LifeCodec(_system.Serialization, new AggregateDefinition(typeof(byte[]), null));
+        _lives = new AggregateRecordCodec(_system.Serialization, new AggregateDefinition(typeof(byte[]), null));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class AggregateParserTests
 
     [Fact]
     public void Slice_of_a_damaged_carrier_never_throws() => NeverThrows(
-        Carriers.Select(carrier => UserPayload.Encode(_system.Serialization, carrier)), static bytes => CarrierCodec.SliceOf(bytes));
+        Carriers.Select(carrier => UserPayload.Encode(_system.Serialization, carrier)), static bytes => AggregateEnvelopeCodec.SliceOf(bytes));
 
     [Fact]
     public void Aggregate_round_trips() =>
@@ -128,14 +128,14 @@ public sealed class AggregateParserTests
 
     [Fact]
     public void Aggregate_of_the_previous_version_is_unreadable_without_an_upgrade() => Assert.Throws<UnreadableStateException>(
-        () => _lives.Read(LifeCodec.AsOfVersionBefore(_lives.Write(new Life(1, default, new byte[1])))));
+        () => _lives.Read(AggregateRecordCodec.AsOfVersionBefore(_lives.Write(new AggregateRecord(1, default, new byte[1])))));
 
     [Fact]
-    public void Cargo_round_trips() => ForAll(Cargos, static cargo => Assert.Equal(Describe(cargo), Describe(Cargo.Read(cargo.Write()))));
+    public void Cargo_round_trips() => ForAll(Cargos, static cargo => Assert.Equal(Describe(cargo), Describe(TransferPayload.Read(cargo.Write()))));
 
     [Fact]
     public void Damaged_cargo_is_read_or_refused() =>
-        ToleratesDamage<SerializationException>(Cargos.Select(static cargo => cargo.Write()), static bytes => Cargo.Read(bytes));
+        ToleratesDamage<SerializationException>(Cargos.Select(static cargo => cargo.Write()), static bytes => TransferPayload.Read(bytes));
 
     [Fact]
     public void Packed_plan_round_trips() =>
@@ -161,12 +161,12 @@ public sealed class AggregateParserTests
 
     private static string Describe(object value) => value switch
     {
-        Carrier carrier => $"{carrier.GetType()} {Json(carrier with { Payload = default })}",
+        AggregateEnvelope carrier => $"{carrier.GetType()} {Json(carrier with { Payload = default })}",
         AggregateEvent happened => Json(happened) + Json(happened.Follows),
         ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Life }).ToList()),
-        Cargo cargo => Json(cargo) + Describe(cargo.Aggregates),
-        Life life =>
-            Json(life with { Bytes = null, Plans = life.Plans with { Timers = life.Plans.Timers?.WithComparer(StringComparer.Ordinal) } }),
+        TransferPayload cargo => Json(cargo) + Describe(cargo.Aggregates),
+        AggregateRecord life =>
+            Json(life with { Bytes = null, Metadata = life.Metadata with { Timers = life.Metadata.Timers?.WithComparer(StringComparer.Ordinal) } }),
         _ => Json(value),
     };
 

@@ -7,12 +7,12 @@ namespace Akka.Smr.Aggregates.Tests;
 /// <summary>The internals of Akka.Smr in a shard, which tests inspect but the package itself must not use.</summary>
 internal static class LoneShardInternals
 {
-    extension(LoneShard shard)
+    extension(InMemoryShard shard)
     {
-        public VersionLine Versions => shard.Runner.Versions;
+        public StateMachineVersions Versions => shard.Runner.Versions;
 
-        public MachineCopy Copy => shard.Versions.Current;
+        public StateMachineInstance Copy => shard.Versions.Current;
 
-        public Agenda Agenda => shard.Versions.Agenda;
+        public ScheduledWork Agenda => shard.Versions.Agenda;
     }
 }

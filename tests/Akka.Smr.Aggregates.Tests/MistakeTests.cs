@@ -24,7 +24,7 @@ public sealed class MistakeTests(OneSystem one)
         var lost = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(Props.Create(() => new Party(true)), system: one.System));
 
         Assert.StartsWith("Room.Guests.Names loses its comparer", lost.Message, StringComparison.Ordinal);
-        Assert.Empty(new LoneShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.Pitfalls);
+        Assert.Empty(new InMemoryShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.Pitfalls);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class MistakeTests(OneSystem one)
     [Hazard(85)]
     public void Command_that_sets_an_unreadable_timer_is_refused_and_leaves_no_timer()
     {
-        var shard = new LoneShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+        var shard = new InMemoryShard(one.System, Props.Create<Retrier>(), new ShardOptions());
 
         var (_, refusal) = shard.Run(new AggregateCommand("a", new Count(1)));
 
@@ -74,7 +74,7 @@ public sealed class MistakeTests(OneSystem one)
     [Hazard(83)]
     public void Payload_with_too_many_nested_payloads_is_refused()
     {
-        var shard = new LoneShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+        var shard = new InMemoryShard(one.System, Props.Create<Retrier>(), new ShardOptions());
         var nested = Enumerable.Range(0, 17).Aggregate((object)new Count(1), (inner, _) => new AggregateQuery("a", inner));
 
         Assert.Contains("more than 16 levels deep", shard.Ask(nested).WhyNot, StringComparison.Ordinal);

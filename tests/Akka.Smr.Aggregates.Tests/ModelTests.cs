@@ -24,7 +24,7 @@ public sealed class ModelTests(OneSystem one)
     {
         var random = new Random(seed);
         var model = new ModelBank();
-        LoneShard[] shards = [one.Shard<Account>(), one.Shard<Account>(awake: 3), one.Shard<Account>(awake: 0)];
+        InMemoryShard[] shards = [one.Shard<Account>(), one.Shard<Account>(awake: 3), one.Shard<Account>(awake: 0)];
         for (var step = 0; step < Steps; step++)
         {
             if (random.Next(10) == 0)
@@ -64,7 +64,7 @@ public sealed class ModelTests(OneSystem one)
 
     private static object? Answer((object? Reply, string? WhyNot) said) => said.WhyNot ?? said.Reply;
 
-    private static List<object?> Pass(LoneShard shard, TimeSpan time)
+    private static List<object?> Pass(InMemoryShard shard, TimeSpan time)
     {
         var until = shard.ClusterTime + time;
         var answers = new List<object?>();
@@ -75,7 +75,7 @@ public sealed class ModelTests(OneSystem one)
     }
 
     /// <summary>Another one that goes on from a snapshot of the first.</summary>
-    private LoneShard Restored(LoneShard from, int awake)
+    private InMemoryShard Restored(InMemoryShard from, int awake)
     {
         var shard = one.Shard<Account>(awake);
         shard.Load(from.Save());
@@ -84,7 +84,7 @@ public sealed class ModelTests(OneSystem one)
         return shard;
     }
 
-    private static ReadOnlyMemory<byte> Agenda(LoneShard shard)
+    private static ReadOnlyMemory<byte> Agenda(InMemoryShard shard)
     {
         var agenda = new ArrayBufferWriter<byte>();
         shard.Agenda.Save(agenda);

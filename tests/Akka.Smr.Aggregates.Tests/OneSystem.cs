@@ -15,7 +15,7 @@ public sealed class OneSystem : ICollectionFixture<OneSystem>, IDisposable
 
     public void Dispose() => System.Terminate();
 
-    internal LoneShard Shard<TAggregate>(int awake = 1000)
+    internal InMemoryShard Shard<TAggregate>(int awake = 1000)
         where TAggregate : AggregateBase =>
         new(System, Props.Create<TAggregate>(), new ShardOptions { MostAwake = awake });
 }
@@ -23,17 +23,17 @@ public sealed class OneSystem : ICollectionFixture<OneSystem>, IDisposable
 internal static class ShardStates
 {
     /// <summary>What names the whole state.</summary>
-    public static string Digest(this LoneShard shard)
+    public static string Digest(this InMemoryShard shard)
     {
         var bytes = new ArrayBufferWriter<byte>();
         shard.Copy.Definition.Digest!(bytes);
         return Convert.ToHexString(SHA256.HashData(bytes.WrittenSpan));
     }
 
-    public static List<byte[]> Save(this LoneShard shard) =>
-        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadForm.Second))];
+    public static List<byte[]> Save(this InMemoryShard shard) =>
+        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second))];
 
-    public static void Load(this LoneShard shard, IEnumerable<byte[]> parts)
+    public static void Load(this InMemoryShard shard, IEnumerable<byte[]> parts)
     {
         shard.Copy.Declared.BeginRestore();
         foreach (var part in parts)

@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Tests;
 [Collection(nameof(OneSystem))]
 public sealed class PastTests(OneSystem one)
 {
-    private static readonly History Past = new(0, [new PastEvent(new Counted(1), 1)]) { IsWhole = true };
+    private static readonly ImportEvents Past = new(0, [new PastEvent(new Counted(1), 1)]) { IsWhole = true };
 
     [Fact]
     public void They_start_nothing_and_new_ones_do()

@@ -29,8 +29,8 @@ public sealed class SerializerTests
         { "o1", $"0A0161{Field(0x12)}2809", new AggregateCall("a", new Count(7), 9) },
         { "a1", $"0A0161{Field(0x12)}2809", new AggregateAnswer("a", new Count(7), 9) },
         { "e1", $"0A01611005{Field(0x1A)}2103000000000000002A01782A01793001", new AggregateEvent("a", 5, new Count(7)) { At = new DateTimeOffset(3, TimeSpan.Zero), Tags = ["x", "y"], IsLast = true } },
-        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new History(4, [new PastEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsWhole = true, StartsPlans = true } },
-        { "h1", "080420012801", new History(4, []) { IsWhole = true } },
+        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new ImportEvents(4, [new PastEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsWhole = true, StartsPlans = true } },
+        { "h1", "080420012801", new ImportEvents(4, []) { IsWhole = true } },
         { "p1", "0A070A016112020102", new ShardPart([("a", new byte[] { 1, 2 })]) },
     };
 
@@ -42,7 +42,7 @@ public sealed class SerializerTests
         Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(message)));
         var read = _serializer.FromBinary(Convert.FromHexString(bytes), manifest);
         Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(read)));
-        if (read is Carrier carrier)
+        if (read is AggregateEnvelope carrier)
             Assert.Equal(Message, Convert.ToHexString(carrier.Payload.Span));
     }
 

@@ -84,7 +84,7 @@ public sealed class ShardTests(OneSystem one)
             shard.Run(new AggregateCommand($"{i}", new Deposit(i)));
         var digest = shard.Digest();
         var parts = new List<byte[]>();
-        foreach (var part in shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadForm.Second)))
+        foreach (var part in shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second)))
         {
             parts.Add(part);
             shard.Run(new AggregateCommand($"{parts.Count}", new Close()));
@@ -112,7 +112,7 @@ public sealed class ShardTests(OneSystem one)
 
     [Fact]
     public void What_is_no_aggregate_is_refused() =>
-        Assert.Contains("derive it from Aggregate<TState>", Assert.Throws<InvalidOperationException>(() => new LoneShard(one.System, Props.Create<Nothing>(), new ShardOptions())).Message, StringComparison.Ordinal);
+        Assert.Contains("derive it from Aggregate<TState>", Assert.Throws<InvalidOperationException>(() => new InMemoryShard(one.System, Props.Create<Nothing>(), new ShardOptions())).Message, StringComparison.Ordinal);
 
     private sealed class Alarm : Aggregate<int>
     {

@@ -58,7 +58,7 @@ public sealed class VersionTests(OneSystem one)
         Assert.Equal(new CountV2(7, 1), AggregateTest.Of<CounterV2>().Given(new CountedV0(7)).State<CountV2>());
     }
 
-    private LoneShard Begin(int awake)
+    private InMemoryShard Begin(int awake)
     {
         var shard = one.Shard<Counter>(awake);
         shard.Restore(1);
@@ -69,11 +69,11 @@ public sealed class VersionTests(OneSystem one)
         return shard;
     }
 
-    private static object? Count(LoneShard shard, string id, int by) => shard.Run(new AggregateCommand(id, new Count(by))).Reply;
+    private static object? Count(InMemoryShard shard, string id, int by) => shard.Run(new AggregateCommand(id, new Count(by))).Reply;
 
-    private static object? Ask(LoneShard shard, string id) => shard.Ask(new AggregateQuery(id, new GetCount())).Reply;
+    private static object? Ask(InMemoryShard shard, string id) => shard.Ask(new AggregateQuery(id, new GetCount())).Reply;
 
-    private static long Sequence(LoneShard shard, string id)
+    private static long Sequence(InMemoryShard shard, string id)
     {
         shard.TakeEvents();
         Count(shard, id, 0);

@@ -34,7 +34,7 @@ internal sealed class JournalFile : IDisposable
 
     private readonly string _path;
     private readonly Database _database;
-    private readonly Dictionary<string, Series> _series = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, StreamMetadata> _series = new(StringComparer.Ordinal);
     private readonly Statement _begin;
     private readonly Statement _commit;
     private readonly Statement _addSeries;
@@ -261,7 +261,7 @@ internal sealed class JournalFile : IDisposable
 
     private static RefusedException Refused(string why) => new(new InvalidOperationException(why));
 
-    private static long KeyOf(Series series, long sequenceNr) => (series.Number << SequenceBits) | sequenceNr;
+    private static long KeyOf(StreamMetadata series, long sequenceNr) => (series.Number << SequenceBits) | sequenceNr;
 
     private void LoadSeries()
     {
@@ -269,16 +269,16 @@ internal sealed class JournalFile : IDisposable
         while (all.Step())
         {
             var id = all.Text(1);
-            var series = new Series(id, all.Integer(0)) { Deleted = all.Integer(2), HighestDeleting = all.Integer(3) };
+            var series = new StreamMetadata(id, all.Integer(0)) { Deleted = all.Integer(2), HighestDeleting = all.Integer(3) };
             if (all.Integer(4) != series.Checksum || series.Number != _series.Count + 1 || !_series.TryAdd(id, series))
                 throw Database.Damage(_path, $"its list of persistence ids is wrong at number {_series.Count + 1}");
         }
     }
 
-    private Series AddSeries(string id)
+    private StreamMetadata AddSeries(string id)
     {
         var number = _series.Count + 1L;
-        var added = new Series(id, number) { Highest = 0 };
+        var added = new StreamMetadata(id, number) { Highest = 0 };
         _addSeries.Bind(1, number);
         _addSeries.Bind(2, id);
         _addSeries.Bind(3, added.Checksum);
@@ -287,7 +287,7 @@ internal sealed class JournalFile : IDisposable
         return added;
     }
 
-    private void Append(Series series, StoredEvent added)
+    private void Append(StreamMetadata series, StoredEvent added)
     {
         var key = KeyOf(series, added.SequenceNr);
         var bytes = added.Payload.Bytes.Length;

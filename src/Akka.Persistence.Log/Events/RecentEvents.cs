@@ -26,7 +26,7 @@ internal sealed class RecentEvents
 
     private readonly Database _database;
     private readonly Statement _add;
-    private readonly HashSet<Series> _series = [];
+    private readonly HashSet<StreamMetadata> _series = [];
     private long _bytes;
 
     /// <summary>Makes the table.</summary>
@@ -59,10 +59,10 @@ internal sealed class RecentEvents
         database.Run("COMMIT");
     }
 
-    public bool Has(Series series) => _series.Contains(series);
+    public bool Has(StreamMetadata series) => _series.Contains(series);
 
     /// <summary>Counts an event, and gives the statement that adds it.</summary>
-    public Statement Admit(Series series, int bytes)
+    public Statement Admit(StreamMetadata series, int bytes)
     {
         _series.Add(series);
         _bytes += BytesOfRow + bytes;

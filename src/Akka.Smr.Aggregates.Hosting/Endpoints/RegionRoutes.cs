@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>One region in JSON: what operators look at and order.</summary>
-internal sealed class RegionRoutes(Desk desk, string name)
+internal sealed class RegionRoutes(JsonResponder desk, string name)
 {
     private RegionClient Region => Smr.Get(desk.Node.System) is var smr && smr.Groups.Any(group => group.Name == RegionGroups.NameOf(name, 0))
         ? smr.Region(name)

@@ -12,7 +12,7 @@ public abstract partial class AggregateBase : ActorBase
     {
         RefuseInterfaces(GetType());
         Definition = definition;
-        Turn = new Turn(definition);
+        Turn = new AggregateContext(definition);
         Timers = new AggregateTimers(Turn);
         Effects = new AggregateEffects(Turn);
         Log = ActorBase.Context.GetLogger();
@@ -38,7 +38,7 @@ public abstract partial class AggregateBase : ActorBase
 
     internal AggregateDefinition Definition { get; }
 
-    internal Turn Turn { get; }
+    internal AggregateContext Turn { get; }
 
     /// <summary>Of the aggregate whose turn it is.</summary>
     internal abstract object? State { get; set; }

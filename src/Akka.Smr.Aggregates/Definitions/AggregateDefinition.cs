@@ -101,7 +101,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     private static HandlerTable WithHistory()
     {
         var handlers = new HandlerTable();
-        handlers.Add(new Handler<History>(HandledByShard, isQuery: false));
+        handlers.Add(new Handler<ImportEvents>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<AdaptedHistory>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         return handlers;

@@ -10,9 +10,9 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed class AggregateEffects
 {
-    private readonly Turn _turn;
+    private readonly AggregateContext _turn;
 
-    internal AggregateEffects(Turn turn) => _turn = turn;
+    internal AggregateEffects(AggregateContext turn) => _turn = turn;
 
     /// <summary>
     /// Has something done that needs an answer. An ordinary actor of the user's, which was named when the aggregates were started, is given it as an

@@ -16,9 +16,9 @@ public sealed class AggregateTimers
 {
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(1);
 
-    private readonly Turn _turn;
+    private readonly AggregateContext _turn;
 
-    internal AggregateTimers(Turn turn) => _turn = turn;
+    internal AggregateTimers(AggregateContext turn) => _turn = turn;
 
     /// <summary>Runs a command once, after a time. A timer of the same name is replaced.</summary>
     /// <param name="key">The aggregate's name for the timer.</param>

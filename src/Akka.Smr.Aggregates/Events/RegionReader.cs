@@ -46,13 +46,13 @@ internal sealed class RegionReader
     private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
     {
         // Created for the first plan, before any feed is read.
-        FeedWeaver? weaver = null;
+        FeedMerger? weaver = null;
         return _shards.Numbers(ShardsWithPosition)
             .SelectAsync(1, async numbers =>
             {
                 if (weaver is not null)
                     return numbers.Select(number => Feed(number, acceptsTrimmed: false));
-                weaver = new FeedWeaver(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
+                weaver = new FeedMerger(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
                 return ShardsWithPosition.Except(numbers).ToList() is [var unknown, ..]
                     ? [UnknownShard(unknown)]
                     : numbers.Select(number => Feed(number, AcceptsTrimmed));
@@ -110,7 +110,7 @@ internal sealed class RegionReader
         .SelectMany(static page => new[] { Task.FromResult(page), page.Passed.Task })
         .SelectAsync(1, static page => page);
 
-    private static List<(RegionEvent?, Exception?)> Weave(FeedWeaver weaver, FeedPage page)
+    private static List<(RegionEvent?, Exception?)> Weave(FeedMerger weaver, FeedPage page)
     {
         var woven = weaver.Add(page).ConvertAll(static read => ((RegionEvent?)read, (Exception?)null));
         return weaver.Failure is { } failure ? [.. woven, (null, failure)] : woven;

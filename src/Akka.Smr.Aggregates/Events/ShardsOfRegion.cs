@@ -44,7 +44,7 @@ internal sealed class ShardsOfRegion
         try
         {
             var question = new SmrQuery(new GetPlan(known.Version), read);
-            var answer = await PlanRequest.Ask<PlanNews>(_keepers, question, Handling.Query).ConfigureAwait(false);
+            var answer = await PlanRequest.Ask<PlanUpdate>(_keepers, question, MessageKind.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
             {
                 return !known.IsFounded && read == ReadConsistency.Local && expected.Except(Used(plan)).Any()

@@ -83,5 +83,5 @@ public sealed record RegionSettings
     /// </summary>
     /// <param name="name">The region's name.</param>
     /// <param name="config">The whole configuration.</param>
-    public static RegionSettings Create(string name, Config config) => RegionSection.Read(name, config);
+    public static RegionSettings Create(string name, Config config) => RegionSettingsParser.Read(name, config);
 }

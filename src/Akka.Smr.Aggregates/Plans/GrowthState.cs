@@ -31,7 +31,7 @@ internal sealed record GrowthState(GrowthSettings Limits)
         Limits.SplitAboveCommands > 0 ? (double)load.Commands / Limits.SplitAboveCommands : 0);
 
     /// <summary>Takes a node's report in, but for what it has weighed before slices moved.</summary>
-    public GrowthState Hear(Weighed report, RegionPlan plan, TimeSpan now)
+    public GrowthState Hear(ShardStatsReport report, RegionPlan plan, TimeSpan now)
     {
         var next = this with { Limits = report.Limits, Able = [.. plan.Nodes.Select(static node => node.Name).Where(node => node == report.Node || Able.Contains(node))] };
         var slices = plan.Slices.CountBy(static shard => shard).ToDictionary();

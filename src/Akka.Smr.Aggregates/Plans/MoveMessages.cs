@@ -7,22 +7,22 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="Node">The node's name.</param>
 /// <param name="Address">Where it is.</param>
 /// <param name="At">Where the members are.</param>
-internal sealed record BringIn(int Group, string Node, string Address, IReadOnlyList<string> At) : IRegionMessage;
+internal sealed record AddReplica(int Group, string Node, string Address, IReadOnlyList<string> At) : IRegionMessage;
 
-/// <summary>The answer to <see cref="BringIn"/>: it has caught up, and counts.</summary>
-internal sealed record BroughtIn(int Group, string Node) : IRegionMessage;
+/// <summary>The answer to <see cref="AddReplica"/>: it has caught up, and counts.</summary>
+internal sealed record ReplicaAdded(int Group, string Node) : IRegionMessage;
 
 /// <summary>To be done outside: take a member out of a group.</summary>
 /// <param name="Group">The group's number.</param>
 /// <param name="Node">The member's name.</param>
 /// <param name="At">Where the members are.</param>
-internal sealed record SendOff(int Group, string Node, IReadOnlyList<string> At) : IRegionMessage;
+internal sealed record RemoveReplica(int Group, string Node, IReadOnlyList<string> At) : IRegionMessage;
 
-/// <summary>The answer to <see cref="SendOff"/>: it counts no more.</summary>
-internal sealed record SentOff(int Group, string Node) : IRegionMessage;
+/// <summary>The answer to <see cref="RemoveReplica"/>: it counts no more.</summary>
+internal sealed record ReplicaRemoved(int Group, string Node) : IRegionMessage;
 
 /// <summary>A node's: the group does not know its replica, for its disk was lost. It is taken out, and there is room for a new member.</summary>
-internal sealed record Disowned(int Group, string Node) : IRegionMessage;
+internal sealed record ReplicaLost(int Group, string Node) : IRegionMessage;
 
 /// <summary>An operator's: nothing is to move by itself, or everything may again. The answer is the plan.</summary>
 internal sealed record HoldPlan(bool IsHeld) : IRegionMessage;

@@ -9,8 +9,8 @@ namespace Akka.Smr.Aggregates.Plans;
 /// <param name="Address">Where it is.</param>
 /// <param name="Zone">What it shares the fate of.</param>
 /// <param name="Terms">What it would have the region be.</param>
-/// <param name="Known">The version of the plan that it has. The answer is a <see cref="PlanNews"/>.</param>
-internal sealed record Enlist(string Name, string Address, string Zone, RegionTerms Terms, long Known) : IRegionMessage
+/// <param name="Known">The version of the plan that it has. The answer is a <see cref="PlanUpdate"/>.</param>
+internal sealed record NodeHeartbeat(string Name, string Address, string Zone, RegionParameters Terms, long Known) : IRegionMessage
 {
     /// <summary>Whether it is a member of the group that keeps the plan.</summary>
     public bool IsKeeper { get; init; }
@@ -20,7 +20,7 @@ internal sealed record Enlist(string Name, string Address, string Zone, RegionTe
 /// <param name="Nodes">With how many nodes the region is founded.</param>
 /// <param name="Shards">How many shards it is founded with.</param>
 /// <param name="Replicas">How many members each group is to have.</param>
-internal sealed record RegionTerms(int Nodes, int Shards, int Replicas)
+internal sealed record RegionParameters(int Nodes, int Shards, int Replicas)
 {
     /// <summary>For <see cref="Nodes"/>: it is not to be founded yet, however many there are.</summary>
     public const int NotYet = int.MaxValue;
@@ -36,12 +36,12 @@ internal sealed record RegionTerms(int Nodes, int Shards, int Replicas)
 }
 
 /// <summary>Asks for the plan, if there is one that is newer.</summary>
-/// <param name="Known">The version that the asker has. The answer is a <see cref="PlanNews"/>.</param>
+/// <param name="Known">The version that the asker has. The answer is a <see cref="PlanUpdate"/>.</param>
 internal sealed record GetPlan(long Known) : IRegionMessage;
 
 /// <summary>The plan, if it is newer than the asker's.</summary>
 /// <param name="Plan">It; null for no news.</param>
-internal sealed record PlanNews(RegionPlan? Plan) : IRegionMessage;
+internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage;
 
 /// <summary>An operator asks for the plan, whatever he knows.</summary>
 internal sealed record ShowPlan : IRegionMessage;

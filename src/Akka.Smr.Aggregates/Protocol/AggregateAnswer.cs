@@ -4,4 +4,4 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <param name="Id">The aggregate's.</param>
 /// <param name="Message">A command of the aggregate.</param>
 /// <param name="Born">As in the call.</param>
-internal sealed record AggregateAnswer(string Id, object Message, long Born) : Carrier(Id, Message);
+internal sealed record AggregateAnswer(string Id, object Message, long Born) : AggregateEnvelope(Id, Message);

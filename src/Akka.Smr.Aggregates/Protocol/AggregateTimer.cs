@@ -5,4 +5,4 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <param name="Message">A command of the aggregate.</param>
 /// <param name="Key">The aggregate's name for the timer.</param>
 /// <param name="IsPeriodic">Whether it goes off again.</param>
-internal sealed record AggregateTimer(string Id, object Message, string Key, bool IsPeriodic) : Carrier(Id, Message);
+internal sealed record AggregateTimer(string Id, object Message, string Key, bool IsPeriodic) : AggregateEnvelope(Id, Message);

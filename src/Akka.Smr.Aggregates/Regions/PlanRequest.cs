@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// A request to group 0 that is answered with the plan. If that is too large for one reply it is read in pages, and whoever has asked is answered as if it
 /// had fitted. One question is under way at a time, and each is asked in the answer to the one before: so it needs no actor.
 /// </summary>
-internal sealed class PlanRequest(IActorRef keepers, object message, Handling handling, Caller asker) : Caller
+internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) : RequestCompletion
 {
     // As Base64 a first page fits the default of max-command-bytes, and the least one its minimum. Only the replica knows its limit, so the size is found by halving.
     private const int FirstPageBytes = 88 * 1024;
@@ -27,10 +27,10 @@ internal sealed class PlanRequest(IActorRef keepers, object message, Handling ha
     // What was said in place of the plan; null until then.
     private SmrResult<object?>? _unreadable;
 
-    public static void Send(IActorRef keepers, object message, Handling handling, Caller asker) =>
+    public static void Send(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) =>
         keepers.Submit(message, handling, new PlanRequest(keepers, message, handling, asker));
 
-    public static Task<SmrResult<T>> Ask<T>(SmrClient keepers, object message, Handling handling, CancellationToken cancellationToken = default)
+    public static Task<SmrResult<T>> Ask<T>(SmrClient keepers, object message, MessageKind handling, CancellationToken cancellationToken = default)
     {
         var (proxy, asker, result) = keepers.NewCall<T>(cancellationToken);
         Send(proxy, message, handling, asker);
@@ -70,8 +70,8 @@ internal sealed class PlanRequest(IActorRef keepers, object message, Handling ha
     {
         // After a command the plan must show what it has done. A query keeps the consistency with which it was asked.
         var read = new ReadPlan(_bytes.Count, _pageBytes);
-        object question = handling == Handling.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
-        keepers.Submit(question, Handling.Query, this);
+        object question = handling == MessageKind.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
+        keepers.Submit(question, MessageKind.Query, this);
     }
 
     private void Take(PlanPage page, in SmrResult<object?> result)
@@ -110,8 +110,8 @@ internal sealed class PlanRequest(IActorRef keepers, object message, Handling ha
         }
 
         var asked = (message as SmrQuery)?.Message ?? message;
-        var known = (asked as GetPlan)?.Known ?? (asked as Enlist)?.Known;
-        asker.Answer(result with { Value = known is null ? plan : new PlanNews(plan.Version > known ? plan : null) });
+        var known = (asked as GetPlan)?.Known ?? (asked as NodeHeartbeat)?.Known;
+        asker.Answer(result with { Value = known is null ? plan : new PlanUpdate(plan.Version > known ? plan : null) });
     }
 
     /// <summary>Never with the outcome of a page: a command that was done must not be told as rejected.</summary>

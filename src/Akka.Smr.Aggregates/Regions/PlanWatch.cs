@@ -18,7 +18,7 @@ internal sealed class PlanWatch
     // While the region begins, or members or slices are on their way.
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(250);
 
-    private readonly SteadyTimers _timers;
+    private readonly ActorTimers _timers;
     private readonly RegionSettings _settings;
     private readonly IActorRef _region;
     private readonly IActorRef _keepers;
@@ -28,7 +28,7 @@ internal sealed class PlanWatch
     private readonly bool _mayKeep;
     private bool _isHurrying;
 
-    public PlanWatch(IActorContext context, SteadyTimers timers, RegionSettings settings, IActorRef keepers, bool hasAggregates)
+    public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef keepers, bool hasAggregates)
     {
         (_timers, _settings, _region, _keepers, _hasAggregates) = (timers, settings, context.Self, keepers, hasAggregates);
         _log = context.System.Log;
@@ -44,11 +44,11 @@ internal sealed class PlanWatch
     {
         // Any replica that was ever there can tell the plan, whether somebody leads or not.
         if (!_hasAggregates || !plan.IsFounded)
-            Ask(new GetPlan(plan.Version), Handling.Query);
+            Ask(new GetPlan(plan.Version), MessageKind.Query);
         if (!_hasAggregates)
             return;
         if (_mayKeep && !plan.IsFounded)
-            _keepers.SubmitAdmin(GetStatus.Instance, new Listener(_region, GetStatus.Instance), _address);
+            _keepers.SubmitAdmin(GetStatus.Instance, new ActorCompletion(_region, GetStatus.Instance), _address);
         else
             Enlist(plan, isKeeper: false);
     }
@@ -60,26 +60,26 @@ internal sealed class PlanWatch
             return;
         _isHurrying = true;
         var question = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
-        PlanRequest.Send(_keepers, question, Handling.Query, new Listener(_region, question));
+        PlanRequest.Send(_keepers, question, MessageKind.Query, new ActorCompletion(_region, question));
     }
 
     /// <summary>Takes an answer in. Returns the plan, if it is a newer one.</summary>
-    public RegionPlan? Hear(Told told, RegionPlan plan)
+    public RegionPlan? Hear(RequestCompleted told, RegionPlan plan)
     {
-        var news = told.Result is { IsDone: true, Value: PlanNews { Plan: { } found } } && found.Version > plan.Version ? found : null;
+        var news = told.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && found.Version > plan.Version ? found : null;
         NoteTrouble(told.Result);
         if (told.About is SmrQuery)
             _isHurrying = false;
         else if (told.About is GetStatus)
             OnStatus(told.Result, plan);
-        else if (told.About is Enlist || !_hasAggregates)
+        else if (told.About is NodeHeartbeat || !_hasAggregates)
             LookLater(news ?? plan);
         return news;
     }
 
     private void NoteTrouble(in SmrResult<object?> result)
     {
-        if (result.Value is PlanNews)
+        if (result.Value is PlanUpdate)
             Trouble = null;
         if (!PlanRequest.IsUnreadable(result))
             return;
@@ -102,20 +102,20 @@ internal sealed class PlanWatch
     {
         // Other nodes must not make up the number while one is missing that keeps the plan: it would be a voter of which the plan does not know.
         var keepers = (plan.Find(0)?.Members ?? []).Union(isKeeper ? [_settings.NodeName] : []).Count();
-        var nodes = plan.IsFounded || keepers >= _settings.KeeperCount ? _settings.FoundingNodes : RegionTerms.NotYet;
-        var terms = new RegionTerms(nodes, _settings.Shards, _settings.Replicas)
+        var nodes = plan.IsFounded || keepers >= _settings.KeeperCount ? _settings.FoundingNodes : RegionParameters.NotYet;
+        var terms = new RegionParameters(nodes, _settings.Shards, _settings.Replicas)
         {
             Moves = _settings.MovesAtOnce,
             AwayAfter = _settings.AwayAfter,
             GoneAfter = _settings.ReplaceAfter,
         };
-        Ask(new Enlist(_settings.NodeName, _address, _settings.Zone, terms, plan.Version) { IsKeeper = isKeeper }, Handling.Command);
+        Ask(new NodeHeartbeat(_settings.NodeName, _address, _settings.Zone, terms, plan.Version) { IsKeeper = isKeeper }, MessageKind.Command);
     }
 
-    private void Ask(object message, Handling handling)
+    private void Ask(object message, MessageKind handling)
     {
-        var asked = handling == Handling.Query ? new SmrQuery(message, ReadConsistency.Local) : message;
-        PlanRequest.Send(_keepers, asked, handling, new Listener(_region, message));
+        var asked = handling == MessageKind.Query ? new SmrQuery(message, ReadConsistency.Local) : message;
+        PlanRequest.Send(_keepers, asked, handling, new ActorCompletion(_region, message));
     }
 
     private void LookLater(RegionPlan plan)

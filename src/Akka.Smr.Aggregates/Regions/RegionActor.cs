@@ -11,21 +11,21 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// A region on one node, and the ref that users have of it. It knows where every aggregate lives by its <see cref="Routes"/>, and hands each message on to the
+/// A region on one node, and the ref that users have of it. It knows where every aggregate lives by its <see cref="RoutingTable"/>, and hands each message on to the
 /// ref of its shard, which answers whoever has asked.
 /// </summary>
 internal sealed class RegionActor : UntypedActor
 {
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
-    private readonly AddressReader _reader;
+    private readonly EntityMessageExtractor _reader;
     private readonly IActorRef _keepers;
-    private readonly Lodgings? _lodgings;
+    private readonly LocalReplicaManager? _lodgings;
     private readonly PlanWatch _watch;
-    private readonly Rounds? _rounds;
-    private readonly Scales? _scales;
-    private readonly WaitingRoom _waiting = new();
-    private readonly Routes _routes;
+    private readonly ReplicaReconciler? _rounds;
+    private readonly ShardStatsCollector? _scales;
+    private readonly PendingRequestBuffer _waiting = new();
+    private readonly RoutingTable _routes;
     private long _letters;
 
     // For when the timer is set that ends the waiting; null if it is not.
@@ -34,13 +34,13 @@ internal sealed class RegionActor : UntypedActor
     // In which the message in hand was sent; the default while nobody traces.
     private ActivityContext _span;
 
-    public RegionActor(RegionSettings settings, AddressReader reader, RegionGroups groups, IActorRef keepers, Lodgings? lodgings)
+    public RegionActor(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings)
     {
         (_settings, _reader, _keepers, _lodgings) = (settings, reader, keepers, lodgings);
         _watch = new PlanWatch(Context, _timers, settings, keepers, hasAggregates: lodgings is not null);
-        _rounds = lodgings is null ? null : new Rounds(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, keepers);
-        _routes = new Routes(Self, _timers, groups, _watch, _waiting);
-        _scales = lodgings is null ? null : new Scales(Self, settings, _routes.ShardOf, keepers);
+        _rounds = lodgings is null ? null : new ReplicaReconciler(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, keepers);
+        _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
+        _scales = lodgings is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, keepers);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -48,7 +48,7 @@ internal sealed class RegionActor : UntypedActor
     private RegionPlan Plan => _routes.Plan;
 
     /// <summary>Whoever has sent the message in hand; null for nobody.</summary>
-    private Caller? Asker => ProxyApi.CallerFor(Sender, Context);
+    private RequestCompletion? Asker => ProxyApi.CallerFor(Sender, Context);
 
     /// <summary>The region of a node.</summary>
     /// <param name="settings">Complete and checked.</param>
@@ -56,7 +56,7 @@ internal sealed class RegionActor : UntypedActor
     /// <param name="groups">Its groups.</param>
     /// <param name="keepers">The ref of the group that keeps the plan.</param>
     /// <param name="lodgings">The replicas of this node; null for a proxy.</param>
-    public static Props Props(RegionSettings settings, AddressReader reader, RegionGroups groups, IActorRef keepers, Lodgings? lodgings) =>
+    public static Props Props(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings) =>
         Actor.Props.Create(() => new RegionActor(settings, reader, groups, keepers, lodgings));
 
     protected override void PreStart() => _watch.Look(Plan);
@@ -88,22 +88,22 @@ internal sealed class RegionActor : UntypedActor
                 _scales?.Begin(Plan, Now);
                 _lodgings?.Sweep(Context, Plan);
                 break;
-            case Janitor.Swept swept:
+            case ShardDataCleaner.Swept swept:
                 _lodgings!.AfterSweeping(swept.IsClean, Plan);
                 _lodgings.Sweep(Context, Plan);
                 break;
-            case Routes.Search search:
+            case RoutingTable.Search search:
                 _routes.Seek(search);
                 break;
-            case Told told when _routes.Hear(told, Now):
+            case RequestCompleted told when _routes.Hear(told, Now):
                 Arm();
                 break;
-            case Told told when _rounds?.Hear(told) == true || _scales?.Hear(told) == true:
+            case RequestCompleted told when _rounds?.Hear(told) == true || _scales?.Hear(told) == true:
                 break;
-            case Told told:
+            case RequestCompleted told:
                 if (_watch.Hear(told, Plan) is { } plan)
                     Follow(plan);
-                if (told.About is Enlist)
+                if (told.About is NodeHeartbeat)
                     _lodgings?.AfterEnlisting(told.Result.IsDone, Plan);
                 break;
             case Overdue:
@@ -141,7 +141,7 @@ internal sealed class RegionActor : UntypedActor
         }
 
         var now = Now;
-        var letter = new Letter(Self, Asker) { Number = ++_letters, Slice = Slices.Of(id), Message = told, Until = now + _settings.Group.RequestTimeout, Span = _span };
+        var letter = new RoutedRequest(Self, Asker) { Number = ++_letters, Slice = Slices.Of(id), Message = told, Until = now + _settings.Group.RequestTimeout, Span = _span };
         if (_routes.TrySend(letter, now))
             return;
         if (_waiting.Count >= _settings.Group.MaxPendingRequests)
@@ -185,9 +185,9 @@ internal sealed class RegionActor : UntypedActor
         _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, due - Now);
     }
 
-    private void Refuse(Caller? asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)
+    private void Refuse(RequestCompletion? asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
-        if (asker is null or Letter { HasAsker: false })
+        if (asker is null or RoutedRequest { HasAsker: false })
             Context.System.EventStream.Publish(new Event.UnhandledMessage(detail, Context.System.DeadLetters, Self));
         else
             asker.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));

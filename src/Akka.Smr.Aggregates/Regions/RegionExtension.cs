@@ -23,7 +23,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <param name="extractor">The user's; null for none.</param>
     public IActorRef Start(RegionSettings settings, ShardActors? actors, IMessageExtractor? extractor)
     {
-        RegionRules.CheckName(settings.Name);
+        RegionSettingsValidator.CheckName(settings.Name);
         var mine = new Lazy<Running>(() => Run(settings, actors, extractor));
         var running = _running.GetOrAdd(settings.Name, mine);
         try
@@ -55,21 +55,21 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     {
         AggregateSerializer.Bind(system);
         var smr = Smr.Get(system);
-        var settings = RegionPlace.Complete(system, asked);
+        var settings = RegionNodeResolver.Complete(system, asked);
         RegionMistakes.Check(system, settings, isProxy: actors is null);
-        RegionRules.Check(settings, FoundingRules.IsInCluster(system));
+        RegionSettingsValidator.Check(settings, BootstrapValidator.IsInCluster(system));
         var isProxy = actors is null;
-        if (!RegionPlace.MayHaveAggregates(system, settings))
+        if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
 
         // Whoever founds the group that keeps the plan has a replica of it from the beginning; where the cluster says who that is, all stand ready.
         var groups = new RegionGroups(smr, settings);
         var isKeeper = actors is not null && (settings.Members.Count == 0 || settings.Keepers.Any(keeper => keeper.Name == settings.NodeName));
         var keepers = isKeeper
-            ? smr.Start(groups.ForKeepers(), Props.Create(static () => new PlanKeeper()), Mover.Props(groups))
+            ? smr.Start(groups.ForKeepers(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
             : smr.StartProxy(groups.ForKeepers());
-        var lodgings = actors is null ? null : new Lodgings(smr, settings, groups, actors);
-        var props = RegionActor.Props(settings, new AddressReader(extractor), groups, keepers, lodgings);
+        var lodgings = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
+        var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, keepers, lodgings);
         var region = system.SystemActorOf(props.OnThreadsOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
         return new Running(region, asked, settings, isProxy);
     }

@@ -17,7 +17,7 @@ internal static class RegionMistakes
     {
         var path = $"akka.smr.regions.{settings.Name}";
         Warn(system, path);
-        var complaints = new Complaints(path);
+        var complaints = new ValidationErrors(path);
         var config = system.Settings.Config;
         if (settings.FoundingNodes == 0 && SettingsWarnings.SectionInOtherCase(config, "akka.smr.regions", settings.Name) is { } other)
             complaints.Require(false, "members", "[]", other);

@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// All of them must fit the memory of the node. Whoever wants to hold more keeps bytes elsewhere: they are laid down in <see cref="Rest"/> and taken up in
 /// <see cref="Find"/>, and <see cref="View()"/> passes them on.
 /// </remarks>
-internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<string, Exception> notRested)
+internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, Action<string, Exception> notRested)
 {
     private const int BytesBeside = 100;
 
@@ -38,7 +38,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     public int AwakeCount { get; private set; }
 
     /// <summary>Finds an aggregate, and wakes it if it rests; null if there is none.</summary>
-    public Life? Find(string id)
+    public AggregateRecord? Find(string id)
     {
         if (!SliceOf(id).TryGetValue(id, out var known))
             return null;
@@ -55,7 +55,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     }
 
     /// <summary>An aggregate is like this from now on. It was found just before, if it was there.</summary>
-    public void Put(string id, Life life)
+    public void Put(string id, AggregateRecord life)
     {
         if (life.IsNothing)
             Remove(id);
@@ -97,7 +97,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
     }
 
     /// <summary>
-    /// All aggregates as of now, in no order: of each the id, and a <see cref="Life"/> or its bytes. It stays as it is while commands go on, and costs
+    /// All aggregates as of now, in no order: of each the id, and a <see cref="AggregateRecord"/> or its bytes. It stays as it is while commands go on, and costs
     /// 16 bytes for each of them.
     /// </summary>
     public KeyValuePair<string, object>[] View() => View(_slices.Keys);
@@ -146,7 +146,7 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
             _restingBytes -= ((byte[])known).Length;
     }
 
-    private void Wake(string id, Life life)
+    private void Wake(string id, AggregateRecord life)
     {
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(SliceOf(id), id, out _);
         var awake = new Awake(id, life) { Bytes = (known as byte[])?.Length ?? 0 };
@@ -197,11 +197,11 @@ internal sealed class AggregateStore(LifeCodec codec, int mostAwake, Action<stri
         AwakeCount--;
     }
 
-    private sealed class Awake(string id, Life life)
+    private sealed class Awake(string id, AggregateRecord life)
     {
         public string Id => id;
 
-        public Life Life { get; set; } = life;
+        public AggregateRecord Life { get; set; } = life;
 
         /// <summary>How many it had when that was last known; zero if it never was.</summary>
         public int Bytes { get; set; }

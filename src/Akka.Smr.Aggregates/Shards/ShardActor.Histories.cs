@@ -6,14 +6,14 @@ namespace Akka.Smr.Aggregates.Shards;
 /// <content>Aggregates that come from another system, with what has happened to them there.</content>
 internal sealed partial class ShardActor
 {
-    private object? TakeHistory(string id, History history)
+    private object? TakeHistory(string id, ImportEvents history)
     {
         var life = _store.Find(id);
-        if (life is { Plans.IsArriving: false })
+        if (life is { Metadata.IsArriving: false })
             return Compare(id, life, history);
 
         var sequence = life?.Sequence ?? 0;
-        var plans = life?.Plans ?? new Plans(Apply.Index, 0, null);
+        var plans = life?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
         Begin(id, life, plans, isOfPast: !history.StartsPlans);
         try
         {
@@ -34,7 +34,7 @@ internal sealed partial class ShardActor
             }
 
             if (sequence > 0)
-                _next.Put(id, new Life(sequence, plans with { IsArriving = !history.IsWhole, Arrived = sequence }, _aggregate.State));
+                _next.Put(id, new AggregateRecord(sequence, plans with { IsArriving = !history.IsWhole, Arrived = sequence }, _aggregate.State));
             return sequence;
         }
         finally
@@ -44,8 +44,8 @@ internal sealed partial class ShardActor
     }
 
     /// <summary>The aggregate lives here. The same may be said again; anything new is too late, and would be lost without a word.</summary>
-    private static object? Compare(string id, Life life, History history) =>
-        history.After + history.Events.Count <= life.Plans.Arrived ? life.Plans.Arrived
-        : life.Plans.Arrived == 0 ? Fail($"{id} has begun here, so that nothing can be moved to it.")
-        : Fail($"{id} was whole with event {life.Plans.Arrived}, and something has happened to it elsewhere since.");
+    private static object? Compare(string id, AggregateRecord life, ImportEvents history) =>
+        history.After + history.Events.Count <= life.Metadata.Arrived ? life.Metadata.Arrived
+        : life.Metadata.Arrived == 0 ? Fail($"{id} has begun here, so that nothing can be moved to it.")
+        : Fail($"{id} was whole with event {life.Metadata.Arrived}, and something has happened to it elsewhere since.");
 }

@@ -11,31 +11,31 @@ internal sealed partial class ShardActor
     // Its objects and its name. With the default limits a shard splits before its table of sessions is full.
     private const int BytesOfSession = 600;
 
-    private readonly SliceKeeper _slices;
+    private readonly HandoverParticipant _slices;
 
     // Of the aggregate whose turn it is.
     private SlicePast _past = SlicePast.None;
     private long _commands;
 
     /// <summary>Nothing for a shard that has had no handover: its snapshot and digest are those of replicas that know of none.</summary>
-    private Holdings[] Moved => ReferenceEquals(_slices.Holdings, Holdings.Untouched) ? [] : [_slices.Holdings];
+    private SliceOwnership[] Moved => ReferenceEquals(_slices.Holdings, SliceOwnership.Untouched) ? [] : [_slices.Holdings];
 
     // Before the aggregate's handlers: a proxy goes by the first type that fits, and an aggregate may handle any object.
     private void DeclareHandovers()
     {
-        _api.DeclareRedirect(payload => CarrierCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
-        DeclareOwn<Give>(_slices.Give);
-        DeclareOwn<CargoPiece>(_slices.Take);
+        _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
+        DeclareOwn<AdvanceHandover>(_slices.Give);
+        DeclareOwn<TransferChunk>(_slices.Take);
         DeclareOwn<RefuseLeg>(_slices.Refuse);
-        DeclareOwn<WhereIs>(question => new Elsewhere(_slices.ShardOf(question.Slice)));
+        DeclareOwn<GetSliceOwner>(question => new WrongShard(_slices.ShardOf(question.Slice)));
         _api.Declare(new Handler<ReadCargo>(_slices.Read, isQuery: true));
-        _api.Declare(new Handler<WeighShard>(_ => Weigh(), isQuery: true));
+        _api.Declare(new Handler<GetShardStats>(_ => Weigh(), isQuery: true));
     }
 
-    private Elsewhere? Redirect(int slice) => _slices.Serves(slice) ? null : new Elsewhere(_slices.ShardOf(slice));
+    private WrongShard? Redirect(int slice) => _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));
 
     /// <summary>Has index and time be those of an aggregate. Returns the reply for one that is not served here.</summary>
-    private Elsewhere? Enter(string id)
+    private WrongShard? Enter(string id)
     {
         var slice = Slices.Of(id);
         _past = _slices.PastOf(slice);
@@ -43,10 +43,10 @@ internal sealed partial class ShardActor
         return Redirect(slice);
     }
 
-    private ShardWeight Weigh()
+    private ShardStats Weigh()
     {
         var sessions = _api.Sessions;
         var bytes = _store.Weigh() + sessions.ReplyBytes + ((long)sessions.Count * BytesOfSession);
-        return new ShardWeight(Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands, Apply.ClusterTime);
+        return new ShardStats(Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands, Apply.ClusterTime);
     }
 }

@@ -20,28 +20,28 @@ internal sealed partial class ShardActor : StateMachineBase
     private readonly AggregateBase _aggregate;
     private readonly AggregateDefinition _definition;
     private readonly AggregateStore _store;
-    private readonly NextLife _next;
+    private readonly PendingAggregateUpdate _next;
     private long _notRested;
 
     // The aggregate is made first: whoever is made an actor last is the one that hears messages.
     public ShardActor(Props aggregate, ShardOptions options)
-        : this(ShardMachine.Make(aggregate), options, new NextLife())
+        : this(ShardMachine.Make(aggregate), options, new PendingAggregateUpdate())
     {
     }
 
-    private ShardActor(AggregateBase aggregate, ShardOptions options, NextLife next)
+    private ShardActor(AggregateBase aggregate, ShardOptions options, PendingAggregateUpdate next)
         : base(next.Accept)
     {
         (_aggregate, _definition, _next) = (aggregate, aggregate.Definition, next);
         _api = new StateMachineApi(this);
         _api.DeclareVersionOf(aggregate.GetType());
         aggregate.Turn.Serve(_api, Apply, Effects);
-        var codec = new LifeCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
-        Pitfalls = [.. Definitions.Pitfalls.Of(_definition, FirstStateReadBack(codec))];
+        var codec = new AggregateRecordCodec(((IInternalActor)this).ActorContext.System.Serialization, _definition);
+        Pitfalls = [.. Definitions.DefinitionChecks.Of(_definition, FirstStateReadBack(codec))];
         foreach (var pitfall in Pitfalls.Where(pitfall => options.WarnedOf.TryAdd(pitfall, true)))
             Log.Warning("{0}: {1}", aggregate.GetType().Name, pitfall);
         next.Store = _store = new AggregateStore(codec, options.MostAwake, WarnOfNotRested);
-        _slices = new SliceKeeper(_api, Apply, _store, codec, options);
+        _slices = new HandoverParticipant(_api, Apply, _store, codec, options);
         DeclareHandovers();
         DeclareHandlers();
         DeclareState(codec, options);
@@ -50,7 +50,7 @@ internal sealed partial class ShardActor : StateMachineBase
     /// <summary>How many aggregates there are, and how many of them as objects.</summary>
     public (int All, int Awake) Count => (_store.Count, _store.AwakeCount);
 
-    /// <summary>See <see cref="Definitions.Pitfalls"/>.</summary>
+    /// <summary>See <see cref="Definitions.DefinitionChecks"/>.</summary>
     public IReadOnlyList<string> Pitfalls { get; }
 
     /// <summary>Why the last aggregate that was to rest could not; null if all could.</summary>
@@ -63,7 +63,7 @@ internal sealed partial class ShardActor : StateMachineBase
     public void Give(string id, IEnumerable<object> events)
     {
         var life = _store.Find(id);
-        var (sequence, plans) = (life?.Sequence ?? 0, life?.Plans ?? new Plans(Apply.Index, 0, null));
+        var (sequence, plans) = (life?.Sequence ?? 0, life?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null));
         Begin(id, life, plans, isOfPast: true);
         try
         {
@@ -73,7 +73,7 @@ internal sealed partial class ShardActor : StateMachineBase
                 _definition.HandlingOf(happened).Apply(happened);
             }
 
-            _store.Put(id, new Life(sequence, plans, _aggregate.State));
+            _store.Put(id, new AggregateRecord(sequence, plans, _aggregate.State));
         }
         finally
         {
@@ -84,10 +84,10 @@ internal sealed partial class ShardActor : StateMachineBase
     private void DeclareHandlers()
     {
         var handlers = _definition.Handlers;
-        _api.Declare(new CarrierHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
-        _api.Declare(new CarrierHandler<AggregateQuery>(handlers, Answer, isQuery: true));
-        _api.Declare(new CarrierHandler<AggregateTimer>(handlers, GoOff, isQuery: false));
-        _api.Declare(new CarrierHandler<AggregateAnswer>(handlers, answer => TakeAnswer(answer.Id, answer.Born, answer.Message), isQuery: false));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateCommand>(handlers, command => Run(command.Id, command.Message), isQuery: false));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateQuery>(handlers, Answer, isQuery: true));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateTimer>(handlers, GoOff, isQuery: false));
+        _api.Declare(new AggregateEnvelopeHandler<AggregateAnswer>(handlers, answer => TakeAnswer(answer.Id, answer.Born, answer.Message), isQuery: false));
         _api.Declare(new Handler<EffectGivenUp>(GiveUp, isQuery: false));
         _api.DeclareFeedCommands(_next.Clear);
     }
@@ -101,14 +101,14 @@ internal sealed partial class ShardActor : StateMachineBase
         },
         isQuery: false));
 
-    private void DeclareState(LifeCodec codec, ShardOptions options)
+    private void DeclareState(AggregateRecordCodec codec, ShardOptions options)
     {
         _api.DeclareSnapshot<IShardPart>(
             () => Moved.Concat<IShardPart>(ShardParts.Of(_store.View(), codec)).Concat(ShardParts.Of(_store.EndedImports.View())),
             () =>
             {
                 _store.Clear();
-                _slices.Restore(Holdings.Untouched);
+                _slices.Restore(SliceOwnership.Untouched);
             },
             part => Take(part, static life => life.ToArray()));
         _api.DeclareDigest(destination =>
@@ -118,7 +118,7 @@ internal sealed partial class ShardActor : StateMachineBase
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(holdings));
         });
         if (_definition.Upgrade is { } upgrade)
-            _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part => Take((IShardPart)part!, LifeCodec.AsOfVersionBefore));
+            _api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, options), part => Take((IShardPart)part!, AggregateRecordCodec.AsOfVersionBefore));
     }
 
     private object? Run(string id, object message)
@@ -127,13 +127,13 @@ internal sealed partial class ShardActor : StateMachineBase
         if (Enter(id) is { } elsewhere)
             return elsewhere;
         _commands++;
-        if ((message is AdaptedHistory adapted ? adapted.History : message) is History history)
+        if ((message is AdaptedHistory adapted ? adapted.History : message) is ImportEvents history)
             return TakeHistory(id, history);
 
         var life = _store.Find(id);
-        if (life is { Plans.IsArriving: true })
+        if (life is { Metadata.IsArriving: true })
             return Fail($"{id} is still being moved here.");
-        var plans = life?.Plans ?? new Plans(Apply.Index, 0, null);
+        var plans = life?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
         Begin(id, life, plans);
         try
         {
@@ -147,8 +147,8 @@ internal sealed partial class ShardActor : StateMachineBase
             var reply = decision.ReplyTo(_aggregate.State);
             if (decision.IsEnd)
                 End(id, plans.Arrived);
-            else if (decision.Events.Count > 0 || _aggregate.Turn.Plans != plans)
-                _next.Put(id, new Life(sequence, _aggregate.Turn.Plans, _aggregate.State));
+            else if (decision.Events.Count > 0 || _aggregate.Turn.Metadata != plans)
+                _next.Put(id, new AggregateRecord(sequence, _aggregate.Turn.Metadata, _aggregate.State));
             return reply;
         }
         finally
@@ -176,7 +176,7 @@ internal sealed partial class ShardActor : StateMachineBase
         if (query.Message is GetEndedImport)
             return _store.EndedImports.Find(query.Id);
         var life = _store.Find(query.Id);
-        Begin(query.Id, life, life?.Plans ?? default);
+        Begin(query.Id, life, life?.Metadata ?? default);
         try
         {
             return _definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
@@ -192,7 +192,7 @@ internal sealed partial class ShardActor : StateMachineBase
         }
     }
 
-    private void Begin(string id, Life? life, Plans plans, bool isOfPast = false)
+    private void Begin(string id, AggregateRecord? life, AggregateMetadata plans, bool isOfPast = false)
     {
         _aggregate.State = life is null ? _definition.Initial : life.State;
         _aggregate.Turn.Begin(id, plans, isOfPast);
@@ -202,7 +202,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private object? GoOff(AggregateTimer timer)
     {
         if (!timer.IsPeriodic && _store.Find(timer.Id) is { } life)
-            _store.Put(timer.Id, life with { Plans = life.Plans.Without(timer.Key), Bytes = null });
+            _store.Put(timer.Id, life with { Metadata = life.Metadata.Without(timer.Key), Bytes = null });
         return Run(timer.Id, timer.Message);
     }
 
@@ -210,9 +210,9 @@ internal sealed partial class ShardActor : StateMachineBase
     private object? TakeAnswer(string id, long born, object answer)
     {
         _next.Clear();
-        if (_store.Find(id) is not { } life || life.Plans.Born != born)
+        if (_store.Find(id) is not { } life || life.Metadata.Born != born)
             return null;
-        _store.Put(id, life with { Plans = life.Plans with { Calls = life.Plans.Calls - 1 }, Bytes = null });
+        _store.Put(id, life with { Metadata = life.Metadata with { Calls = life.Metadata.Calls - 1 }, Bytes = null });
         return Run(id, answer);
     }
 
@@ -222,7 +222,7 @@ internal sealed partial class ShardActor : StateMachineBase
 
     private void Take(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
     {
-        if (part is Holdings holdings)
+        if (part is SliceOwnership holdings)
         {
             _slices.Restore(holdings);
             return;
@@ -235,11 +235,11 @@ internal sealed partial class ShardActor : StateMachineBase
     }
 
     /// <summary>A state that can't be read back would be found out when it is too late.</summary>
-    private object? FirstStateReadBack(LifeCodec codec)
+    private object? FirstStateReadBack(AggregateRecordCodec codec)
     {
         try
         {
-            return codec.Read(codec.Write(new Life(0, default, _definition.Initial))).State;
+            return codec.Read(codec.Write(new AggregateRecord(0, default, _definition.Initial))).State;
         }
         catch (UnreadablePartException unreadable)
         {

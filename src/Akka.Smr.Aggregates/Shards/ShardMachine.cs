@@ -21,7 +21,7 @@ internal static class ShardMachine
 
     /// <summary>Makes the actor that does outside what aggregates ask for, for <c>Smr.Start</c>.</summary>
     /// <param name="worker">Makes the user's actor. It is told an <see cref="EffectCall"/> with what the aggregate has asked for, and its answer is a command of that aggregate.</param>
-    public static Props Effects(Props worker) => Actor.Props.Create(() => new OutsideActor(worker));
+    public static Props Effects(Props worker) => Actor.Props.Create(() => new EffectWorkerAdapter(worker));
 
     /// <summary>Makes the user's aggregate, in the actor that is being made.</summary>
     /// <exception cref="InvalidOperationException">It is none.</exception>

@@ -14,6 +14,6 @@ internal sealed record ShardOptions
     /// <summary>With how many shards its region was founded. That says which slices it begins with: none, if it came later.</summary>
     public int FirstShards { get; init; } = 1;
 
-    /// <summary>The <see cref="Definitions.Pitfalls"/> that were warned of. The shards of a region on one node share it, so that each is told once.</summary>
+    /// <summary>The <see cref="Definitions.DefinitionChecks"/> that were warned of. The shards of a region on one node share it, so that each is told once.</summary>
     public ConcurrentDictionary<string, bool> WarnedOf { get; init; } = new(StringComparer.Ordinal);
 }

@@ -15,13 +15,13 @@ internal static class ShardParts
     private const int MostBytes = 32 * 1024;
 
     /// <summary>Parts of a view, made one by one. It is looked at when the first one is asked for.</summary>
-    public static IEnumerable<ShardPart> Of(KeyValuePair<string, object>[] view, LifeCodec codec)
+    public static IEnumerable<ShardPart> Of(KeyValuePair<string, object>[] view, AggregateRecordCodec codec)
     {
         List<(string, ReadOnlyMemory<byte>)> part = [];
         var bytes = 0;
         foreach (var (id, known) in view)
         {
-            var life = known is Life awake ? codec.Write(awake) : Upgraded(id, (byte[])known, codec);
+            var life = known is AggregateRecord awake ? codec.Write(awake) : Upgraded(id, (byte[])known, codec);
             part.Add((id, life));
             bytes += life.Length;
             if (part.Count < MostAggregates && bytes < MostBytes)
@@ -38,26 +38,26 @@ internal static class ShardParts
         tombstones.Chunk(MostAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
     /// <summary>Writes what is the same on every replica: all aggregates in the order of their ids, and their states if the user has said how.</summary>
-    public static void Digest(KeyValuePair<string, object>[] view, LifeCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
+    public static void Digest(KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
     {
         Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
         foreach (var (id, known) in view)
         {
-            var life = known as Life ?? codec.Read((byte[])known, isStateWanted: definition.Digest is not null);
+            var life = known as AggregateRecord ?? codec.Read((byte[])known, isStateWanted: definition.Digest is not null);
             Write(destination, id);
             Write(destination, life.Sequence);
-            Write(destination, life.Plans.Born);
-            Write(destination, life.Plans.Calls);
-            Write(destination, life.Plans.Arrived);
-            Write(destination, life.Plans.IsArriving ? 1 : 0);
-            Write(destination, life.Plans.Timers?.Count ?? 0);
-            foreach (var timer in life.Plans.Timers ?? [])
+            Write(destination, life.Metadata.Born);
+            Write(destination, life.Metadata.Calls);
+            Write(destination, life.Metadata.Arrived);
+            Write(destination, life.Metadata.IsArriving ? 1 : 0);
+            Write(destination, life.Metadata.Timers?.Count ?? 0);
+            foreach (var timer in life.Metadata.Timers ?? [])
                 Write(destination, timer);
             definition.Digest?.Invoke(life.State, destination);
         }
     }
 
-    private static byte[] Upgraded(string id, byte[] life, LifeCodec codec)
+    private static byte[] Upgraded(string id, byte[] life, AggregateRecordCodec codec)
     {
         try
         {

@@ -21,13 +21,13 @@ public sealed class AggregateTest
 {
     private static readonly Lazy<ActorSystem> Shared = new(static () => ActorSystem.Create("aggregates", "akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
 
-    private readonly LoneShard _shard;
+    private readonly InMemoryShard _shard;
     private readonly string _id;
 
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
         _id = id;
-        _shard = new LoneShard(system, aggregate, new ShardOptions { MostAwake = 0 });
+        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MostAwake = 0 });
         if (_shard.Machine.Pitfalls is [var first, ..])
             throw new InvalidOperationException(first);
     }

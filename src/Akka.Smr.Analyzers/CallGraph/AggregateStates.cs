@@ -11,7 +11,7 @@ namespace Akka.Smr.Analyzers.CallGraph;
 internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
 {
     private readonly HashSet<ITypeSymbol> _collections = new(
-        types.Select(StateOf).OfType<ITypeSymbol>().SelectMany(Written.TypesIn).Where(part => part.IsIn("System.Collections") && !Unordered.IsList(part)),
+        types.Select(StateOf).OfType<ITypeSymbol>().SelectMany(SerializedMembers.TypesIn).Where(part => part.IsIn("System.Collections") && !Unordered.IsList(part)),
         SymbolEqualityComparer.Default);
 
     /// <summary>Whether it makes such a collection, or is the comparer that one is given.</summary>

@@ -7,11 +7,11 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <param name="role">For what it is run.</param>
 /// <param name="name">What messages call it.</param>
 /// <param name="message">What it takes, if it is a handler.</param>
-internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
+internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? message)
 {
-    private static readonly Declaration Kept = new(Roles.Command, "a handler", null);
+    private static readonly Declaration Kept = new(HandlerKinds.Command, "a handler", null);
 
-    public Roles Role => role;
+    public HandlerKinds Role => role;
 
     public string Name => name;
 
@@ -46,13 +46,13 @@ internal sealed class Declaration(Roles role, string name, ITypeSymbol? message)
     {
         var role = method.Name switch
         {
-            "Query" => Roles.Query,
-            "Snapshot" => Roles.Snapshot,
-            "Digest" => Roles.Digest,
-            "Upgrade" when method.ContainingType.Name == "Aggregate" => Roles.Upgrade,
-            _ => Roles.Command,
+            "Query" => HandlerKinds.Query,
+            "Snapshot" => HandlerKinds.Snapshot,
+            "Digest" => HandlerKinds.Digest,
+            "Upgrade" when method.ContainingType.Name == "Aggregate" => HandlerKinds.Upgrade,
+            _ => HandlerKinds.Command,
         };
-        var message = role is Roles.Command or Roles.Query ? method.TypeArguments.FirstOrDefault() : null;
+        var message = role is HandlerKinds.Command or HandlerKinds.Query ? method.TypeArguments.FirstOrDefault() : null;
         return new Declaration(role, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
         {
             ReturnsState = method is { Name: "Event", ContainingType.Name: "Aggregate" },

@@ -11,14 +11,14 @@ internal sealed class Function
     private Function(ISymbol symbol, IEnumerable<IOperation> bodies, Code code)
     {
         Symbol = symbol;
-        var marks = ImmutableArray.CreateBuilder<Mark>();
+        var marks = ImmutableArray.CreateBuilder<Finding>();
         var calls = ImmutableArray.CreateBuilder<Call>();
         var rest = new Stack<IOperation>(bodies);
         while (rest.Count > 0)
         {
             code.Cancellation.ThrowIfCancellationRequested();
             var operation = rest.Pop();
-            Judges.Judge(operation, code, marks);
+            Detectors.Judge(operation, code, marks);
             calls.AddRange(Call.In(operation));
 
             // Functions inside are functions of their own.
@@ -37,7 +37,7 @@ internal sealed class Function
 
     public ISymbol Symbol { get; }
 
-    public ImmutableArray<Mark> Marks { get; }
+    public ImmutableArray<Finding> Marks { get; }
 
     public ImmutableArray<Call> Calls { get; }
 

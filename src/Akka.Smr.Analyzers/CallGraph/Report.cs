@@ -23,7 +23,7 @@ internal sealed class Report(AggregateStates states)
 
     public ILookup<SyntaxTree, Diagnostic> ByFile() => _diagnostics.ToLookup(diagnostic => diagnostic.Location.SourceTree!);
 
-    public void Add(Mark mark, Step step)
+    public void Add(Finding mark, Step step)
     {
         if (!Matters(mark, step) || !_places.Add((mark.Value.Syntax, mark.Rule)))
             return;
@@ -33,14 +33,14 @@ internal sealed class Report(AggregateStates states)
         _diagnostics.Add(Diagnostic.Create(mark.Rule.Descriptor, PlaceOf(mark.Value), properties, NameOf(mark.Value), advice, step.Way));
     }
 
-    private static bool Matters(Mark mark, Step step)
+    private static bool Matters(Finding mark, Step step)
     {
         if (!mark.Rule.MattersIn(step.Role) || (mark.Only & step.Role) == 0 || (mark.IsOfReply && !step.IsHandler) || (mark.IsOfBytes && step.ReturnsState))
             return false;
         if (mark.IsDeed)
             return true;
         var ends = ValueFlow.Of(mark.Value);
-        return step.Role == Roles.Construction ? (ends & (Ends.Stored | Ends.Returned)) != 0 : ends != Ends.Told;
+        return step.Role == HandlerKinds.Construction ? (ends & (ValueSinks.Stored | ValueSinks.Returned)) != 0 : ends != ValueSinks.Told;
     }
 
     /// <summary><c>Apply</c> belongs to the state machine and speaks in its handlers alone; in a query it has no chance to give.</summary>
@@ -48,7 +48,7 @@ internal sealed class Report(AggregateStates states)
     {
         if (!fix.Text.StartsWith("Apply.", StringComparison.Ordinal))
             return true;
-        if (step.Role != Roles.Command && (step.Role != Roles.Query || fix.Text is "Apply.Random" or "Apply.NewGuid()"))
+        if (step.Role != HandlerKinds.Command && (step.Role != HandlerKinds.Query || fix.Text is "Apply.Random" or "Apply.NewGuid()"))
             return false;
         var home = step.Symbol;
         for (; home is not null and not INamedTypeSymbol; home = home.ContainingSymbol)

@@ -7,13 +7,13 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <param name="symbol">The function.</param>
 /// <param name="role">For what it is run.</param>
 /// <param name="way">How the state machine comes to it.</param>
-internal sealed class Step(ISymbol symbol, Roles role, Way way)
+internal sealed class Step(ISymbol symbol, HandlerKinds role, CallPath way)
 {
     public ISymbol Symbol => symbol;
 
-    public Roles Role => role;
+    public HandlerKinds Role => role;
 
-    public Way Way => way;
+    public CallPath Way => way;
 
     /// <summary>Its code, if it is a lambda.</summary>
     public IAnonymousFunctionOperation? Lambda { get; init; }

@@ -7,34 +7,34 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// <summary>Marks members of libraries that make replicas differ: clocks, tasks, files and their like.</summary>
 internal static class ApiMarks
 {
-    public static Mark? Of(IOperation operation) => operation switch
+    public static Finding? Of(IOperation operation) => operation switch
     {
         IInvocationOperation call => OfCall(call),
         IObjectCreationOperation { Constructor: { } constructor } creation => Of(creation, constructor),
         IMethodReferenceOperation reference => Of(reference, reference.Method),
         IPropertyReferenceOperation reference => IsAnswered(reference.Instance) ? null : Of(reference, reference.Property),
         IFieldReferenceOperation reference => Of(reference, reference.Field),
-        IAwaitOperation wait when wait.Operation.WithoutConversions() is not IInvocationOperation => new Mark(Catalogue.Beside, wait) { IsDeed = true },
-        IForEachLoopOperation { IsAsynchronous: true } loop => new Mark(Catalogue.Beside, loop.Collection) { IsDeed = true },
+        IAwaitOperation wait when wait.Operation.WithoutConversions() is not IInvocationOperation => new Finding(Catalogue.Beside, wait) { IsDeed = true },
+        IForEachLoopOperation { IsAsynchronous: true } loop => new Finding(Catalogue.Beside, loop.Collection) { IsDeed = true },
         _ => null,
     };
 
-    private static Mark? OfCall(IInvocationOperation call)
+    private static Finding? OfCall(IInvocationOperation call)
     {
         var method = call.TargetMethod;
         if (method.MethodKind == MethodKind.Constructor || IsAnswered(call.Instance))
             return null;
         if (Of(call, method.ReducedFrom ?? method) is { } known)
             return known;
-        return IsTask(method.ReturnType) && !HasBody(method) ? new Mark(Catalogue.Beside, call) { IsDeed = true } : null;
+        return IsTask(method.ReturnType) && !HasBody(method) ? new Finding(Catalogue.Beside, call) { IsDeed = true } : null;
     }
 
-    private static Mark? Of(IOperation operation, ISymbol member)
+    private static Finding? Of(IOperation operation, ISymbol member)
     {
         if (member.IsInSource() || ApiTable.Find(member) is not { } api)
             return null;
         var isDeed = api.Rule == Catalogue.Beside || api.Rule == Catalogue.Actors || api.Rule == Catalogue.Outside;
-        return new Mark(api.Rule, operation, api.Replacement is { } text ? new Fix(FixKind.Replace, text) : null) { IsDeed = isDeed };
+        return new Finding(api.Rule, operation, api.Replacement is { } text ? new Fix(FixKind.Replace, text) : null) { IsDeed = isDeed };
     }
 
     /// <summary>Whether a task is only waited for whose making is marked already: one mark is enough.</summary>

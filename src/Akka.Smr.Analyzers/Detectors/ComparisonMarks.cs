@@ -18,18 +18,18 @@ internal static class ComparisonMarks
         "System.Collections.Immutable.ImmutableSortedDictionary`2", "System.Collections.Immutable.ImmutableSortedSet`1",
     ];
 
-    public static Mark? Of(IOperation operation) => operation switch
+    public static Finding? Of(IOperation operation) => operation switch
     {
         IInvocationOperation call => OfCall(call, call.TargetMethod),
         IObjectCreationOperation { Constructor: { } constructor } creation when IsSortedByText(creation.Type) && !TakesComparer(constructor) => Add(creation, Ordinal),
         ICollectionExpressionOperation list when IsSortedByText(list.Type) =>
-            new Mark(Catalogue.Comparison, list, list.Elements.IsEmpty ? new Fix(FixKind.Replace, $"new({Ordinal})") : null),
+            new Finding(Catalogue.Comparison, list, list.Elements.IsEmpty ? new Fix(FixKind.Replace, $"new({Ordinal})") : null),
         IFieldReferenceOperation { Field: { Name: "Empty", IsStatic: true } field } empty when IsSortedByText(field.ContainingType) && !IsGivenComparer(empty) =>
-            new Mark(Catalogue.Comparison, empty, new Fix(FixKind.Replace, $"{empty.Syntax}.{(field.ContainingType.Arity == 1 ? "WithComparer" : "WithComparers")}({Ordinal})")),
+            new Finding(Catalogue.Comparison, empty, new Fix(FixKind.Replace, $"{empty.Syntax}.{(field.ContainingType.Arity == 1 ? "WithComparer" : "WithComparers")}({Ordinal})")),
         _ => null,
     };
 
-    private static Mark? OfCall(IInvocationOperation call, IMethodSymbol method)
+    private static Finding? OfCall(IInvocationOperation call, IMethodSymbol method)
     {
         var home = method.ContainingType;
         if (home.SpecialType == SpecialType.System_String)
@@ -40,7 +40,7 @@ internal static class ComparisonMarks
 
         // These alone have no form that takes both a selector and a comparer.
         if (isSort && method.Name is ("Min" or "Max") && method.TypeArguments.Length > 1)
-            return new Mark(Catalogue.Comparison, call);
+            return new Finding(Catalogue.Comparison, call);
         isSort |= method.Name == "Sort" && (home.Is("System.Collections.Generic.List`1") || home.SpecialType == SpecialType.System_Array)
             && method.Parameters.All(parameter => parameter.Type.TypeKind != TypeKind.Delegate)
             && HoldsText(method.TypeArguments.FirstOrDefault() ?? home.TypeArguments.FirstOrDefault());
@@ -48,7 +48,7 @@ internal static class ComparisonMarks
         return isSort ? Add(call, Ordinal) : null;
     }
 
-    private static Mark? OfText(IInvocationOperation call, IMethodSymbol method)
+    private static Finding? OfText(IInvocationOperation call, IMethodSymbol method)
     {
         var isFirstText = method.Parameters.FirstOrDefault()?.Type.SpecialType == SpecialType.System_String;
         if (!isFirstText || method.Takes(Comparison) || method.Takes("System.Globalization.CultureInfo"))
@@ -56,13 +56,13 @@ internal static class ComparisonMarks
         return method.Name switch
         {
             "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf" => Add(call, Comparison + ".Ordinal"),
-            "Compare" => method.Parameters.Length == 2 ? Add(call, Comparison + ".Ordinal") : new Mark(Catalogue.Comparison, call),
-            "CompareTo" => new Mark(Catalogue.Comparison, call, new Fix(FixKind.Replace, $"string.CompareOrdinal({call.Instance?.Syntax}, {call.Arguments[0].Syntax})")),
+            "Compare" => method.Parameters.Length == 2 ? Add(call, Comparison + ".Ordinal") : new Finding(Catalogue.Comparison, call),
+            "CompareTo" => new Finding(Catalogue.Comparison, call, new Fix(FixKind.Replace, $"string.CompareOrdinal({call.Instance?.Syntax}, {call.Arguments[0].Syntax})")),
             _ => null,
         };
     }
 
-    private static Mark Add(IOperation call, string argument) => new(Catalogue.Comparison, call, new Fix(FixKind.Argument, argument));
+    private static Finding Add(IOperation call, string argument) => new(Catalogue.Comparison, call, new Fix(FixKind.Argument, argument));
 
     private static bool TakesComparer(IMethodSymbol method) =>
         method.Parameters.Any(parameter => parameter.Type.Is("System.Collections.Generic.IComparer`1") || parameter.Type.Is("System.Collections.IComparer"));

@@ -11,8 +11,8 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// </summary>
 internal static class DigestedMarks
 {
-    public static IEnumerable<Mark> Of(IOperation operation, Code code) => operation is IInvocationOperation call && Digested.By(call.TargetMethod)
-        ? call.Arguments.SelectMany(argument => In(argument.Value, code)).Select(found => new Mark(Catalogue.Order, found) { IsDeed = true, Only = Roles.Command })
+    public static IEnumerable<Finding> Of(IOperation operation, Code code) => operation is IInvocationOperation call && DigestSinks.By(call.TargetMethod)
+        ? call.Arguments.SelectMany(argument => In(argument.Value, code)).Select(found => new Finding(Catalogue.Order, found) { IsDeed = true, Only = HandlerKinds.Command })
         : [];
 
     private static IEnumerable<IOperation> In(IOperation value, Code code) =>
@@ -30,7 +30,7 @@ internal static class DigestedMarks
             or IArrayInitializerOperation => value.ChildOperations,
         ICollectionExpressionOperation list when Unordered.IsList(list.Type) => list.Elements,
         IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } => ReturnedBy(lambda),
-        IDelegateCreationOperation { Target: IMethodReferenceOperation named } when Digested.IsReply(named) => code.BodiesOf(named.Method.OriginalDefinition).SelectMany(ReturnedBy),
+        IDelegateCreationOperation { Target: IMethodReferenceOperation named } when DigestSinks.IsReply(named) => code.BodiesOf(named.Method.OriginalDefinition).SelectMany(ReturnedBy),
         IObjectCreationOperation { Type: { } type } creation when !type.IsIn("System.Collections") => KeptBy(creation, type),
 
         // A copy has the order of what it is made of.
@@ -41,7 +41,7 @@ internal static class DigestedMarks
 
     /// <summary>A constructor may as well take the state only to count something in it.</summary>
     private static IEnumerable<IOperation> KeptBy(IObjectCreationOperation creation, ITypeSymbol type) => creation.Arguments
-        .Where(argument => argument.Parameter is { } parameter && Written.PartsOf(type).Contains(parameter.Type, SymbolEqualityComparer.Default))
+        .Where(argument => argument.Parameter is { } parameter && SerializedMembers.PartsOf(type).Contains(parameter.Type, SymbolEqualityComparer.Default))
         .Select(argument => argument.Value)
         .Concat(creation.Initializer?.Initializers ?? []);
 
@@ -53,7 +53,7 @@ internal static class DigestedMarks
     });
 
     private static bool HasNoOrder(IOperation value, Code code) => value.Type is { } type
-        && Written.TypesIn(type).Any(part => Unordered.Is(part) && (OrderMarks.IsScattered(part) || IsOfState(value, code)));
+        && SerializedMembers.TypesIn(type).Any(part => Unordered.Is(part) && (OrderMarks.IsScattered(part) || IsOfState(value, code)));
 
     /// <summary>A <c>Dictionary</c> that the command has brought has one order on all replicas.</summary>
     private static bool IsOfState(IOperation value, Code code) => OrderMarks.IsOfState(value, code) && !OrderMarks.IsOfMessage(value, code);

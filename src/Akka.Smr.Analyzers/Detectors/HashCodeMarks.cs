@@ -9,9 +9,9 @@ internal static class HashCodeMarks
 {
     private static readonly string[] Plain = ["System.Guid", "System.TimeSpan", "System.DateTimeOffset", "System.DateOnly", "System.TimeOnly"];
 
-    public static Mark? Of(IOperation operation) =>
+    public static Finding? Of(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod: { Name: "GetHashCode", Parameters.Length: 0, IsStatic: false }, Instance: { } instance } && !IsPlain(instance.Type)
-            ? new Mark(Catalogue.HashCode, operation)
+            ? new Finding(Catalogue.HashCode, operation)
             : null;
 
     private static bool IsPlain(ITypeSymbol? type) => type.WithoutNullable() switch

@@ -14,21 +14,21 @@ internal static class LoopFlow
     /// <summary>Whether the order is seen after the loop.</summary>
     /// <param name="loop">The loop.</param>
     /// <param name="ofList">Says what becomes of a local list that the loop fills.</param>
-    public static Ends Of(IForEachLoopOperation loop, Func<ILocalSymbol, Ends> ofList)
+    public static ValueSinks Of(IForEachLoopOperation loop, Func<ILocalSymbol, ValueSinks> ofList)
     {
-        var ends = Ends.None;
+        var ends = ValueSinks.None;
         foreach (var step in loop.Body.DescendantsAndSelf())
         {
             ends |= step switch
             {
-                IReturnOperation { Kind: OperationKind.YieldReturn } => Ends.Returned,
-                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsOf(loop, part)) && !IsLookUp(loop, step) => Ends.Used,
+                IReturnOperation { Kind: OperationKind.YieldReturn } => ValueSinks.Returned,
+                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsOf(loop, part)) && !IsLookUp(loop, step) => ValueSinks.Used,
                 IInvocationOperation { Instance: { } list } call when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
-                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } told } when Digested.By(told) => Ends.Used,
+                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } told } when DigestSinks.By(told) => ValueSinks.Used,
                 ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } => OfTarget(loop, text, ofList),
-                IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,
-                IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => Ends.Used,
-                _ => Ends.None,
+                IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
+                IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
+                _ => ValueSinks.None,
             };
         }
 
@@ -40,27 +40,27 @@ internal static class LoopFlow
         operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } or IInvocationOperation { TargetMethod.Name: "Equals" } or IIsPatternOperation { Pattern: IConstantPatternOperation };
 
     /// <summary>An immutable list is not changed by an addition: what counts is where the new one goes.</summary>
-    private static Ends OfReceiver(IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, Ends> ofList)
+    private static ValueSinks OfReceiver(IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, ValueSinks> ofList)
     {
         // `text.Append(a).Append(b)` adds to `text`.
         while (list is IInvocationOperation { Instance: { } earlier })
             list = earlier;
         if (!list.Type.IsIn("System.Collections.Immutable") || list.Type?.Name == "Builder")
             return OfTarget(loop, list, ofList);
-        return call.Parent is ISimpleAssignmentOperation assignment ? OfTarget(loop, assignment.Target, ofList) : Ends.None;
+        return call.Parent is ISimpleAssignmentOperation assignment ? OfTarget(loop, assignment.Target, ofList) : ValueSinks.None;
     }
 
-    private static Ends OfTarget(IForEachLoopOperation loop, IOperation target, Func<ILocalSymbol, Ends> ofList)
+    private static ValueSinks OfTarget(IForEachLoopOperation loop, IOperation target, Func<ILocalSymbol, ValueSinks> ofList)
     {
         if (target.DescendantsAndSelf().Any(part => IsOf(loop, part)))
-            return Ends.None;
+            return ValueSinks.None;
         return target switch
         {
             ILocalReferenceOperation { Local: { } local } => local.Type.SpecialType == SpecialType.System_String
-                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(Ends.None, (ends, use) => ends | (ValueFlow.Of(use) == Ends.Told ? Ends.None : Ends.Used))
+                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(ValueSinks.None, (ends, use) => ends | (ValueFlow.Of(use) == ValueSinks.Told ? ValueSinks.None : ValueSinks.Used))
                 : ofList(local),
-            IMemberReferenceOperation => Ends.Used,
-            _ => Ends.None,
+            IMemberReferenceOperation => ValueSinks.Used,
+            _ => ValueSinks.None,
         };
     }
 

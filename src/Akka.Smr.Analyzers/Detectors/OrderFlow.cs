@@ -7,12 +7,12 @@ namespace Akka.Smr.Analyzers.Detectors;
 internal static class OrderFlow
 {
     /// <summary>
-    /// <see cref="Ends.Used"/> if the order is seen in the state, in a text or in a choice; <see cref="Ends.Returned"/> if the method
+    /// <see cref="ValueSinks.Used"/> if the order is seen in the state, in a text or in a choice; <see cref="ValueSinks.Returned"/> if the method
     /// gives a sequence in this order to its caller.
     /// </summary>
-    public static Ends Of(IOperation sequence) => Of(sequence, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
+    public static ValueSinks Of(IOperation sequence) => Of(sequence, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
 
-    private static Ends Of(IOperation sequence, HashSet<ISymbol> seen)
+    private static ValueSinks Of(IOperation sequence, HashSet<ISymbol> seen)
     {
         // The collection itself has not been enumerated yet, and may be handed on as what it is.
         var isEnumerated = false;
@@ -32,7 +32,7 @@ internal static class OrderFlow
 
                 case ISpreadOperation { Parent: ICollectionExpressionOperation list }:
                     if (!Unordered.IsList(list.Type))
-                        return Ends.None;
+                        return ValueSinks.None;
                     isEnumerated = true;
                     parent = list;
                     continue;
@@ -49,14 +49,14 @@ internal static class OrderFlow
                     if (call.TargetMethod.Name == "ToString")
                         return SeenUnlessTold(call);
                     if (!Unordered.IsList(call.Type) || call.TargetMethod.Name is "Add" or "Remove" or "SetItem")
-                        return Ends.None;
+                        return ValueSinks.None;
                     continue;
 
                 case IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator }:
-                    return isEnumerated ? OfLocal(declarator.Symbol, declarator, seen) : Ends.None;
+                    return isEnumerated ? OfLocal(declarator.Symbol, declarator, seen) : ValueSinks.None;
 
                 case ISimpleAssignmentOperation assignment when at == assignment.Value && isEnumerated:
-                    return assignment.Target is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen) : Ends.Used;
+                    return assignment.Target is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen) : ValueSinks.Used;
 
                 case IReturnOperation when LinqCallAround(parent) is { } linq:
                     isEnumerated = true;
@@ -64,32 +64,32 @@ internal static class OrderFlow
                     continue;
 
                 case IReturnOperation:
-                    return isEnumerated ? Ends.Returned : Ends.None;
+                    return isEnumerated ? ValueSinks.Returned : ValueSinks.None;
 
                 default:
-                    return Ends.None;
+                    return ValueSinks.None;
             }
         }
 
-        return Ends.None;
+        return ValueSinks.None;
     }
 
     /// <summary>What becomes of the order in a call that is given the sequence; null if the call's result has it still.</summary>
-    private static Ends? Through(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
+    private static ValueSinks? Through(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
     {
         switch (call)
         {
             // The collection itself is for DigestedMarks.
-            case IInvocationOperation digested when Digested.By(digested.TargetMethod):
-                return Unordered.Is(argument.Value.WithoutConversions().Type) ? Ends.None : Ends.Used;
+            case IInvocationOperation digested when DigestSinks.By(digested.TargetMethod):
+                return Unordered.Is(argument.Value.WithoutConversions().Type) ? ValueSinks.None : ValueSinks.Used;
 
             case IInvocationOperation { TargetMethod: { } method } invocation:
                 var home = method.ContainingType;
                 if (home.Is("System.Linq.Enumerable") || home.Is("System.Collections.Immutable.ImmutableExtensions") || (home.IsIn("System.Collections") && home.IsStatic))
                 {
                     if (Unordered.IsFree(method.Name) || Unordered.Is(method.ReturnType))
-                        return Ends.None;
-                    return Unordered.IsPick(method.Name) ? (LooksOneUp(invocation) ? Ends.None : SeenUnlessTold(invocation)) : null;
+                        return ValueSinks.None;
+                    return Unordered.IsPick(method.Name) ? (LooksOneUp(invocation) ? ValueSinks.None : SeenUnlessTold(invocation)) : null;
                 }
 
                 if (home.SpecialType == SpecialType.System_String)
@@ -97,31 +97,31 @@ internal static class OrderFlow
 
                 // Lists that take the sequence in.
                 if (invocation.Instance is not { } list || !Unordered.IsList(list.Type) || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
-                    return Ends.None;
+                    return ValueSinks.None;
                 return !method.ReturnsVoid && !list.Type.Is("System.Text.StringBuilder") ? null
                     : list is ILocalReferenceOperation local ? OfLocal(local.Local, local, seen)
-                    : Ends.Used;
+                    : ValueSinks.Used;
 
             case IObjectCreationOperation creation when creation.Type.IsIn("System.Collections"):
-                return Unordered.IsList(creation.Type) ? null : Ends.None;
+                return Unordered.IsList(creation.Type) ? null : ValueSinks.None;
 
             case IObjectCreationOperation creation:
-                return isEnumerated && creation.Constructor is { } made && !Told.By(made) ? Ends.Used : Ends.None;
+                return isEnumerated && creation.Constructor is { } made && !HarmlessSinks.By(made) ? ValueSinks.Used : ValueSinks.None;
 
             default:
-                return Ends.None;
+                return ValueSinks.None;
         }
     }
 
     /// <summary>What becomes of a list that was filled in an order that is none.</summary>
-    private static Ends OfLocal(ILocalSymbol list, IOperation inside, HashSet<ISymbol> seen)
+    private static ValueSinks OfLocal(ILocalSymbol list, IOperation inside, HashSet<ISymbol> seen)
     {
         if (!seen.Add(list))
-            return Ends.None;
+            return ValueSinks.None;
         var uses = ValueFlow.UsesOf(list, inside).ToList();
         if (uses.Any(IsSorted))
-            return Ends.None;
-        return uses.Aggregate(Ends.None, (ends, use) => ends | (IsPicked(use) ? SeenUnlessTold(use.Parent!) : Of(use, seen)));
+            return ValueSinks.None;
+        return uses.Aggregate(ValueSinks.None, (ends, use) => ends | (IsPicked(use) ? SeenUnlessTold(use.Parent!) : Of(use, seen)));
     }
 
     private static bool IsSorted(IOperation use) => use.Parent switch
@@ -143,7 +143,7 @@ internal static class OrderFlow
     private static bool LooksOneUp(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
         && call.Arguments.Skip(1).Any(argument => argument.Descendants().Any(LoopFlow.IsEquality));
 
-    private static Ends SeenUnlessTold(IOperation value) => ValueFlow.Of(value) == Ends.Told ? Ends.None : Ends.Used;
+    private static ValueSinks SeenUnlessTold(IOperation value) => ValueFlow.Of(value) == ValueSinks.Told ? ValueSinks.None : ValueSinks.Used;
 
     /// <summary>The LINQ method to which a lambda returns its sequence.</summary>
     private static IOperation? LinqCallAround(IOperation back)

@@ -12,21 +12,21 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// </summary>
 internal static class OrderMarks
 {
-    public static Mark? Of(IOperation operation, Code code)
+    public static Finding? Of(IOperation operation, Code code)
     {
         var isOrigin = IsOrigin(operation, code);
         if (!isOrigin && !(MemberOf(operation) is { } member && code.ReturnsUnordered(member)))
             return null;
         var ends = OrderFlow.Of(operation);
-        if ((ends & Ends.Used) != 0)
-            return new Mark(Catalogue.Order, operation) { IsDeed = true };
-        if ((ends & Ends.Returned) != 0 && !(isOrigin && IsReturnedAsItIs(operation)))
-            return new Mark(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true };
-        return isOrigin && IsInReply(operation) ? new Mark(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true, IsOfBytes = true, Only = Roles.Command } : null;
+        if ((ends & ValueSinks.Used) != 0)
+            return new Finding(Catalogue.Order, operation) { IsDeed = true };
+        if ((ends & ValueSinks.Returned) != 0 && !(isOrigin && IsReturnedAsItIs(operation)))
+            return new Finding(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true };
+        return isOrigin && IsInReply(operation) ? new Finding(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true, IsOfBytes = true, Only = HandlerKinds.Command } : null;
     }
 
     /// <summary>Whether a method with this operation gives its caller a sequence in an order that is none.</summary>
-    public static bool IsReturned(IOperation operation, Code code) => IsOrigin(operation, code) && (OrderFlow.Of(operation) & Ends.Returned) != 0;
+    public static bool IsReturned(IOperation operation, Code code) => IsOrigin(operation, code) && (OrderFlow.Of(operation) & ValueSinks.Returned) != 0;
 
     private static bool IsReturnedAsItIs(IOperation collection) =>
         Unordered.Is(collection.Type) && collection.Parent is IConversionOperation { Type.SpecialType: SpecialType.System_Object, Parent: IReturnOperation };
@@ -88,7 +88,7 @@ internal static class OrderMarks
                 case ITupleOperation pair when pair.Elements[0] != at:
                 case IObjectCreationOperation or IInvocationOperation { Instance: null }:
                 case IArgumentOperation { Parent: IInvocationOperation copy } when Unordered.Is(copy.Type):
-                case IArgumentOperation { Parent: IObjectCreationOperation { Constructor: { } made } creation } when !Told.By(made) && (!creation.Type.IsIn("System.Collections") || Unordered.Is(creation.Type)):
+                case IArgumentOperation { Parent: IObjectCreationOperation { Constructor: { } made } creation } when !HarmlessSinks.By(made) && (!creation.Type.IsIn("System.Collections") || Unordered.Is(creation.Type)):
                 case IConditionalOperation choice when at != choice.Condition:
                 case ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation } assignment when at == assignment.Value:
                     continue;

@@ -15,13 +15,13 @@ internal static class StaticMarks
         "TryPop", "TryRemove", "TryTake", "TryUpdate", "UnionWith",
     };
 
-    public static Mark? Of(IOperation operation) => operation switch
+    public static Finding? Of(IOperation operation) => operation switch
     {
-        IFieldReferenceOperation { Field: { IsStatic: true, IsReadOnly: false, IsConst: false } field } when field.IsInSource() => new Mark(Catalogue.StaticState, operation),
-        IPropertyReferenceOperation { Property: { IsStatic: true, SetMethod: not null } property } when property.IsInSource() && IsKept(property) => new Mark(Catalogue.StaticState, operation),
-        IInvocationOperation { Instance: { } instance } call when Changes.Contains(call.TargetMethod.Name) && IsStaticCollection(instance) => new Mark(Catalogue.StaticState, instance) { IsDeed = true },
+        IFieldReferenceOperation { Field: { IsStatic: true, IsReadOnly: false, IsConst: false } field } when field.IsInSource() => new Finding(Catalogue.StaticState, operation),
+        IPropertyReferenceOperation { Property: { IsStatic: true, SetMethod: not null } property } when property.IsInSource() && IsKept(property) => new Finding(Catalogue.StaticState, operation),
+        IInvocationOperation { Instance: { } instance } call when Changes.Contains(call.TargetMethod.Name) && IsStaticCollection(instance) => new Finding(Catalogue.StaticState, instance) { IsDeed = true },
         IPropertyReferenceOperation { Property.IsIndexer: true, Instance: { } instance, Parent: IAssignmentOperation assignment } when assignment.Target == operation && IsStaticCollection(instance) =>
-            new Mark(Catalogue.StaticState, instance) { IsDeed = true },
+            new Finding(Catalogue.StaticState, instance) { IsDeed = true },
         _ => null,
     };
 

@@ -14,7 +14,7 @@ internal static class TextMarks
     private const string Provider = "System.IFormatProvider";
     private const string Builder = "System.Text.StringBuilder";
 
-    public static Mark? Of(IOperation operation) => operation switch
+    public static Finding? Of(IOperation operation) => operation switch
     {
         IInvocationOperation call when !call.TargetMethod.Takes(Provider) => OfCall(call, call.TargetMethod),
         IInterpolatedStringOperation text when text.Parts.Any(IsBoundHole) => OfInterpolation(text),
@@ -22,7 +22,7 @@ internal static class TextMarks
         _ => null,
     };
 
-    private static Mark? OfCall(IInvocationOperation call, IMethodSymbol method)
+    private static Finding? OfCall(IInvocationOperation call, IMethodSymbol method)
     {
         var home = method.ContainingType;
         return method.Name switch
@@ -31,22 +31,22 @@ internal static class TextMarks
             "Parse" or "TryParse" when method.IsStatic && IsBound(home, null) => Mark(call, 1),
             "Format" when home.SpecialType == SpecialType.System_String && HasBoundArgument(call) => Mark(call, 0),
             "AppendFormat" when home.Is(Builder) && HasBoundArgument(call) => Mark(call, 0),
-            "Append" when home.Is(Builder) && HasBoundArgument(call) => new Mark(Catalogue.Text, call),
-            "Concat" or "Join" when home.SpecialType == SpecialType.System_String && (HasBoundArgument(call) || method.TypeArguments.Any(type => IsBound(type, null))) => new Mark(Catalogue.Text, call),
+            "Append" when home.Is(Builder) && HasBoundArgument(call) => new Finding(Catalogue.Text, call),
+            "Concat" or "Join" when home.SpecialType == SpecialType.System_String && (HasBoundArgument(call) || method.TypeArguments.Any(type => IsBound(type, null))) => new Finding(Catalogue.Text, call),
             "ToString" or "ToDecimal" or "ToDouble" or "ToSingle" or "ToDateTime" when home.Is("System.Convert") && IsConverted(call) => Mark(call, -1),
             "ToUpper" or "ToLower" when home.SpecialType is SpecialType.System_String or SpecialType.System_Char && !method.Takes("System.Globalization.CultureInfo") =>
-                new Mark(Catalogue.Text, call, new Fix(FixKind.Rename, method.Name + "Invariant")),
+                new Finding(Catalogue.Text, call, new Fix(FixKind.Rename, method.Name + "Invariant")),
             _ => null,
         };
     }
 
-    private static Mark Mark(IInvocationOperation call, int at) => new(Catalogue.Text, call, new Fix(FixKind.Argument, Invariant, at));
+    private static Finding Mark(IInvocationOperation call, int at) => new(Catalogue.Text, call, new Fix(FixKind.Argument, Invariant, at));
 
-    private static Mark? OfInterpolation(IInterpolatedStringOperation text)
+    private static Finding? OfInterpolation(IInterpolatedStringOperation text)
     {
         if (text.Parent is not IInterpolatedStringHandlerCreationOperation handler)
             return text.Type?.SpecialType == SpecialType.System_String && text.Parent is not IConversionOperation { Type.SpecialType: not SpecialType.System_String and not SpecialType.System_Object }
-                ? new Mark(Catalogue.Text, text, new Fix(FixKind.Wrap, $"string.Create({Invariant})"))
+                ? new Finding(Catalogue.Text, text, new Fix(FixKind.Wrap, $"string.Create({Invariant})"))
                 : null;
 
         // Whoever takes the pieces knows whether it is told a culture.
@@ -56,14 +56,14 @@ internal static class TextMarks
         return taker is IInvocationOperation call && call.TargetMethod.ContainingType.Is(Builder) && !call.TargetMethod.Takes(Provider) ? Mark(call, 0) : null;
     }
 
-    private static Mark? OfOperand(IOperation operand)
+    private static Finding? OfOperand(IOperation operand)
     {
         var value = operand.WithoutConversions();
         if (operand is not IConversionOperation || !IsBound(value.Type, null))
             return null;
         var code = value.Syntax.ToString();
         var isSimple = value is IMemberReferenceOperation or ILocalReferenceOperation or IParameterReferenceOperation or IInvocationOperation;
-        return new Mark(Catalogue.Text, value, new Fix(FixKind.Replace, $"{(isSimple ? code : $"({code})")}.ToString({Invariant})"));
+        return new Finding(Catalogue.Text, value, new Fix(FixKind.Replace, $"{(isSimple ? code : $"({code})")}.ToString({Invariant})"));
     }
 
     private static bool IsBoundHole(IInterpolatedStringContentOperation part) => part switch

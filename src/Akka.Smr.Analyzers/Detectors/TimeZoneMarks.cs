@@ -7,8 +7,8 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// <summary>Marks the making of local times. To ask whether a time is local is fine.</summary>
 internal static class TimeZoneMarks
 {
-    public static Mark? Of(IOperation operation) =>
+    public static Finding? Of(IOperation operation) =>
         operation is IFieldReferenceOperation { Field: { Name: "Local" } field, Parent: IArgumentOperation } && field.ContainingType.Is("System.DateTimeKind")
-            ? new Mark(Catalogue.TimeZone, operation)
+            ? new Finding(Catalogue.TimeZone, operation)
             : null;
 }

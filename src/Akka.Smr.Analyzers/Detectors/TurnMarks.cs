@@ -10,9 +10,9 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// </summary>
 internal static class TurnMarks
 {
-    public static Mark? Of(IOperation operation) =>
+    public static Finding? Of(IOperation operation) =>
         operation is IPropertyReferenceOperation { Property: { Name: "Apply" or "Timers" or "Effects" or "Id" } property, Parent: not INameOfOperation }
         && property.ContainingType.Is("Akka.Smr.Aggregates.AggregateBase")
-            ? new Mark(Catalogue.Turn, operation) { IsDeed = true }
+            ? new Finding(Catalogue.Turn, operation) { IsDeed = true }
             : null;
 }

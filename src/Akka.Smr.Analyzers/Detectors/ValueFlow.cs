@@ -7,7 +7,7 @@ namespace Akka.Smr.Analyzers.Detectors;
 internal static class ValueFlow
 {
     /// <summary>Where the value goes.</summary>
-    public static Ends Of(IOperation value) => Of(value, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
+    public static ValueSinks Of(IOperation value) => Of(value, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
 
     /// <summary>All uses of a local in its method.</summary>
     public static IEnumerable<IOperation> UsesOf(ILocalSymbol local, IOperation inside) =>
@@ -18,9 +18,9 @@ internal static class ValueFlow
         .OfType<IVariableDeclaratorOperation>()
         .FirstOrDefault(declarator => SymbolEqualityComparer.Default.Equals(declarator.Symbol, local))?.GetVariableInitializer()?.Value;
 
-    private static Ends Of(IOperation value, HashSet<ISymbol> seen)
+    private static ValueSinks Of(IOperation value, HashSet<ISymbol> seen)
     {
-        var ends = Ends.None;
+        var ends = ValueSinks.None;
         for (var at = value; at.Parent is { } parent; at = parent)
         {
             switch (parent)
@@ -39,18 +39,18 @@ internal static class ValueFlow
                     var call = argument.Parent;
                     var method = (call as IInvocationOperation)?.TargetMethod ?? (call as IObjectCreationOperation)?.Constructor;
                     if (call is null || method is null || argument.Parameter is { RefKind: not RefKind.None and not RefKind.In })
-                        return ends | Ends.Used;
-                    if (Told.By(method))
-                        return ends | Ends.Told;
+                        return ends | ValueSinks.Used;
+                    if (HarmlessSinks.By(method))
+                        return ends | ValueSinks.Told;
                     if (call is IInvocationOperation { Instance: { Type: { IsValueType: false, SpecialType: not SpecialType.System_String } } })
-                        ends |= Ends.Stored;
+                        ends |= ValueSinks.Stored;
                     if (method.MethodKind != MethodKind.Constructor && (method.ReturnsVoid || method.DeclaringSyntaxReferences.Length > 0))
-                        return ends | Ends.Used;
+                        return ends | ValueSinks.Used;
                     parent = call;
 
                     // The arguments of `: base(...)` are what the state begins with.
                     if (call is IInvocationOperation && method.MethodKind == MethodKind.Constructor)
-                        return ends | Ends.Stored;
+                        return ends | ValueSinks.Stored;
                     continue;
 
                 case IInvocationOperation { TargetMethod.ReturnsVoid: false }:
@@ -62,33 +62,33 @@ internal static class ValueFlow
                 case ISimpleAssignmentOperation assignment when at == assignment.Value:
                     if (assignment.Target is ILocalReferenceOperation target)
                         return ends | OfLocal(target.Local, target, seen);
-                    return ends | (assignment.Target is IDiscardOperation ? Ends.None : Ends.Stored);
+                    return ends | (assignment.Target is IDiscardOperation ? ValueSinks.None : ValueSinks.Stored);
 
                 case ICompoundAssignmentOperation compound when at == compound.Value:
-                    return ends | (compound.Target is ILocalReferenceOperation sum ? OfLocal(sum.Local, sum, seen) : Ends.Stored);
+                    return ends | (compound.Target is ILocalReferenceOperation sum ? OfLocal(sum.Local, sum, seen) : ValueSinks.Stored);
 
                 case IFieldInitializerOperation or IPropertyInitializerOperation:
-                    return ends | Ends.Stored;
+                    return ends | ValueSinks.Stored;
 
                 case IReturnOperation:
-                    return ends | Ends.Returned;
+                    return ends | ValueSinks.Returned;
 
                 case IExpressionStatementOperation:
                     return ends;
 
                 default:
-                    return ends | Ends.Used;
+                    return ends | ValueSinks.Used;
             }
         }
 
         return ends;
     }
 
-    private static Ends OfLocal(ILocalSymbol local, IOperation inside, HashSet<ISymbol> seen)
+    private static ValueSinks OfLocal(ILocalSymbol local, IOperation inside, HashSet<ISymbol> seen)
     {
         if (!seen.Add(local))
-            return Ends.None;
-        var ends = Ends.None;
+            return ValueSinks.None;
+        var ends = ValueSinks.None;
         foreach (var use in UsesOf(local, inside))
         {
             if (use.Parent is not IAssignmentOperation assignment || assignment.Target != use)

@@ -51,33 +51,33 @@ internal static class Catalogue
     private static readonly DiagnosticDescriptor TurnDescriptor = new(
         "SMR0014", "An aggregate's upgrade uses what belongs to a command", "'{0}' belongs to a command, and each replica may upgrade in another one, in a query or in a snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
-    public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime to measure", Roles.All);
+    public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime to measure", HandlerKinds.All);
 
-    public static readonly Rule Chance = new(ChanceDescriptor, "draw from Apply.Random in a command", Roles.All);
+    public static readonly Rule Chance = new(ChanceDescriptor, "draw from Apply.Random in a command", HandlerKinds.All);
 
-    public static readonly Rule NewGuid = new(NewGuidDescriptor, "use Apply.NewGuid() in a command", Roles.All);
+    public static readonly Rule NewGuid = new(NewGuidDescriptor, "use Apply.NewGuid() in a command", HandlerKinds.All);
 
-    public static readonly Rule Beside = new(BesideDescriptor, "do all of it in the handler, later by Timers, or outside by Effects.Run", Roles.Handlers);
+    public static readonly Rule Beside = new(BesideDescriptor, "do all of it in the handler, later by Timers, or outside by Effects.Run", HandlerKinds.Handlers);
 
-    public static readonly Rule Actors = new(ActorsDescriptor, "use Effects.Tell, or Effects.Run for what must arrive", Roles.Handlers);
+    public static readonly Rule Actors = new(ActorsDescriptor, "use Effects.Tell, or Effects.Run for what must arrive", HandlerKinds.Handlers);
 
-    public static readonly Rule Outside = new(OutsideDescriptor, "have it done by Effects.Run, or let the caller put what it found into the command", Roles.Handlers);
+    public static readonly Rule Outside = new(OutsideDescriptor, "have it done by Effects.Run, or let the caller put what it found into the command", HandlerKinds.Handlers);
 
-    public static readonly Rule Environment = new(EnvironmentDescriptor, "let the caller put it into the command", Roles.All);
+    public static readonly Rule Environment = new(EnvironmentDescriptor, "let the caller put it into the command", HandlerKinds.All);
 
-    public static readonly Rule StaticState = new(StaticStateDescriptor, "keep it in the state, or make it a constant", Roles.Handlers);
+    public static readonly Rule StaticState = new(StaticStateDescriptor, "keep it in the state, or make it a constant", HandlerKinds.Handlers);
 
-    public static readonly Rule HashCode = new(HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", Roles.All);
+    public static readonly Rule HashCode = new(HashCodeDescriptor, "use the value itself, or a hash with a fixed algorithm", HandlerKinds.All);
 
-    public static readonly Rule Order = new(OrderDescriptor, "sort it first, or keep a sorted collection or a list", Roles.Command | Roles.Query | Roles.Digest | Roles.Upgrade);
+    public static readonly Rule Order = new(OrderDescriptor, "sort it first, or keep a sorted collection or a list", HandlerKinds.Command | HandlerKinds.Query | HandlerKinds.Digest | HandlerKinds.Upgrade);
 
-    public static readonly Rule Text = new(TextDescriptor, "pass CultureInfo.InvariantCulture", Roles.Handlers);
+    public static readonly Rule Text = new(TextDescriptor, "pass CultureInfo.InvariantCulture", HandlerKinds.Handlers);
 
-    public static readonly Rule Comparison = new(ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", Roles.All);
+    public static readonly Rule Comparison = new(ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", HandlerKinds.All);
 
-    public static readonly Rule TimeZone = new(TimeZoneDescriptor, "keep to UTC", Roles.All);
+    public static readonly Rule TimeZone = new(TimeZoneDescriptor, "keep to UTC", HandlerKinds.All);
 
-    public static readonly Rule Turn = new(TurnDescriptor, Rule.InUpgrade, Roles.Upgrade);
+    public static readonly Rule Turn = new(TurnDescriptor, Rule.InUpgrade, HandlerKinds.Upgrade);
 
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [

@@ -51,7 +51,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     }
 
     /// <summary>Where a member's node serves etcd's clients; null if it does not, or can't say.</summary>
-    public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) => Signpost.Read(group.System, member.Address, cancellationToken);
+    public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) => ClientUrlAdvertiser.Read(group.System, member.Address, cancellationToken);
 
     /// <summary>Ends by an exception when nobody has led for some seconds, as far as this node knows: a client that asks for it goes elsewhere then.</summary>
     public async Task LoseLeader(CancellationToken cancellationToken)

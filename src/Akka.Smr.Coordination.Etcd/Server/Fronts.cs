@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Coordination.Etcd.Auth;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Etcd.Services;
 using Akka.Smr.Coordination.Etcd.Settings;
@@ -11,13 +11,13 @@ namespace Akka.Smr.Coordination.Etcd.Server;
 internal static class Fronts
 {
     /// <summary>Starts the coordination of the actor system, if need be. Throws <see cref="Akka.Configuration.ConfigurationException"/> for settings that make no sense.</summary>
-    public static Front Open(ActorSystem system, CancellationToken stopping)
+    public static EtcdServiceContext Open(ActorSystem system, CancellationToken stopping)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);
         EtcdSettings.LogWarnings(system);
         var coordination = Coordination.Get(system);
         var group = coordination.Settings.Group;
-        return new Front(
+        return new EtcdServiceContext(
             settings,
             new GroupStore(coordination),
             new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}"),

@@ -31,7 +31,7 @@ internal sealed class Listener
     public static Listener Start(ActorSystem system)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);
-        var place = new IPEndPoint(Opening.AddressOf(settings), settings.Port);
+        var place = new IPEndPoint(ListenEndpoint.AddressOf(settings), settings.Port);
         var application = Build(system, place, settings);
         try
         {

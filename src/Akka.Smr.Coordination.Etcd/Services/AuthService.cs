@@ -5,7 +5,7 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>Tokens for passwords. Users stand in the configuration, so nothing here changes them.</summary>
-internal sealed class AuthService(Front front) : Auth.AuthBase
+internal sealed class AuthService(EtcdServiceContext front) : Auth.AuthBase
 {
     public override async Task<AuthenticateResponse> Authenticate(AuthenticateRequest request, ServerCallContext context)
     {

@@ -11,7 +11,7 @@ using Participant = Akka.Smr.Coordination.WaitQueues.Participant;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>Elections for clients that don't hold them by themselves.</summary>
-internal sealed class ElectionService(Front front) : Election.ElectionBase
+internal sealed class ElectionService(EtcdServiceContext front) : Election.ElectionBase
 {
     private static readonly Status NotLeader = new(StatusCode.Unknown, "election: not leader");
     private static readonly Status NoLeader = new(StatusCode.Unknown, "election: no leader");
@@ -19,7 +19,7 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
 
     public override async Task<CampaignResponse> Campaign(CampaignRequest request, ServerCallContext context)
     {
-        var place = await Standing.Wait(front, new Line(front.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
+        var place = await QueueWaiter.Wait(front, new LeaseQueue(front.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
             ?? throw new RpcException(NotLeader);
         return new CampaignResponse
         {
@@ -31,7 +31,7 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
     public override async Task<ProclaimResponse> Proclaim(ProclaimRequest request, ServerCallContext context)
     {
         var (line, place) = PlaceOf(request.Leader);
-        var proclaimed = await line.Do(place, Standing.PutOf(place, request.Value), context.CancellationToken).ConfigureAwait(false);
+        var proclaimed = await line.Do(place, QueueWaiter.PutOf(place, request.Value), context.CancellationToken).ConfigureAwait(false);
         return proclaimed.Succeeded
             ? new ProclaimResponse { Header = await front.Members.Complete(proclaimed.Header).ConfigureAwait(false) }
             : throw new RpcException(NotLeader);
@@ -39,14 +39,14 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
 
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
     {
-        var first = await new Line(front.Store, request.Name).First(context.CancellationToken).ConfigureAwait(false);
+        var first = await new LeaseQueue(front.Store, request.Name).First(context.CancellationToken).ConfigureAwait(false);
         return first.Kvs.Count > 0 ? await Told(first.Header, first.Kvs[0]).ConfigureAwait(false) : throw new RpcException(NoLeader);
     }
 
     public override async Task Observe(LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, front.Stopping);
-        var line = new Line(front.Store, request.Name);
+        var line = new LeaseQueue(front.Store, request.Name);
         var toldRevision = 0L;
         while (true)
         {
@@ -97,6 +97,6 @@ internal sealed class ElectionService(Front front) : Election.ElectionBase
     private async Task<LeaderResponse> Told(ResponseHeader header, KeyValue leader) =>
         new() { Header = await front.Members.Complete(header).ConfigureAwait(false), Kv = leader };
 
-    private (Line Line, Place Place) PlaceOf(LeaderKey? leader) =>
-        leader is null ? throw new RpcException(NoKey) : (new Line(front.Store, leader.Name), new Place(leader.Key, leader.Rev, leader.Lease));
+    private (LeaseQueue LeaseQueue, WaitQueueEntry Place) PlaceOf(LeaderKey? leader) =>
+        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(front.Store, leader.Name), new WaitQueueEntry(leader.Key, leader.Rev, leader.Lease));
 }

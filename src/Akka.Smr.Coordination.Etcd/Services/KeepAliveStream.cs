@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// One client's stream of signs of life. All that came while the last ones were on their way go to the store as one command, so that a client with
 /// thousands of leases costs the log a few entries.
 /// </summary>
-internal sealed class KeepAliveStream(Front front, IServerStreamWriter<LeaseKeepAliveResponse> client)
+internal sealed class KeepAliveStream(EtcdServiceContext front, IServerStreamWriter<LeaseKeepAliveResponse> client)
 {
     /// <summary>More than these are left to the connection, which slows the client down.</summary>
     private const int MostAtOnce = 1024;

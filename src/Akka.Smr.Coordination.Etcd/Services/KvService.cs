@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's keys. The store does the work; here stands what it leaves to whoever asks.</summary>
 [BindServiceMethod(typeof(KvBinder), nameof(KvBinder.Bind))]
-internal sealed class KvService(Front front) : KV.KVBase
+internal sealed class KvService(EtcdServiceContext front) : KV.KVBase
 {
     public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
     {

@@ -7,7 +7,7 @@ using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's leases, which are the store's sessions.</summary>
-internal sealed class LeaseService(Front front) : Lease.LeaseBase
+internal sealed class LeaseService(EtcdServiceContext front) : Lease.LeaseBase
 {
     /// <summary>etcd's own bounds, in seconds: what is less becomes the least, what is more is refused.</summary>
     private const long LeastTimeToLive = 2;

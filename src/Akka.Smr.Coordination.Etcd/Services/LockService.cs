@@ -7,11 +7,11 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>Locks for clients that don't make them by themselves.</summary>
-internal sealed class LockService(Front front) : Protos.Lock.LockBase
+internal sealed class LockService(EtcdServiceContext front) : Protos.Lock.LockBase
 {
     public override async Task<LockResponse> Lock(LockRequest request, ServerCallContext context)
     {
-        var place = await Standing.Wait(front, new Line(front.Store, request.Name), request.Lease, ByteString.Empty, context.CancellationToken).ConfigureAwait(false)
+        var place = await QueueWaiter.Wait(front, new LeaseQueue(front.Store, request.Name), request.Lease, ByteString.Empty, context.CancellationToken).ConfigureAwait(false)
             ?? throw new RpcException(new Status(StatusCode.Unknown, "mutex: session is expired"));
         return new LockResponse { Header = await front.HeaderNow(context.CancellationToken).ConfigureAwait(false), Key = place.Key };
     }

@@ -5,7 +5,7 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>How this node is.</summary>
-internal sealed class MaintenanceService(Front front) : Maintenance.MaintenanceBase
+internal sealed class MaintenanceService(EtcdServiceContext front) : Maintenance.MaintenanceBase
 {
     /// <summary>The version of etcd whose API this is. Clients decide by it what they may ask for.</summary>
     private const string ApiVersion = "3.5.13";

@@ -58,7 +58,7 @@ internal sealed record EtcdSettings
 
     private void Check()
     {
-        var complaints = new Complaints(Path);
+        var complaints = new ValidationErrors(Path);
         complaints.Between("port", Port, 0, ushort.MaxValue);
         complaints.Between("token-time-to-live", TokenTimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
         complaints.Between("max-request-bytes", MaxRequestBytes, 1024, 512 * 1024 * 1024);

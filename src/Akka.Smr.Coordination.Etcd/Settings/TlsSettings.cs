@@ -13,7 +13,7 @@ internal sealed record TlsSettings(string Certificate, string Key, string Passwo
         new(section.FilePath("certificate"), section.FilePath("key"), section.Text("password"), section.FilePath("client-authorities"));
 
     /// <summary>What is there without a certificate would look as if it protected something.</summary>
-    public void Check(Complaints complaints)
+    public void Check(ValidationErrors complaints)
     {
         complaints.Require(IsOn || Key.Length == 0, "tls.key", Key, "it belongs to a certificate, and tls.certificate is empty");
         complaints.Require(IsOn || !AsksClients, "tls.client-authorities", ClientAuthorities, "clients show certificates only under TLS, and tls.certificate is empty");

@@ -3,6 +3,7 @@ using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
 using Change = Akka.Smr.Coordination.Protos.Event;
+using StoreWatch = Akka.Smr.Coordination.Watches.Watch;
 
 namespace Akka.Smr.Coordination.Etcd.Watches;
 
@@ -11,11 +12,11 @@ internal sealed class RunningWatch : IDisposable
 {
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
-    private readonly Front _front;
+    private readonly EtcdServiceContext _front;
     private readonly WatchStream _stream;
     private readonly WatchCreateRequest _request;
     private readonly CancellationTokenSource _ended;
-    private readonly Watches.Watch _watch;
+    private readonly StoreWatch _watch;
     private readonly long _after;
     private long _toldUpTo;
     private bool _isQuiet;
@@ -26,11 +27,11 @@ internal sealed class RunningWatch : IDisposable
     /// <param name="request">What is to be told.</param>
     /// <param name="revision">The newest revision now.</param>
     /// <param name="cancellationToken">Ends it with the stream.</param>
-    public RunningWatch(Front front, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
+    public RunningWatch(EtcdServiceContext front, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
     {
         (_front, _stream, Id, _request) = (front, stream, id, request);
         _after = request.StartRevision > 0 ? request.StartRevision - 1 : revision;
-        _watch = new Watches.Watch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
+        _watch = new StoreWatch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
         _toldUpTo = Math.Min(_after, revision);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     }

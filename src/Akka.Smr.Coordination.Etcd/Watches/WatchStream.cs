@@ -11,7 +11,7 @@ namespace Akka.Smr.Coordination.Etcd.Watches;
 /// One client's stream of watches. Each watch reads its next page of changes only when the client has taken the last one, and its requests are read
 /// one by one, so that a slow client costs a page for each watch, and no more.
 /// </summary>
-internal sealed class WatchStream(Front front, IServerStreamWriter<WatchResponse> client) : IDisposable
+internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<WatchResponse> client) : IDisposable
 {
     /// <summary>Stands for no watch, or for all of them.</summary>
     private const long NoWatch = -1;

@@ -5,10 +5,10 @@ namespace Akka.Smr.Coordination.Barriers;
 /// <summary>One party's round within a barrier.</summary>
 public sealed class BarrierRound : IAsyncDisposable
 {
-    private readonly Place _place;
+    private readonly WaitQueueEntry _place;
     private readonly Func<CancellationToken, Task> _waitForOthers;
 
-    internal BarrierRound(Place place, Func<CancellationToken, Task> waitForOthers) => (_place, _waitForOthers) = (place, waitForOthers);
+    internal BarrierRound(WaitQueueEntry place, Func<CancellationToken, Task> waitForOthers) => (_place, _waitForOthers) = (place, waitForOthers);
 
     /// <summary>Cancelled when it leaves, and, as long as this process runs, before the others go on without it because this node was not heard of.</summary>
     public CancellationToken Lost => _place.Lost;

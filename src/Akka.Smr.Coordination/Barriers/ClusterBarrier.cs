@@ -17,18 +17,18 @@ public sealed class ClusterBarrier
     public const int MostParties = 256;
 
     private readonly Coordination _coordination;
-    private readonly Agreement _agreement;
-    private readonly Line _line;
+    private readonly CapacityCheck _agreement;
+    private readonly SessionQueue _line;
     private readonly KeyRange _all;
     private readonly string _parties;
 
     // Up to which token parties were let in. It outlives its round: who comes later has a greater one.
     private readonly string _open;
 
-    internal ClusterBarrier(Coordination coordination, string name, int parties, Line line)
+    internal ClusterBarrier(Coordination coordination, string name, int parties, SessionQueue line)
     {
         (_coordination, Name, Parties, _line) = (coordination, name, parties, line);
-        _agreement = new Agreement($"The barrier {name}", parties);
+        _agreement = new CapacityCheck($"The barrier {name}", parties);
         _all = KeyRange.Prefix($"{name}.barrier/");
         (_parties, _open) = ($"{name}.barrier/in/", $"{name}.barrier/open");
     }
@@ -45,7 +45,7 @@ public sealed class ClusterBarrier
     public async Task<BarrierRound> Enter(CancellationToken cancellationToken = default)
     {
         var last = 0L;
-        var intent = new Intent
+        var intent = new AcquireOptions
         {
             Value = _agreement.Value,
             Rivals = null,
@@ -56,7 +56,7 @@ public sealed class ClusterBarrier
     }
 
     /// <returns>The greatest token of those who were let in with it; 0 if the place is lost.</returns>
-    private async Task<long> WaitForAll(Place place, CancellationToken cancellationToken)
+    private async Task<long> WaitForAll(WaitQueueEntry place, CancellationToken cancellationToken)
     {
         for (; ; )
         {
@@ -82,7 +82,7 @@ public sealed class ClusterBarrier
     }
 
     /// <summary>Lets them in if they are all there. If not, something has changed, and all look again.</summary>
-    private Task<TransactionResult> Open(Place place, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.PatientKeys.Insist(
+    private Task<TransactionResult> Open(WaitQueueEntry place, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.PatientKeys.Insist(
         () => place.Transact(
             [KeyCondition.ModifiedAt(_open, openedAt), .. round.Select(entry => KeyCondition.CreatedAt(entry.Key, entry.CreateRevision))],
             [KeyOperation.Put(_open, place.Token.ToString(CultureInfo.InvariantCulture))],

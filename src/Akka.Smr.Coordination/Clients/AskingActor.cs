@@ -4,7 +4,7 @@ using Akka.Smr.Clients;
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>An actor of this node that waits for an answer of the store.</summary>
-internal sealed class AskingActor<TAnswer>(IActorRef asker, object question) : Caller
+internal sealed class AskingActor<TAnswer>(IActorRef asker, object question) : RequestCompletion
     where TAnswer : class
 {
     public override Type Expected => typeof(TAnswer);

@@ -4,7 +4,7 @@ using Akka.Smr.Coordination.Model;
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>A task that waits for an answer of the store, and for what is made of it.</summary>
-internal sealed class AskingTask<TAnswer, TResult>(Promise<TResult> promise, Func<TAnswer, long, TResult> read) : Caller
+internal sealed class AskingTask<TAnswer, TResult>(Promise<TResult> promise, Func<TAnswer, long, TResult> read) : RequestCompletion
     where TAnswer : class
 {
     public override Type Expected => typeof(TAnswer);

@@ -14,7 +14,7 @@ internal sealed class NodeTime
 
     public NodeTime(ActorSystem system)
     {
-        _scheduler = SteadyScheduler.Of(system);
+        _scheduler = DedicatedThreadScheduler.Of(system);
         _continuations = Continuations.In(system);
     }
 

@@ -55,7 +55,7 @@ internal sealed class StoreClient
 
     /// <summary>Has a command done once, and gives what is made of its answer.</summary>
     public Task<TResult> Execute<TAnswer, TResult>(IMessage command, Func<TAnswer, TResult> read, CancellationToken cancellationToken = default)
-        where TAnswer : class, IMessage => Ask<TAnswer, TResult>(command, Handling.Command, (answer, _) => read(answer), cancellationToken);
+        where TAnswer : class, IMessage => Ask<TAnswer, TResult>(command, MessageKind.Command, (answer, _) => read(answer), cancellationToken);
 
     /// <summary>Asks for what is so now, or was a while ago, by the consistency.</summary>
     public Task<T> Query<T>(IMessage query, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
@@ -65,7 +65,7 @@ internal sealed class StoreClient
     public Task<TResult> Query<TAnswer, TResult>(
         IMessage query, Func<TAnswer, TResult> read, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
         where TAnswer : class, IMessage =>
-        Ask<TAnswer, TResult>(new SmrQuery(query, consistency), Handling.Query, (answer, _) => read(answer), cancellationToken);
+        Ask<TAnswer, TResult>(new SmrQuery(query, consistency), MessageKind.Query, (answer, _) => read(answer), cancellationToken);
 
     /// <summary>Reads keys, all as of one revision, however many there are.</summary>
     public Task<RangeResponse> Range(RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
@@ -91,7 +91,7 @@ internal sealed class StoreClient
         {
             // The group may have been restored from a backup, and then its log is shorter than what was seen.
             var (answer, index) = await Ask<T, (T, long)>(
-                new SmrQuery(query, ReadConsistency.Linearizable), Handling.Query, static (read, at) => (read, at), cancellationToken)
+                new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query, static (read, at) => (read, at), cancellationToken)
                 .ConfigureAwait(false);
             _seen.Reset(seen, index);
             return answer;
@@ -101,12 +101,12 @@ internal sealed class StoreClient
     /// <summary>Asks the nearest replica whose state is new enough. The index says how far in the log that is.</summary>
     public Task<(T Answer, long Index)> Query<T>(IMessage query, ReadBound bound, CancellationToken cancellationToken = default)
         where T : class, IMessage => Ask<T, (T, long)>(
-            new SmrBoundedQuery(query, bound), Handling.Query, static (answer, index) => (answer, index), cancellationToken);
+            new SmrBoundedQuery(query, bound), MessageKind.Query, static (answer, index) => (answer, index), cancellationToken);
 
     /// <summary>As the other one. The actor is told an <see cref="Answered"/>.</summary>
     public void Query<T>(IMessage query, ReadBound bound, IActorRef asker, object question)
         where T : class, IMessage =>
-        _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), Handling.Query, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
+        _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
 
     /// <summary>
     /// Waits until the nearest replica has applied more than an index, or nothing has come for a moment. Fails with <see cref="SmrRejectedException"/> if none
@@ -125,7 +125,7 @@ internal sealed class StoreClient
 
     /// <summary>Has a command done once. The actor is told an <see cref="Answered"/>, exactly once while its node lives.</summary>
     public void Execute<T>(IMessage command, IActorRef asker, object question)
-        where T : class, IMessage => _proxy.Tell(new ClientRequest(command, Handling.Command, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
+        where T : class, IMessage => _proxy.Tell(new ClientRequest(command, MessageKind.Command, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
 
     /// <summary>
     /// The revision of the store. Commands that this node is given after the call are sent once it is known, so that what they change comes after it: who
@@ -147,12 +147,12 @@ internal sealed class StoreClient
     /// <summary>A task that ends at the latest with the actor system.</summary>
     public Promise<T> Promise<T>(CancellationToken cancellationToken) => new(_time.Promise<T>(), cancellationToken, _termination);
 
-    private Task<TResult> Ask<TAnswer, TResult>(object message, Handling intent, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
+    private Task<TResult> Ask<TAnswer, TResult>(object message, MessageKind intent, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
         where TAnswer : class
     {
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<TResult>(cancellationToken);
-        var isCommand = intent == Handling.Command;
+        var isCommand = intent == MessageKind.Command;
         if (isCommand && EntrySize.Largest((IMessage)message) is var size && size > EntryBytes)
         {
             return Task.FromException<TResult>(new SmrRejectedException(

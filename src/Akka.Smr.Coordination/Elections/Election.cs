@@ -9,9 +9,9 @@ namespace Akka.Smr.Coordination.Elections;
 public sealed class Election
 {
     private readonly Coordination _coordination;
-    private readonly Line _line;
+    private readonly SessionQueue _line;
 
-    internal Election(Coordination coordination, string name, Line line) => (_coordination, Name, _line) = (coordination, name, line);
+    internal Election(Coordination coordination, string name, SessionQueue line) => (_coordination, Name, _line) = (coordination, name, line);
 
     /// <summary>Its name.</summary>
     public string Name { get; }
@@ -22,7 +22,7 @@ public sealed class Election
     public async Task<Leadership> Campaign(string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return new Leadership(Name, await _line.Enter(new Intent { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
+        return new Leadership(Name, await _line.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Who leads; null if nobody does.</summary>

@@ -9,10 +9,10 @@ namespace Akka.Smr.Coordination.Elections;
 public sealed class Leadership : IAsyncDisposable
 {
     private readonly string _election;
-    private readonly Place _place;
+    private readonly WaitQueueEntry _place;
     private readonly SemaphoreSlim _oneAtATime = new(1);
 
-    internal Leadership(string election, Place place) => (_election, _place) = (election, place);
+    internal Leadership(string election, WaitQueueEntry place) => (_election, _place) = (election, place);
 
     /// <summary>Greater than that of every leader before, so that a storage can refuse what an earlier one still sends.</summary>
     public long Token => _place.Token;

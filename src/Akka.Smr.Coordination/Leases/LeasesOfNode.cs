@@ -14,10 +14,10 @@ internal sealed class LeasesOfNode : IExtension
     private LeasesOfNode(ExtendedActorSystem system)
     {
         _system = system;
-        Door = new CoordinationDoor(system);
+        Door = new CoordinationLeaseStore(system);
     }
 
-    public ILeaseDoor Door { get; }
+    public ILeaseStore Door { get; }
 
     public static LeasesOfNode Get(ActorSystem system) => system.WithExtension<LeasesOfNode, Provider>();
 
@@ -26,7 +26,7 @@ internal sealed class LeasesOfNode : IExtension
     {
         _leases[lease.Settings.LeaseName] = lease;
         if (Interlocked.Exchange(ref _isTried, 1) == 0)
-            _ = new FirstTry(Door, times, Logging.GetLogger(_system, typeof(SmrLease)), TimeProvider.System).Run(Ended());
+            _ = new LeaseStartupProbe(Door, times, Logging.GetLogger(_system, typeof(SmrLease)), TimeProvider.System).Run(Ended());
     }
 
     /// <summary>The lease of the singleton or the shard at or above a path, by the names that Akka.NET gives them.</summary>

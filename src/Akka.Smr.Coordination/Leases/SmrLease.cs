@@ -13,7 +13,7 @@ public sealed class SmrLease : Lease
     /// <summary>The section that names this class: what <c>lease-implementation</c> and <c>use-lease</c> say.</summary>
     public const string ConfigPath = "akka.coordination.lease.smr";
 
-    private readonly Holding _holding;
+    private readonly LeaseHolder _holding;
 
     /// <summary>Made by Akka's <see cref="LeaseProvider"/>. It returns at once, however early that is, and tries whether the group answers from then on.</summary>
     /// <param name="settings">What stands in the lease's section, and whose lease it is.</param>
@@ -26,7 +26,7 @@ public sealed class SmrLease : Lease
         ArgumentNullException.ThrowIfNull(system);
         var times = LeaseTimes.Create(settings, system.Settings.Config, system.Name);
         var leases = LeasesOfNode.Get(system);
-        _holding = new Holding(settings.LeaseName, settings.OwnerName, times, leases.Door, TimeProvider.System);
+        _holding = new LeaseHolder(settings.LeaseName, settings.OwnerName, times, leases.Door, TimeProvider.System);
         leases.Add(this, times);
     }
 

@@ -11,9 +11,9 @@ namespace Akka.Smr.Coordination.Locks;
 /// </remarks>
 public sealed class ClusterLock
 {
-    private readonly Line _line;
+    private readonly SessionQueue _line;
 
-    internal ClusterLock(string name, Line line) => (Name, _line) = (name, line);
+    internal ClusterLock(string name, SessionQueue line) => (Name, _line) = (name, line);
 
     /// <summary>Its name.</summary>
     public string Name { get; }
@@ -25,10 +25,10 @@ public sealed class ClusterLock
     /// </remarks>
     /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(new Intent(), cancellationToken).ConfigureAwait(false));
+        new(await _line.Enter(new AcquireOptions(), cancellationToken).ConfigureAwait(false));
 
     /// <summary>Takes it if it is free, and nobody waits for it; else gives null at once.</summary>
     /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>. Nothing stays behind.</param>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default) =>
-        await _line.TryEnter(new Intent(), cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
+        await _line.TryEnter(new AcquireOptions(), cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
 }

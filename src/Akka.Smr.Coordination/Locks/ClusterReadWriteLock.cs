@@ -9,12 +9,12 @@ namespace Akka.Smr.Coordination.Locks;
 /// </remarks>
 public sealed class ClusterReadWriteLock
 {
-    private static readonly Intent Reading = new() { Kind = Participant.Reader, Rivals = Participant.Writer };
-    private static readonly Intent Writing = new() { Kind = Participant.Writer };
+    private static readonly AcquireOptions Reading = new() { Kind = Participant.Reader, Rivals = Participant.Writer };
+    private static readonly AcquireOptions Writing = new() { Kind = Participant.Writer };
 
-    private readonly Line _line;
+    private readonly SessionQueue _line;
 
-    internal ClusterReadWriteLock(string name, Line line) => (Name, _line) = (name, line);
+    internal ClusterReadWriteLock(string name, SessionQueue line) => (Name, _line) = (name, line);
 
     /// <summary>Its name.</summary>
     public string Name { get; }

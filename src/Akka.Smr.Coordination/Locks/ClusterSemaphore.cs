@@ -11,19 +11,19 @@ namespace Akka.Smr.Coordination.Locks;
 public sealed class ClusterSemaphore
 {
     private readonly Coordination _coordination;
-    private readonly Agreement _agreement;
-    private readonly Line _line;
-    private readonly Intent _intent;
+    private readonly CapacityCheck _agreement;
+    private readonly SessionQueue _line;
+    private readonly AcquireOptions _intent;
     private readonly string _all;
     private readonly string _held;
 
     // A caller in the line takes a permit only if holders and predecessors together leave one free. So there are never too many holders:
     // the one that joined last has counted all the others. Acquire first waits for its predecessors, so that a release wakes one waiter.
-    internal ClusterSemaphore(Coordination coordination, string name, int permits, Line line)
+    internal ClusterSemaphore(Coordination coordination, string name, int permits, SessionQueue line)
     {
         (_coordination, Name, Permits, _line) = (coordination, name, permits, line);
-        _agreement = new Agreement($"The semaphore {name}", permits);
-        _intent = new Intent { Value = _agreement.Value, Verify = _agreement.Verify };
+        _agreement = new CapacityCheck($"The semaphore {name}", permits);
+        _intent = new AcquireOptions { Value = _agreement.Value, Verify = _agreement.Verify };
         (_all, _held) = ($"{name}.permits/", $"{name}.permits/held/");
     }
 
@@ -51,7 +51,7 @@ public sealed class ClusterSemaphore
     }
 
     /// <returns>Whether the first in the line has become a holder.</returns>
-    private async Task<bool> Take(Place place, CancellationToken cancellationToken)
+    private async Task<bool> Take(WaitQueueEntry place, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
         for (; ; )
@@ -63,14 +63,14 @@ public sealed class ClusterSemaphore
         }
     }
 
-    private async Task<bool> TryTake(Place place, CancellationToken cancellationToken)
+    private async Task<bool> TryTake(WaitQueueEntry place, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
         var room = await keys.Insist(() => HasRoom(_all, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
         return room.IsFree && await Hold(place, cancellationToken).ConfigureAwait(false);
     }
 
-    private Task<bool> Hold(Place place, CancellationToken cancellationToken) =>
+    private Task<bool> Hold(WaitQueueEntry place, CancellationToken cancellationToken) =>
         _coordination.PatientKeys.Insist(() => place.Move(place.KeyIn(_held), _agreement.Value, [], cancellationToken), cancellationToken);
 
     /// <summary>Checks at one revision that the holders and the earlier waiters under a prefix leave a permit free.</summary>

@@ -6,9 +6,9 @@ namespace Akka.Smr.Coordination.Locks;
 /// <summary>A lock, or a permit of a semaphore, that is held until this is disposed of.</summary>
 public sealed class HeldLock : IAsyncDisposable
 {
-    private readonly Place _place;
+    private readonly WaitQueueEntry _place;
 
-    internal HeldLock(Place place) => _place = place;
+    internal HeldLock(WaitQueueEntry place) => _place = place;
 
     /// <summary>
     /// Greater than that of everybody who held it before. A storage that remembers the greatest it has seen, and refuses smaller ones, is safe from a

@@ -78,13 +78,13 @@ internal sealed record CoordinationSettings
 
     private void Check()
     {
-        GroupRules.CheckName(Group);
-        var complaints = new Complaints($"{Path}.session");
+        GroupSettingsValidator.CheckName(Group);
+        var complaints = new ValidationErrors($"{Path}.session");
         complaints.Between("time-to-live", Session.TimeToLive, SessionOptions.ShortestTimeToLive, SessionOptions.LongestTimeToLive);
         complaints.Between("lock-delay", Session.LockDelay, TimeSpan.Zero, SessionOptions.LongestLockDelay);
         complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a part between 0.01 and 0.5");
         complaints.Throw();
-        complaints = new Complaints(Path);
+        complaints = new ValidationErrors(Path);
         complaints.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);
         complaints.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
         complaints.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));

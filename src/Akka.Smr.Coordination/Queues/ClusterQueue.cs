@@ -16,13 +16,13 @@ namespace Akka.Smr.Coordination.Queues;
 public sealed class ClusterQueue
 {
     private readonly Coordination _coordination;
-    private readonly Line _takers;
+    private readonly SessionQueue _takers;
     private readonly string _waiting;
     private readonly string _taken;
 
     // Takers stand in a line, and only the first takes: a new item wakes only that one, and nobody fights for it.
     // TryTake may overtake if it leaves an item for each predecessor. The key under taken/ makes the claim exclusive.
-    internal ClusterQueue(Coordination coordination, string name, Line takers)
+    internal ClusterQueue(Coordination coordination, string name, SessionQueue takers)
     {
         (_coordination, Name, _takers) = (coordination, name, takers);
         (_waiting, _taken) = ($"{name}.queue/waiting/", $"{name}.queue/taken/");
@@ -60,7 +60,7 @@ public sealed class ClusterQueue
     public async Task<QueueItem> Take(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var intent = new Intent { Purpose = async (place, ended) => (item = await Take(place, waits: true, ended).ConfigureAwait(false)) is not null };
+        var intent = new AcquireOptions { Purpose = async (place, ended) => (item = await Take(place, waits: true, ended).ConfigureAwait(false)) is not null };
         var place = await _takers.Enter(intent, cancellationToken).ConfigureAwait(false);
         return new QueueItem(Name, item!, place);
     }
@@ -70,7 +70,7 @@ public sealed class ClusterQueue
     public async Task<QueueItem?> TryTake(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var intent = new Intent
+        var intent = new AcquireOptions
         {
             MayOvertake = true,
             Purpose = async (place, ended) => (item = await Take(place, waits: false, ended).ConfigureAwait(false)) is not null,
@@ -84,7 +84,7 @@ public sealed class ClusterQueue
         (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false)).Count;
 
     /// <returns>The item that was taken; null if there is none, or the place is lost.</returns>
-    private async Task<KeyEntry?> Take(Place place, bool waits, CancellationToken cancellationToken)
+    private async Task<KeyEntry?> Take(WaitQueueEntry place, bool waits, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
         for (var hasCollided = false; ;)
@@ -115,7 +115,7 @@ public sealed class ClusterQueue
         }
     }
 
-    private async Task<KeyEntry?> Take(Place place, string key, CancellationToken cancellationToken)
+    private async Task<KeyEntry?> Take(WaitQueueEntry place, string key, CancellationToken cancellationToken)
     {
         var item = await _coordination.PatientKeys.Insist(
             () => _coordination.Keys.Get(key, cancellationToken: cancellationToken), cancellationToken).ConfigureAwait(false);

@@ -10,9 +10,9 @@ public sealed class QueueItem : IAsyncDisposable
 {
     private readonly string _queue;
     private readonly KeyEntry _item;
-    private readonly Place _place;
+    private readonly WaitQueueEntry _place;
 
-    internal QueueItem(string queue, KeyEntry item, Place place) => (_queue, _item, _place) = (queue, item, place);
+    internal QueueItem(string queue, KeyEntry item, WaitQueueEntry place) => (_queue, _item, _place) = (queue, item, place);
 
     /// <summary>What is to be done.</summary>
     public ReadOnlyMemory<byte> Value => _item.Value;

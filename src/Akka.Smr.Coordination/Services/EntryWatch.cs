@@ -9,7 +9,7 @@ internal sealed class EntryWatch : IDisposable
     private readonly NodeTime _time;
     private CancellationTokenSource _ended = new();
 
-    public EntryWatch(Place place, NodeTime time)
+    public EntryWatch(WaitQueueEntry place, NodeTime time)
     {
         _time = time;
         _ = Watch(place, _ended);
@@ -19,7 +19,7 @@ internal sealed class EntryWatch : IDisposable
     public CancellationToken EntryLost => _ended.Token;
 
     /// <summary>Watches the entry as it is now, with a new <see cref="EntryLost"/>.</summary>
-    public void Restart(Place place)
+    public void Restart(WaitQueueEntry place)
     {
         _time.Cancel(_ended);
         _ended = new CancellationTokenSource();
@@ -28,7 +28,7 @@ internal sealed class EntryWatch : IDisposable
 
     public void Dispose() => _time.Cancel(_ended);
 
-    private async Task Watch(Place place, CancellationTokenSource ended)
+    private async Task Watch(WaitQueueEntry place, CancellationTokenSource ended)
     {
         try
         {

@@ -11,13 +11,13 @@ public sealed class ServiceDirectory
     private readonly Coordination _coordination;
     private readonly string _node;
     private readonly string _zone;
-    private readonly Nearness _nearness;
+    private readonly LocalityOrder _nearness;
     private readonly ConcurrentDictionary<ServiceRegistration, bool> _registered = [];
 
     internal ServiceDirectory(Coordination coordination)
     {
         (_coordination, _node, _zone) = (coordination, coordination.Host.Provider.DefaultAddress.ToString(), coordination.Settings.Zone);
-        _nearness = new Nearness(_node, _zone);
+        _nearness = new LocalityOrder(_node, _zone);
 
         // Callers must hear that a node leaves before it takes no requests any more.
         CoordinatedShutdown.Get(coordination.Host).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-coordination-services", async () =>

@@ -21,7 +21,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private CancellationTokenSource _news = new();
     private bool _isReplaced;
 
-    private ServiceRegistration(Coordination coordination, ServiceInstance instance, ServiceOptions options, Place place)
+    private ServiceRegistration(Coordination coordination, ServiceInstance instance, ServiceOptions options, WaitQueueEntry place)
     {
         (_coordination, _options, _instance) = (coordination, options, instance);
         _reportDue = NextReport();
@@ -79,11 +79,11 @@ public sealed class ServiceRegistration : IAsyncDisposable
         Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
         new(coordination, instance, options, await Claim(coordination, instance, options, cancellationToken).ConfigureAwait(false));
 
-    private static Task<Place> Claim(Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
-        Place.Claim(coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
+    private static Task<WaitQueueEntry> Claim(Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
+        WaitQueueEntry.Claim(coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
 
     /// <summary>Tells the group what there is to tell, until the instance is taken off the list or over.</summary>
-    private async Task Keep(Place place, ServiceInstance known)
+    private async Task Keep(WaitQueueEntry place, ServiceInstance known)
     {
         var turn = new Turn(known, null, TimeSpan.Zero, _news.Token);
         using var watch = new EntryWatch(place, _coordination.Time);
@@ -131,7 +131,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
 
     /// <summary>Registers the instance anew if its session has died or its entry was deleted, and else tells what is new.</summary>
     /// <returns>Where it stands now; null if somebody else has taken its place.</returns>
-    private async Task<Place?> Tell(Place place, ServiceInstance instance, bool isNew)
+    private async Task<WaitQueueEntry?> Tell(WaitQueueEntry place, ServiceInstance instance, bool isNew)
     {
         var keys = _coordination.PatientKeys;
         while (place.IsAlive)

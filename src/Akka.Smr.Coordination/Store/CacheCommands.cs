@@ -11,7 +11,7 @@ internal static class CacheCommands
     private const long RecallTicks = 5 * TimeSpan.TicksPerSecond;
 
     /// <summary>Reads a span for a client that will keep it: from now on nobody changes it before it is returned.</summary>
-    public static (StoreState Next, object Reply) Take(StoreState state, TakeCache request, in Moment now)
+    public static (StoreState Next, object Reply) Take(StoreState state, TakeCache request, in CommandContext now)
     {
         if (!state.Sessions.IsAlive(request.Session, now.Ticks))
             return (state, StoreError.OfMissingSession(request.Session));
@@ -30,7 +30,7 @@ internal static class CacheCommands
     }
 
     /// <summary>Somebody wants to write. The answer says who must return something first.</summary>
-    public static (StoreState Next, object Reply) Recall(StoreState state, RecallCache request, in Moment now)
+    public static (StoreState Next, object Reply) Recall(StoreState state, RecallCache request, in CommandContext now)
     {
         var caches = state.Caches.At(now.Ticks);
         foreach (var span in request.Spans)
@@ -48,7 +48,7 @@ internal static class CacheCommands
     }
 
     /// <summary>A client has forgotten what it had.</summary>
-    public static (StoreState Next, object Reply) Return(StoreState state, ReturnCache request, in Moment now)
+    public static (StoreState Next, object Reply) Return(StoreState state, ReturnCache request, in CommandContext now)
     {
         var caches = request.Spans.Count == 0
             ? state.Caches.ReturnAll(request.Session)
@@ -58,7 +58,7 @@ internal static class CacheCommands
     }
 
     /// <summary>Recalls those of these keys that somebody has cached.</summary>
-    public static CacheTable Recall(StoreState state, IEnumerable<ByteString> keys, in Moment now)
+    public static CacheTable Recall(StoreState state, IEnumerable<ByteString> keys, in CommandContext now)
     {
         var caches = state.Caches.At(now.Ticks);
         foreach (var key in keys)
@@ -71,14 +71,14 @@ internal static class CacheCommands
     }
 
     /// <summary>Answers who has cached something there.</summary>
-    public static CacheHolders List(StoreState state, GetCacheHolders request, in Moment now) => Holders(state, request.Spans, now);
+    public static CacheHolders List(StoreState state, GetCacheHolders request, in CommandContext now) => Holders(state, request.Spans, now);
 
     /// <summary>What a session is to return.</summary>
-    public static IEnumerable<KeySpan> RecalledFrom(StoreState state, long session, Moment now) =>
+    public static IEnumerable<KeySpan> RecalledFrom(StoreState state, long session, CommandContext now) =>
         state.Caches.Of(session).Where(cached => state.Caches.IsRecalled(cached, now.Ticks)).Select(cached => cached.ToMessage());
 
     /// <summary>Why these changes can't be; null if they can.</summary>
-    public static StoreError? Check(StoreState state, IReadOnlyList<Protos.Event> changes, in Moment now)
+    public static StoreError? Check(StoreState state, IReadOnlyList<Protos.Event> changes, in CommandContext now)
     {
         foreach (var change in changes)
         {
@@ -92,7 +92,7 @@ internal static class CacheCommands
         return null;
     }
 
-    private static CacheHolders Holders(StoreState state, IEnumerable<KeySpan> spans, in Moment now)
+    private static CacheHolders Holders(StoreState state, IEnumerable<KeySpan> spans, in CommandContext now)
     {
         var holders = new SortedSet<long>();
         foreach (var span in spans)

@@ -53,5 +53,5 @@ internal sealed class CompactedTail
 
     // Previous values count, because nothing else may keep them in memory.
     private static long SizeOf(Protos.Event[] changes) =>
-        changes.Sum(static change => History.EventBytes + Draft.SizeOf(change.Kv) + Draft.SizeOf(change.PrevKv));
+        changes.Sum(static change => History.EventBytes + WriteBatch.SizeOf(change.Kv) + WriteBatch.SizeOf(change.PrevKv));
 }

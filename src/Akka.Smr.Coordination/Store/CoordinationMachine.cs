@@ -43,14 +43,14 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Digest(StoreParts.Write);
     }
 
-    private delegate (StoreState Next, object Reply) Changing<in T>(StoreState state, T command, in Moment now);
+    private delegate (StoreState Next, object Reply) Changing<in T>(StoreState state, T command, in CommandContext now);
 
-    private delegate object Reading<in T>(StoreState state, T query, in Moment now);
+    private delegate object Reading<in T>(StoreState state, T query, in CommandContext now);
 
-    private Moment Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
+    private CommandContext Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
 
     // Members that run version 1 do not know the limits, so no member applies them before version 2 is in force.
-    private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in Moment now) =>
+    private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now) =>
         KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
 
     private void Change<T>(Changing<T> command)

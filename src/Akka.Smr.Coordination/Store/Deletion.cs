@@ -6,7 +6,7 @@ namespace Akka.Smr.Coordination.Store;
 internal static class Deletion
 {
     /// <summary>Does it. The answer has no header yet.</summary>
-    public static DeleteRangeResponse Do(Draft draft, DeleteRangeRequest request, RequestBudget budget)
+    public static DeleteRangeResponse Do(WriteBatch draft, DeleteRangeRequest request, RequestBudget budget)
     {
         var gone = draft.Delete(KeyBounds.Of(request.Key, request.RangeEnd));
         var response = new DeleteRangeResponse { Deleted = gone.Count };

@@ -14,7 +14,7 @@ internal static class HistoryReader
     private const int BytesAround = 8;
 
     /// <summary>Answers. With neither events nor a compacted revision, and everything told up to the present, there is nothing new.</summary>
-    public static Changes Read(StoreState state, ReadChanges request, in Moment now)
+    public static Changes Read(StoreState state, ReadChanges request, in CommandContext now)
     {
         var after = Math.Max(0, request.AfterRevision);
         var answer = new Changes { Header = now.Header(state.Revision), UpToRevision = Math.Max(after, state.Revision) };

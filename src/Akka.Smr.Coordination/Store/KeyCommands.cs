@@ -10,22 +10,22 @@ namespace Akka.Smr.Coordination.Store;
 internal static class KeyCommands
 {
     /// <summary>Puts a value.</summary>
-    public static (StoreState Next, object Reply) Put(StoreState state, PutRequest request, in Moment now)
+    public static (StoreState Next, object Reply) Put(StoreState state, PutRequest request, in CommandContext now)
     {
         if ((PutRules.Check(request) ?? PutRules.Check(state, request, now)) is { } error)
             return (state, error);
-        var draft = new Draft(state);
+        var draft = new WriteBatch(state);
         var response = PutRules.Do(draft, request);
         response.Header = now.Header(draft.Revision);
         return draft.Finish(response, now);
     }
 
     /// <summary>Deletes keys.</summary>
-    public static (StoreState Next, object Reply) Delete(StoreState state, DeleteRangeRequest request, in Moment now)
+    public static (StoreState Next, object Reply) Delete(StoreState state, DeleteRangeRequest request, in CommandContext now)
     {
         if (request.Key.IsEmpty)
             return (state, StoreError.OfEmptyKey);
-        var draft = new Draft(state);
+        var draft = new WriteBatch(state);
         var budget = RequestBudget.ForCommand(state);
         var response = Deletion.Do(draft, request, budget);
         response.Header = now.Header(draft.Revision);
@@ -34,9 +34,9 @@ internal static class KeyCommands
     }
 
     /// <summary>Does a transaction.</summary>
-    public static (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in Moment now)
+    public static (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now)
     {
-        var draft = new Draft(state);
+        var draft = new WriteBatch(state);
         var budget = RequestBudget.ForCommand(state, request.Limits);
         var reply = Transaction.Run(draft, request, budget, now);
         if (reply is StoreError)
@@ -53,7 +53,7 @@ internal static class KeyCommands
     /// Creates a key that has the number of the revision by which it is made. So all are different and in order, also after a backup was restored, and
     /// nothing has to be remembered.
     /// </summary>
-    public static (StoreState Next, object Reply) PutNext(StoreState state, PutNext request, in Moment now)
+    public static (StoreState Next, object Reply) PutNext(StoreState state, PutNext request, in CommandContext now)
     {
         if (PutRules.CheckSession(state, request.Lease, now) is { } error)
             return (state, error);
@@ -62,13 +62,13 @@ internal static class KeyCommands
         if (state.Keys.Find(key) is not null)
             return (state, new StoreError(StoreError.DuplicateKey, $"Somebody has put the key {number} by its name, before it was its turn."));
 
-        var draft = new Draft(state);
+        var draft = new WriteBatch(state);
         var entry = draft.Put(key, request.Value, request.Lease, before: null);
         return draft.Finish(new CreatedKey { Header = now.Header(draft.Revision), Kv = entry }, now);
     }
 
     /// <summary>Forgets what keys were before a revision.</summary>
-    public static (StoreState Next, object Reply) Compact(StoreState state, CompactionRequest request, in Moment now)
+    public static (StoreState Next, object Reply) Compact(StoreState state, CompactionRequest request, in CommandContext now)
     {
         if (request.Revision <= state.Compacted)
             return (state, new StoreError(StoreError.Compacted, $"Revision {request.Revision} is compacted already."));

@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Store;
 internal static class KeyQueries
 {
     /// <summary>Reads keys, now or at a past revision.</summary>
-    public static object Range(StoreState state, RangeRequest request, in Moment now)
+    public static object Range(StoreState state, RangeRequest request, in CommandContext now)
     {
         if ((RangeReader.Check(request) ?? state.Check(request.Revision)) is { } error)
             return error;
@@ -17,8 +17,8 @@ internal static class KeyQueries
     }
 
     /// <summary>Reads several things at one revision.</summary>
-    public static object Transact(StoreState state, ReadTxn request, in Moment now) =>
+    public static object Transact(StoreState state, ReadTxn request, in CommandContext now) =>
         request.Txn is null || !TransactionRules.IsReadOnly(request.Txn)
             ? new StoreError(StoreError.Invalid, "Only a transaction that can't change anything is a query.")
-            : Transaction.Run(new Draft(state), request.Txn, RequestBudget.ForQuery(state, request.Txn.Limits), now);
+            : Transaction.Run(new WriteBatch(state), request.Txn, RequestBudget.ForQuery(state, request.Txn.Limits), now);
 }

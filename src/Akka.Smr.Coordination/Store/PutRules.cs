@@ -14,17 +14,17 @@ internal static class PutRules
             : null;
 
     /// <summary>Why it can't be done now; null if it can.</summary>
-    public static StoreError? Check(StoreState state, PutRequest put, in Moment now) =>
+    public static StoreError? Check(StoreState state, PutRequest put, in CommandContext now) =>
         CheckSession(state, put.Lease, now) is { } error ? error
             : (put.IgnoreValue || put.IgnoreLease) && state.Keys.Find(put.Key) is null ? new StoreError(StoreError.KeyNotFound, "What the put is to keep is not there.")
             : null;
 
     /// <summary>Why no key can be put with this session; null if one can, as with none (0).</summary>
-    public static StoreError? CheckSession(StoreState state, long session, in Moment now) =>
+    public static StoreError? CheckSession(StoreState state, long session, in CommandContext now) =>
         session == 0 || state.Sessions.IsAlive(session, now.Ticks) ? null : StoreError.OfMissingSession(session);
 
     /// <summary>Does what the checks have nothing against.</summary>
-    public static PutResponse Do(Draft draft, PutRequest put)
+    public static PutResponse Do(WriteBatch draft, PutRequest put)
     {
         var before = draft.Keys.Find(put.Key);
         draft.Put(put.Key, put.IgnoreValue ? before!.Value : put.Value, put.IgnoreLease ? before!.Lease : put.Lease, before);

@@ -23,7 +23,7 @@ internal static class SessionCommands
     private const int MostEndedAtOnce = 256;
 
     /// <summary>Opens a session.</summary>
-    public static (StoreState Next, object Reply) Open(StoreState state, OpenSession request, in Moment now)
+    public static (StoreState Next, object Reply) Open(StoreState state, OpenSession request, in CommandContext now)
     {
         if (request.TimeToLiveMs > LongestTimeToLiveMs || request.LockDelayMs > LongestTimeToLiveMs)
             return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"{LongestTimeToLiveMs} ms is the longest."));
@@ -38,7 +38,7 @@ internal static class SessionCommands
     }
 
     /// <summary>Notes that sessions live. The answer has those that do.</summary>
-    public static (StoreState Next, object Reply) KeepAlive(StoreState state, KeepAlive request, in Moment now)
+    public static (StoreState Next, object Reply) KeepAlive(StoreState state, KeepAlive request, in CommandContext now)
     {
         var sessions = state.Sessions;
         var heard = new List<StoreSession>();
@@ -58,7 +58,7 @@ internal static class SessionCommands
     /// Ends a session at once, also one that is dead and whose keys wait for their delay. If others have some of them cached, the answer has the session,
     /// which is dead then, and its keys go as soon as they can.
     /// </summary>
-    public static (StoreState Next, object Reply) Close(StoreState state, CloseSession request, in Moment now)
+    public static (StoreState Next, object Reply) Close(StoreState state, CloseSession request, in CommandContext now)
     {
         if (state.Sessions.Find(request.Id) is not { } session)
             return (state, StoreError.OfMissingSession(request.Id));
@@ -67,7 +67,7 @@ internal static class SessionCommands
     }
 
     /// <summary>Ends those whose time is over, each under a revision of its own. Some may be left, which are due at once.</summary>
-    public static StoreState EndDue(StoreState state, in Moment now)
+    public static StoreState EndDue(StoreState state, in CommandContext now)
     {
         for (var ended = 0; ended < MostEndedAtOnce && state.Sessions.Next is { } session && session.EndsAt <= now.Ticks; ended++)
             state = End(state, session, now);
@@ -75,7 +75,7 @@ internal static class SessionCommands
     }
 
     /// <summary>Answers which sessions there are.</summary>
-    public static Protos.Sessions List(StoreState state, GetSessions request, in Moment now)
+    public static Protos.Sessions List(StoreState state, GetSessions request, in CommandContext now)
     {
         var sessions = request.Ids.Count == 0 ? state.Sessions.All : request.Ids.Select(state.Sessions.Find).OfType<StoreSession>();
         var page = new Protos.Sessions { Header = now.Header(state.Revision) };
@@ -103,10 +103,10 @@ internal static class SessionCommands
         return page;
     }
 
-    private static StoreState End(StoreState state, StoreSession session, in Moment now)
+    private static StoreState End(StoreState state, StoreSession session, in CommandContext now)
     {
         state = state with { Caches = state.Caches.ReturnAll(session.Id) };
-        var draft = new Draft(state);
+        var draft = new WriteBatch(state);
         draft.End(session);
         var (next, reply) = draft.Finish(session, now);
         if (reply is not StoreError)
@@ -117,7 +117,7 @@ internal static class SessionCommands
         return state with { Sessions = state.Sessions.Set(waiting), Caches = CacheCommands.Recall(state, session.Keys, now) };
     }
 
-    private static Protos.Sessions Answer(StoreState state, IEnumerable<StoreSession> sessions, in Moment now)
+    private static Protos.Sessions Answer(StoreState state, IEnumerable<StoreSession> sessions, in CommandContext now)
     {
         var answer = new Protos.Sessions { Header = now.Header(state.Revision) };
         foreach (var session in sessions)
@@ -125,7 +125,7 @@ internal static class SessionCommands
         return answer;
     }
 
-    private static SessionState Describe(StoreSession session, in Moment now)
+    private static SessionState Describe(StoreSession session, in CommandContext now)
     {
         var left = session.DiesAt - now.Ticks;
         return new SessionState

@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Store;
 internal static class StoreCommands
 {
     /// <summary>Says how much history is kept, and compacts what is more.</summary>
-    public static (StoreState Next, object Reply) Limit(StoreState state, LimitHistory request, in Moment now)
+    public static (StoreState Next, object Reply) Limit(StoreState state, LimitHistory request, in CommandContext now)
     {
         if (request.MaxRevisions < 0 || request.MaxBytes < 0)
             return (state, new StoreError(StoreError.Invalid, "A limit is not negative."));
@@ -18,9 +18,9 @@ internal static class StoreCommands
     }
 
     /// <summary>Answers how large it is.</summary>
-    public static StoreStatus Status(StoreState state, GetStoreStatus request, in Moment now) => Describe(state, now);
+    public static StoreStatus Status(StoreState state, GetStoreStatus request, in CommandContext now) => Describe(state, now);
 
-    private static StoreStatus Describe(StoreState state, in Moment now) => new()
+    private static StoreStatus Describe(StoreState state, in CommandContext now) => new()
     {
         Header = now.Header(state.Revision),
         CompactRevision = state.Compacted,

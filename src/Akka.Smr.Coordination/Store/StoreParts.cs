@@ -63,7 +63,7 @@ internal static class StoreParts
             };
         }
 
-        var restoring = new Restoring(state);
+        var restoring = new SnapshotRestore(state);
         foreach (var session in part.Sessions)
             restoring.Add(session);
         foreach (var cache in part.Caches)

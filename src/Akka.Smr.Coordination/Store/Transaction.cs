@@ -33,7 +33,7 @@ internal sealed class Transaction
     }
 
     /// <summary>Does it. Returns what <see cref="RequestBudget.Settle"/> does. After an error the draft must be discarded.</summary>
-    public static object Run(Draft draft, TxnRequest request, RequestBudget budget, in Moment now)
+    public static object Run(WriteBatch draft, TxnRequest request, RequestBudget budget, in CommandContext now)
     {
         if (TransactionRules.Check(request) is { } nonsense)
             return nonsense;
@@ -45,7 +45,7 @@ internal sealed class Transaction
         return budget.Settle(response);
     }
 
-    private StoreError? Check(StoreState state, in Moment now)
+    private StoreError? Check(StoreState state, in CommandContext now)
     {
         var inner = 0;
         foreach (var operation in _operations)
@@ -64,7 +64,7 @@ internal sealed class Transaction
         return null;
     }
 
-    private TxnResponse Do(Draft draft, RequestBudget budget)
+    private TxnResponse Do(WriteBatch draft, RequestBudget budget)
     {
         var response = new TxnResponse { Header = new ResponseHeader(), Succeeded = _succeeded };
         var inner = 0;
@@ -99,5 +99,5 @@ internal sealed class Transaction
         return response;
     }
 
-    private static ResponseHeader Header(Draft draft) => new() { Revision = draft.Revision };
+    private static ResponseHeader Header(WriteBatch draft) => new() { Revision = draft.Revision };
 }

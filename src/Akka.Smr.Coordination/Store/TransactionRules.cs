@@ -13,7 +13,7 @@ internal static class TransactionRules
     public static StoreError? Check(TxnRequest txn) =>
         CheckMessage(txn) is { } error ? error
             : IsSimple(txn.Success) && IsSimple(txn.Failure) ? null
-            : Collect(txn.Success, new Touched()) ?? Collect(txn.Failure, new Touched());
+            : Collect(txn.Success, new WriteSet()) ?? Collect(txn.Failure, new WriteSet());
 
     /// <summary>Whether nothing in it can change anything.</summary>
     public static bool IsReadOnly(TxnRequest txn) => IsReadOnly(txn.Success) && IsReadOnly(txn.Failure);
@@ -61,7 +61,7 @@ internal static class TransactionRules
         return null;
     }
 
-    private static StoreError? Collect(RepeatedField<RequestOp> operations, Touched touched)
+    private static StoreError? Collect(RepeatedField<RequestOp> operations, WriteSet touched)
     {
         foreach (var operation in operations)
         {
@@ -75,7 +75,7 @@ internal static class TransactionRules
                     isFirst = touched.TryDelete(KeyBounds.Of(operation.RequestDeleteRange.Key, operation.RequestDeleteRange.RangeEnd));
                     break;
                 case RequestOp.RequestOneofCase.RequestTxn:
-                    var (then, otherwise) = (new Touched(), new Touched());
+                    var (then, otherwise) = (new WriteSet(), new WriteSet());
                     if ((Collect(operation.RequestTxn.Success, then) ?? Collect(operation.RequestTxn.Failure, otherwise)) is { } error)
                         return error;
                     then.Unite(otherwise);

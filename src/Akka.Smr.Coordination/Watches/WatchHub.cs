@@ -21,7 +21,7 @@ internal sealed class WatchHub : UntypedActor
 
     private static readonly KeySpan AllKeys = new() { Key = Model.KeyBytes.Zero, RangeEnd = Model.KeyBytes.Zero };
 
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly Dictionary<Watch, Place> _places = [];
     private readonly StoreClient _store;
     private readonly ChangeWindow _window;

@@ -18,7 +18,7 @@ internal static class GroupRoutes
 
     private delegate Task<IResult> Work(SmrClient client, HttpContext http);
 
-    public static void Map(IEndpointRouteBuilder routes, Desk desk, Func<HttpContext, string> groupOf)
+    public static void Map(IEndpointRouteBuilder routes, JsonResponder desk, Func<HttpContext, string> groupOf)
     {
         routes.MapGet("/token", desk.Answer(desk.Token));
         routes.MapGet("/members", desk.Answer(async http => Json.Of(await desk.Node.Group(groupOf(http)).Look().ConfigureAwait(false))));

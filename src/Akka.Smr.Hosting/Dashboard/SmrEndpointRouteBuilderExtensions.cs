@@ -51,7 +51,7 @@ public static class SmrEndpointRouteBuilderExtensions
         return routes;
     }
 
-    internal static (RouteGroupBuilder Routes, Desk Desk) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
+    internal static (RouteGroupBuilder Routes, JsonResponder Desk) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
@@ -59,11 +59,11 @@ public static class SmrEndpointRouteBuilderExtensions
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
             throw new InvalidOperationException($"{call} finds no ActorSystem in the services: call AddAkka, or services.AddSingleton(system), before.");
         var antiforgery = services.GetService<IAntiforgery>();
-        var header = antiforgery is null ? Door.OwnHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
+        var header = antiforgery is null ? AccessFilter.OwnHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
             ?? throw new InvalidOperationException($"{call} needs a header for the antiforgery token, and AntiforgeryOptions.HeaderName is null: give it a name.");
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
-        return (routes, new Desk(new Door(antiforgery, header, call), NodeWatch.In(services)));
+        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, call), NodeWatch.In(services)));
     }
 
     /// <summary>

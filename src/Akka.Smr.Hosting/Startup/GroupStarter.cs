@@ -43,7 +43,7 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     public static bool IsMember(ExtendedActorSystem system, GroupSettings settings)
     {
         if (settings.BootstrapExpect > 0)
-            return settings.Role.Length == 0 || !FoundingRules.IsInCluster(system) || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
+            return settings.Role.Length == 0 || !BootstrapValidator.IsInCluster(system) || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
         var own = system.Provider.DefaultAddress.ToString();
         return settings.NodeName.Length > 0 || settings.Bootstrap == BootstrapMode.Join || settings.Members.Count == 0
             || settings.Members.Any(member => NodeAddress.Spell(member.Address) == own);

@@ -12,24 +12,24 @@ namespace Akka.Smr.Raft.Election;
 internal static class ElectionTimeout
 {
     /// <summary>A timeout in [min, max), later by priority, and never shorter than a lease that the group relies on (§6.4.1).</summary>
-    public static TimeSpan Of(RaftOptions options, Turn turn, MemberId member, Term term, int attempt, LeaseTerms? lease)
+    public static TimeSpan Of(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt, LeaseTerms? lease)
     {
         var spread = options.ElectionTimeoutMax - options.ElectionTimeoutMin;
         return VoteRule.StickyFor(options, lease) + Part(spread, turn, options.Seed, member, term, attempt) + (turn.PrioritySteps * options.PriorityDelay);
     }
 
     /// <summary>The short wait after a hint that the leader is gone: just enough that not all who saw it campaign at once.</summary>
-    public static TimeSpan AfterHint(RaftOptions options, Turn turn, MemberId member, Term term, int attempt) =>
+    public static TimeSpan AfterHint(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt) =>
         Within((options.ElectionTimeoutMax - options.ElectionTimeoutMin) / 4, options, turn, member, term, attempt);
 
     /// <summary>The same after a start, when nobody knows yet whether there is a leader.</summary>
-    public static TimeSpan AfterStart(RaftOptions options, Turn turn, MemberId member, Term term) =>
+    public static TimeSpan AfterStart(RaftOptions options, CampaignOrder turn, MemberId member, Term term) =>
         Within(options.ElectionTimeoutMin / 4, options, turn, member, term, attempt: 0);
 
-    private static TimeSpan Within(TimeSpan spread, RaftOptions options, Turn turn, MemberId member, Term term, int attempt) =>
+    private static TimeSpan Within(TimeSpan spread, RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt) =>
         Part(spread, turn, options.Seed, member, term, attempt) + (turn.PrioritySteps * options.PriorityDelay / 4);
 
-    private static TimeSpan Part(TimeSpan spread, Turn turn, ulong seed, MemberId member, Term term, int attempt)
+    private static TimeSpan Part(TimeSpan spread, CampaignOrder turn, ulong seed, MemberId member, Term term, int attempt)
     {
         var draw = Mix(Mix(Mix(Mix(seed) ^ (ulong)member.Value) ^ (ulong)term.Value) ^ (ulong)attempt);
         var part = spread / turn.Of;

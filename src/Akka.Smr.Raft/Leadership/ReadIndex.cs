@@ -8,7 +8,7 @@ namespace Akka.Smr.Raft.Leadership;
 /// Linearizable reads without writing to the log (§6.4). A read is answered with the commit index as it was when it was taken
 /// up, once a quorum has answered a round that was sent after that. Reads that come meanwhile share the next round.
 /// </summary>
-internal sealed class ReadIndex(RaftState state, Followers followers, Rounds rounds)
+internal sealed class ReadIndex(RaftState state, Followers followers, HeartbeatRounds rounds)
 {
     private readonly Queue<PendingRead> _confirming = new();
     private readonly Queue<PendingRead> _waiting = new();
@@ -76,7 +76,7 @@ internal sealed class ReadIndex(RaftState state, Followers followers, Rounds rou
         _count = 0;
     }
 
-    public ReadIndex Clone(RaftState into, Followers table, Rounds time)
+    public ReadIndex Clone(RaftState into, Followers table, HeartbeatRounds time)
     {
         var clone = new ReadIndex(into, table, time) { _count = _count };
         foreach (var read in _confirming)

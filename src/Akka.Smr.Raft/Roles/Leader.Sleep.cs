@@ -32,7 +32,7 @@ internal sealed partial class Leader
     /// <summary>In place of another round, if nobody has wanted anything for long enough and nothing is under way.</summary>
     private bool FallsAsleep()
     {
-        if (!_isReady || !HasRested || _transfer.IsUnderWay || !_reads.IsIdle || !SleepRule.Allows(State, _followers, _rounds.Current))
+        if (!_isReady || !HasRested || _transfer.IsUnderWay || !_reads.IsIdle || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
             return false;
         _sleepsSince = State.Now.Monotonic;
         _rounds.End();

@@ -14,7 +14,7 @@ internal sealed partial class Leader : Role
 {
     private readonly Followers _followers;
     private readonly ClusterClock _clock;
-    private readonly Rounds _rounds;
+    private readonly HeartbeatRounds _rounds;
     private readonly Replication _replication;
     private readonly ReadIndex _reads;
     private readonly LeadershipTransfer _transfer;
@@ -38,7 +38,7 @@ internal sealed partial class Leader : Role
         state.Lead();
         _followers = new Followers(state);
         _clock = new ClusterClock(state.ClusterTime, state.Now.Monotonic);
-        _rounds = new Rounds(state, _followers, _clock);
+        _rounds = new HeartbeatRounds(state, _followers, _clock);
         _replication = new Replication(state, _followers);
         _reads = new ReadIndex(state, _followers, _rounds);
         _transfer = new LeadershipTransfer(state, _followers);

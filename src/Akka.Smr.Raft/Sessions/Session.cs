@@ -11,7 +11,7 @@ internal sealed class Session(long id, string name)
     private int _gone;
 
     // Most sessions never forget a reply that they could be asked for.
-    private Remnants? _remnants;
+    private EvictedOutcomes? _remnants;
 
     public long Id { get; } = id;
 
@@ -28,18 +28,18 @@ internal sealed class Session(long id, string name)
     public ReadOnlySpan<byte> Remnants => _remnants is null ? [] : _remnants.Above(LowWater);
 
     /// <summary>How a command above the low-water mark ended, and its reply; null if that is forgotten.</summary>
-    public Ending EndingOf(long sequence, out LinkedListNode<RecordedReply>? reply)
+    public CommandOutcome EndingOf(long sequence, out LinkedListNode<RecordedReply>? reply)
     {
         var place = PlaceOf(sequence);
         reply = place >= 0 ? _replies[place] : null;
-        return reply?.ValueRef.Ending ?? _remnants?[sequence] ?? Ending.NotRun;
+        return reply?.ValueRef.Ending ?? _remnants?[sequence] ?? CommandOutcome.NotRun;
     }
 
     /// <summary>Takes a reply to a command that it does not know yet.</summary>
     public void Remember(LinkedListNode<RecordedReply> reply) => _replies.Insert(~PlaceOf(reply.ValueRef.Sequence), reply);
 
     /// <summary>Keeps how a command ended, and no reply.</summary>
-    public void Forget(long sequence, Ending ending)
+    public void Forget(long sequence, CommandOutcome ending)
     {
         var place = PlaceOf(sequence);
         if (place == _gone)
@@ -47,7 +47,7 @@ internal sealed class Session(long id, string name)
         else if (place > _gone)
             _replies.RemoveAt(place);
         CloseGap();
-        _remnants ??= new Remnants();
+        _remnants ??= new EvictedOutcomes();
         _remnants.Add(sequence, ending, LowWater);
     }
 

@@ -83,7 +83,7 @@ internal static class SessionCodec
         foreach (var ending in ReadBytes(ref rest))
         {
             sequence++;
-            if (ending != (byte)Ending.NotRun)
+            if (ending != (byte)CommandOutcome.NotRun)
                 session.Forget(sequence, EndingOf(ending));
         }
 
@@ -101,13 +101,13 @@ internal static class SessionCodec
                 $"The session table has reply {sequence}, more than {MaxWindowCommands} above the low-water mark {session.LowWater}.");
         }
 
-        if (sequence <= session.LowWater || session.EndingOf(sequence, out _) != Ending.NotRun)
+        if (sequence <= session.LowWater || session.EndingOf(sequence, out _) != CommandOutcome.NotRun)
             throw new InvalidDataException("The session table has a reply twice, or one that its client has.");
         return new RecordedReply(session, sequence, EndingOf(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
     }
 
-    private static Ending EndingOf(byte value) =>
-        (Ending)value is Ending.Done or Ending.Failed ? (Ending)value : throw new InvalidDataException("The session table has a command of an unknown ending.");
+    private static CommandOutcome EndingOf(byte value) =>
+        (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed ? (CommandOutcome)value : throw new InvalidDataException("The session table has a command of an unknown ending.");
 
     private static void WriteLong(IBufferWriter<byte> destination, long value)
     {

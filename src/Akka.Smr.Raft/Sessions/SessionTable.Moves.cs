@@ -62,7 +62,7 @@ public sealed partial class SessionTable
             Unlist(_byId[session.Id]);
     }
 
-    private static bool IsNews(Session session, long sequence) => sequence > session.LowWater && session.EndingOf(sequence, out _) == Ending.NotRun;
+    private static bool IsNews(Session session, long sequence) => sequence > session.LowWater && session.EndingOf(sequence, out _) == CommandOutcome.NotRun;
 
     private void TakeEndings(Session from, Session to)
     {
@@ -70,8 +70,8 @@ public sealed partial class SessionTable
         var sequence = from.LowWater;
         foreach (var ending in from.Remnants)
         {
-            if (IsNews(to, ++sequence) && ending != (byte)Ending.NotRun)
-                to.Forget(sequence, (Ending)ending);
+            if (IsNews(to, ++sequence) && ending != (byte)CommandOutcome.NotRun)
+                to.Forget(sequence, (CommandOutcome)ending);
         }
     }
 

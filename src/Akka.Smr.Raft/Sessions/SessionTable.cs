@@ -138,9 +138,9 @@ public sealed partial class SessionTable
     public void Record(in SessionCommand command, ReadOnlyMemory<byte> reply, bool hasFailed = false)
     {
         var session = Find(command)?.Value ?? throw new InvalidOperationException("A reply was recorded without a session.");
-        if (session.EndingOf(command.Sequence, out _) != Ending.NotRun)
+        if (session.EndingOf(command.Sequence, out _) != CommandOutcome.NotRun)
             throw new InvalidOperationException("A reply was recorded twice.");
-        _replies.Add(new RecordedReply(session, command.Sequence, hasFailed ? Ending.Failed : Ending.Done, reply));
+        _replies.Add(new RecordedReply(session, command.Sequence, hasFailed ? CommandOutcome.Failed : CommandOutcome.Done, reply));
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ public sealed partial class SessionTable
         if (replyBytes <= _options.MaxReplyBytes)
             return false;
         var session = Find(command)?.Value ?? throw new InvalidOperationException("A reply was recorded without a session.");
-        session.Forget(command.Sequence, Ending.Done);
+        session.Forget(command.Sequence, CommandOutcome.Done);
         return true;
     }
 
@@ -174,9 +174,9 @@ public sealed partial class SessionTable
         reply = recorded is null ? default : recorded.ValueRef.Bytes;
         return ending switch
         {
-            Ending.NotRun => null,
+            CommandOutcome.NotRun => null,
             _ when recorded is not null => SessionVerdict.Replay,
-            Ending.Done => SessionVerdict.Forgotten,
+            CommandOutcome.Done => SessionVerdict.Forgotten,
             _ => SessionVerdict.FailureForgotten,
         };
     }

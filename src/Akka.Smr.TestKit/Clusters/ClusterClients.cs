@@ -4,7 +4,7 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>All clients of a cluster, and what they have asked.</summary>
-internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, LoneMachine alone)
+internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, InMemoryStateMachine alone)
 {
     private static readonly TimeSpan LongestThought = TimeSpan.FromMilliseconds(200);
 

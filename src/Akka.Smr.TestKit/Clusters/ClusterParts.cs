@@ -14,7 +14,7 @@ internal sealed class ClusterParts
     {
         World = new SimulatedWorld(seed);
         Chance = World.RandomOf("script");
-        Alone = new LoneMachine(settings.StateMachine!, settings.Config);
+        Alone = new InMemoryStateMachine(settings.StateMachine!, settings.Config);
         var members = Enumerable.Range(1, settings.Nodes).Select(number => $"n{number}").ToArray();
         Group = new SimulatedGroup(World, GroupName, Witness.Watch(settings.StateMachine!), members, ClusterSettings.For(settings.Config)) { Effects = settings.Effects };
         Operator = new ClusterOperator(World, Group);
@@ -29,9 +29,9 @@ internal sealed class ClusterParts
     public SimulatedGroup Group { get; }
 
     /// <summary>One unreplicated copy of the state machine.</summary>
-    public LoneMachine Alone { get; }
+    public InMemoryStateMachine Alone { get; }
 
-    public MachineWitness Witness { get; } = new();
+    public ExecutionRecorder Witness { get; } = new();
 
     public ClusterOperator Operator { get; }
 

@@ -73,7 +73,7 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
             _read.Add((Last = sequence++, before[..^rest.Length].ToArray()));
     }
 
-    private sealed class Answered(Action<SmrResult<object?>> take) : Caller
+    private sealed class Answered(Action<SmrResult<object?>> take) : RequestCompletion
     {
         public override void Answer(in SmrResult<object?> result) => take(result);
     }

@@ -106,7 +106,7 @@ internal sealed class SeedRuns
         foreach (var node in parts.World.Nodes)
             parts.Operator.Start(node);
         _script(new SimulatedCluster(parts));
-        return new Aftermath(parts).Judge(_settings.Model);
+        return new FinalVerification(parts).Judge(_settings.Model);
     }
 
     private string Report(ulong seed, Exception failure)

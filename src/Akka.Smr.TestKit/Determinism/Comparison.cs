@@ -31,34 +31,34 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
     /// <summary>Throws for the first difference.</summary>
     public bool Run()
     {
-        var first = new LoneMachine(stateMachine, config);
+        var first = new InMemoryStateMachine(stateMachine, config);
         _commands = [.. messages.Select(message => new Command(first.Encode(message), first.TakesAsQuery(message)))];
-        _expected = [.. new Copy(first, Treatment.None).Do(_commands)];
+        _expected = [.. new Copy(first, Perturbation.None).Do(_commands)];
 
         // It needs a while to come up: meanwhile the others are compared.
-        var order = CopyOrder.Of(stateMachine, config, first, _commands);
+        var order = CopySpec.Of(stateMachine, config, first, _commands);
         using var elsewhere = OtherProcess.Start(order, inOtherZone: true);
-        Compare(Treatment.None, Twice);
-        Compare(Treatment.OtherCulture, Culture);
-        Compare(Treatment.Restarts, Restart);
-        Compare(Treatment.Rollbacks, Rollback);
+        Compare(Perturbation.None, Twice);
+        Compare(Perturbation.OtherCulture, Culture);
+        Compare(Perturbation.Restarts, Restart);
+        Compare(Perturbation.Rollbacks, Rollback);
         if (FirstDifference(elsewhere.Steps()) is not { } difference)
             return true;
 
         // That one differs in more than one thing: in its time as well. Others, which differ in less, say which of them it was.
-        Compare(Treatment.None, Twice);
+        Compare(Perturbation.None, Twice);
         using var sameZone = OtherProcess.Start(order, inOtherZone: false);
         throw Differ(difference, FirstDifference(sameZone.Steps()) is null ? Zone : Process);
     }
 
-    private void Compare(Treatment treatment, string reason)
+    private void Compare(Perturbation treatment, string reason)
     {
-        if (FirstDifference(new Copy(new LoneMachine(stateMachine, config), treatment).Do(_commands)) is not { } difference)
+        if (FirstDifference(new Copy(new InMemoryStateMachine(stateMachine, config), treatment).Do(_commands)) is not { } difference)
             return;
 
         // By now a clock may have moved on that stood still before: then it is not the treatment.
-        if (treatment != Treatment.None)
-            Compare(Treatment.None, Twice);
+        if (treatment != Perturbation.None)
+            Compare(Perturbation.None, Twice);
         throw Differ(difference, reason);
     }
 

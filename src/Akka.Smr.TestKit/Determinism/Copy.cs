@@ -5,7 +5,7 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Determinism;
 
 /// <summary>One copy of a state machine, which does one command after the other.</summary>
-internal sealed class Copy(LoneMachine machine, Treatment treatment)
+internal sealed class Copy(InMemoryStateMachine machine, Perturbation treatment)
 {
     private static readonly CultureInfo Other = OtherCulture();
 
@@ -15,7 +15,7 @@ internal sealed class Copy(LoneMachine machine, Treatment treatment)
         for (var i = 0; i < commands.Count; i++)
         {
             var (outer, outerOfTexts) = (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
-            CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = treatment == Treatment.OtherCulture ? Other : CultureInfo.InvariantCulture;
+            CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = treatment == Perturbation.OtherCulture ? Other : CultureInfo.InvariantCulture;
             Step step;
             try
             {
@@ -33,13 +33,13 @@ internal sealed class Copy(LoneMachine machine, Treatment treatment)
     private Step Do(Command command, int number)
     {
         if (command.IsQuery)
-            return new Step(Picture.Of(machine, machine.Ask(command.Message, machine.Position)), Picture.Of(machine));
+            return new Step(CanonicalJson.Of(machine, machine.Ask(command.Message, machine.Position)), CanonicalJson.Of(machine));
 
         // Every copy has the same log, and with it the same time and chance.
         var time = TimeSpan.FromMilliseconds(number).Ticks;
         var id = new EntryId(new LogIndex(number), new Term(1));
         var entry = new Entry(id, EntryKind.VettedCommand.Checked, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
-        if (treatment == Treatment.Rollbacks)
+        if (treatment == Perturbation.Rollbacks)
         {
             var before = machine.Save();
             machine.Run(entry, command.Message);
@@ -47,9 +47,9 @@ internal sealed class Copy(LoneMachine machine, Treatment treatment)
         }
 
         var answer = machine.Run(entry, command.Message);
-        if (treatment == Treatment.Restarts)
+        if (treatment == Perturbation.Restarts)
             machine.Restore(machine.Save(), inNewMachine: true);
-        return new Step(Picture.Of(machine, answer), Picture.Of(machine));
+        return new Step(CanonicalJson.Of(machine, answer), CanonicalJson.Of(machine));
     }
 
     /// <summary>As different as possible: Turkish has letters, dates and decimals of its own. Where .NET knows no cultures, the latter two.</summary>

@@ -8,7 +8,7 @@ internal static class Difference
     private const int MostShown = 200;
 
     /// <summary>Says it of two JSON texts that are not equal.</summary>
-    public static string Between(string one, string other) => Between(Picture.Parse(one), Picture.Parse(other), "");
+    public static string Between(string one, string other) => Between(CanonicalJson.Parse(one), CanonicalJson.Parse(other), "");
 
     private static string Between(JsonElement one, JsonElement other, string place)
     {
@@ -28,7 +28,7 @@ internal static class Difference
 
             // One item has changed: what of it?
             if (more.Count == 1 && less.Count == 1)
-                return Between(Picture.Parse(more[0]), Picture.Parse(less[0]), $"{place}[{items.IndexOf(more[0])}]");
+                return Between(CanonicalJson.Parse(more[0]), CanonicalJson.Parse(less[0]), $"{place}[{items.IndexOf(more[0])}]");
             if (more.Count + less.Count > 0)
                 return $"{Named(place)}one has {List(more)}, and the other {List(less)}";
         }

@@ -18,18 +18,18 @@ internal static class EntryPoint
         Console.SetOut(Console.Error);
         using var input = new BinaryReader(Console.OpenStandardInput(), Encoding.UTF8);
         if (Console.IsInputRedirected)
-            SimulatedWorld.Run(() => Answer(CopyOrder.Read(input), output));
+            SimulatedWorld.Run(() => Answer(CopySpec.Read(input), output));
         else
             Console.Error.WriteLine("This is a library: reference Akka.Smr.TestKit from a test project.");
     }
 
-    private static bool Answer(CopyOrder order, BinaryWriter output)
+    private static bool Answer(CopySpec order, BinaryWriter output)
     {
         var config = order.Config.Length > 0 ? ConfigurationFactory.ParseString(order.Config) : null;
         var type = Type.GetType(order.Machine, throwOnError: true)!;
-        var serialization = LoneMachine.StartSystem(new SimulatedWorld(0), config).Serialization;
+        var serialization = InMemoryStateMachine.StartSystem(new SimulatedWorld(0), config).Serialization;
         var arguments = order.Arguments.Select(argument => UserPayload.Decode(serialization, argument)!).ToArray();
-        var copy = new Copy(new LoneMachine(Props.Create(type, arguments), config), Treatment.None);
+        var copy = new Copy(new InMemoryStateMachine(Props.Create(type, arguments), config), Perturbation.None);
 
         // A clock that counts seconds must show.
         while (DateTimeOffset.UtcNow.ToUnixTimeSeconds() <= order.After)

@@ -23,7 +23,7 @@ internal sealed class OtherProcess : IDisposable
     }
 
     /// <summary>Starts one, and gives it the commands.</summary>
-    public static OtherProcess Start(CopyOrder order, bool inOtherZone)
+    public static OtherProcess Start(CopySpec order, bool inOtherZone)
     {
         var (settings, dependencies) = Program();
         var start = new ProcessStartInfo(

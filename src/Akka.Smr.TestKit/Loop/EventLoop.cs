@@ -11,7 +11,7 @@ namespace Akka.Smr.TestKit.Loop;
 internal sealed class EventLoop(ulong seed, bool keepsText)
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;
-    private readonly PriorityQueue<Turn, Lot> _ready = new();
+    private readonly PriorityQueue<Turn, SchedulingPriority> _ready = new();
     private PriorityQueue<LoopEvent, Moment> _later = new();
     private long _sequence;
     private long _stepsThisInstant;
@@ -36,7 +36,7 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     public void Ready(Turn turn)
     {
         VerifyThread();
-        _ready.Enqueue(turn, new Lot(turn.Lot, _sequence++));
+        _ready.Enqueue(turn, new SchedulingPriority(turn.Lot, _sequence++));
     }
 
     /// <summary>Lets <paramref name="happening"/> happen at <paramref name="time"/>, or now if that has passed.</summary>
@@ -143,9 +143,9 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
 internal readonly record struct Turn(Incarnation Owner, IRunnable Work, ulong Lot);
 
 /// <summary>The lots of those who are ready; the sequence only tells equal ones apart.</summary>
-internal readonly record struct Lot(ulong Drawn, long Sequence) : IComparable<Lot>
+internal readonly record struct SchedulingPriority(ulong Drawn, long Sequence) : IComparable<SchedulingPriority>
 {
-    public int CompareTo(Lot other) => Drawn != other.Drawn ? Drawn.CompareTo(other.Drawn) : Sequence.CompareTo(other.Sequence);
+    public int CompareTo(SchedulingPriority other) => Drawn != other.Drawn ? Drawn.CompareTo(other.Drawn) : Sequence.CompareTo(other.Sequence);
 }
 
 /// <summary>When something is due; the sequence keeps equal times in the order in which they were set.</summary>

@@ -7,7 +7,7 @@ namespace Akka.Smr.Clients;
 /// <summary>An operator's call.</summary>
 /// <param name="Message">One of the messages of <c>Protocol/Administration.cs</c>.</param>
 /// <param name="Caller">Who waits. The value of what is done is the replica's answer to a question, and true for everything else.</param>
-internal sealed record AdministrationRequest(ISmrMessage Message, Caller Caller) : ILocalMessage
+internal sealed record AdministrationRequest(ISmrMessage Message, RequestCompletion Caller) : ILocalMessage
 {
     /// <summary>The address of the one replica that is meant; null for this node's, or whoever can help.</summary>
     public string? At { get; init; }

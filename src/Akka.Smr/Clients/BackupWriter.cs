@@ -31,7 +31,7 @@ internal static class BackupWriter
                 {
                     // From the beginning, then. What a group that has lost its majority still has is worth more than nothing.
                     if (rejected.Reason == SmrRejection.NoLeader)
-                        beginning = BackupPlace.AsItIs;
+                        beginning = BackupCursor.AsItIs;
                 }
             }
         }

@@ -7,12 +7,12 @@ namespace Akka.Smr.Clients;
 /// <param name="Message">The user's object, or one inside <see cref="SmrCommand"/> or <see cref="SmrQuery"/>.</param>
 /// <param name="Intent">What the caller takes it for.</param>
 /// <param name="Caller">Who waits.</param>
-internal sealed record ClientRequest(object Message, Handling Intent, Caller Caller) : ILocalMessage;
+internal sealed record ClientRequest(object Message, MessageKind Intent, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>
 /// A command that does no harm when it is run twice, late, or out of turn. It goes without a session, so it is run also by a group that has no room for one.
 /// </summary>
-internal sealed record RepeatableCommand(object Message);
+internal sealed record IdempotentCommand(object Message);
 
 /// <summary>To a proxy of a group without a static list: these nodes of the cluster may know of it. Heeded while no leader is known, and no member is here.</summary>
 internal sealed record NodesKnown(IReadOnlyList<string> Addresses) : ILocalMessage;

@@ -17,7 +17,7 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
     public TypeClassifier? Classifier { get; private set; }
 
     /// <summary>The newest payload format that all members read.</summary>
-    public PayloadForm Form { get; private set; } = PayloadForm.First;
+    public PayloadFormatVersion Form { get; private set; } = PayloadFormatVersion.First;
 
     /// <summary>The number of commands in a session's window.</summary>
     public int SessionWindow { get; private set; } = settings.Sessions.WindowCommands;
@@ -64,7 +64,7 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
     }
 
     /// <summary>Raises the payload format. It never falls, although a replica that has just started may report an older one.</summary>
-    public void UpdateForm(PayloadForm form)
+    public void UpdateForm(PayloadFormatVersion form)
     {
         if (form > Form)
             Form = form;

@@ -20,7 +20,7 @@ internal sealed partial class GroupProxy
         var now = Now;
 
         // What a flight's answers say about the replica is taken in once, after all of them.
-        var refused = new List<(Flight Flight, RefusalReason Reason)>();
+        var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
         foreach (var reply in batch.Replies)
         {
             if (_flights.Answered(reply.Id) is not { } transmission)
@@ -50,7 +50,7 @@ internal sealed partial class GroupProxy
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
             _description.RefreshIfDue(Now);
-        switch (ReplyRule.Judge(request, reply, batch, Decode, out var result))
+        switch (RetryDecision.Judge(request, reply, batch, Decode, out var result))
         {
             case NextStep.Finish:
                 Finish(request, result);
@@ -69,7 +69,7 @@ internal sealed partial class GroupProxy
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
-    private void OnServed(Flight flight, ReplyBatch batch, TimeSpan now)
+    private void OnServed(InflightBatch flight, ReplyBatch batch, TimeSpan now)
     {
         flight.Lane.Served();
         if (flight.Lane == _commands)
@@ -85,7 +85,7 @@ internal sealed partial class GroupProxy
         }
     }
 
-    private void OnRefused(Flight flight, RefusalReason reason, ReplyBatch batch, TimeSpan now)
+    private void OnRefused(InflightBatch flight, RefusalReason reason, ReplyBatch batch, TimeSpan now)
     {
         var lane = flight.Lane;
         switch (reason)
@@ -127,7 +127,7 @@ internal sealed partial class GroupProxy
     /// Queries pass this node's replica over for a while, once it has failed to serve one of their kind: without a leader it serves those
     /// that need none.
     /// </summary>
-    private bool ShunIfLocalQuery(Flight flight, TimeSpan until)
+    private bool ShunIfLocalQuery(InflightBatch flight, TimeSpan until)
     {
         if (flight.Lane == _commands || flight.Target != _routing.LocalAddress)
             return false;
@@ -167,7 +167,7 @@ internal sealed partial class GroupProxy
 
     private void OpenSession(TimeSpan now)
     {
-        _opening = new PendingRequest(++_lastArrival, now + _settings.RequestTimeout, message: null, Handling.Command, caller: null) { Kind = RequestKind.Opening };
+        _opening = new PendingRequest(++_lastArrival, now + _settings.RequestTimeout, message: null, MessageKind.Command, caller: null) { Kind = RequestKind.Opening };
         _pending.Add(_opening);
         _commands.Enqueue(_opening);
     }

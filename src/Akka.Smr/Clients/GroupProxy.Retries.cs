@@ -3,7 +3,7 @@ namespace Akka.Smr.Clients;
 /// <content>Requests that are sent again, elsewhere, because nothing is heard from where they went. Sessions keep commands from being done twice.</content>
 internal sealed partial class GroupProxy
 {
-    private void GiveUpSilent(Lane lane, TimeSpan now)
+    private void GiveUpSilent(RequestQueue lane, TimeSpan now)
     {
         for (var i = lane.Flights.Count - 1; i >= 0; i--)
         {
@@ -35,7 +35,7 @@ internal sealed partial class GroupProxy
             lane.Resume();
     }
 
-    private void SendAgain(Lane lane, Predicate<Flight> which)
+    private void SendAgain(RequestQueue lane, Predicate<InflightBatch> which)
     {
         for (var i = lane.Flights.Count - 1; i >= 0; i--)
         {
@@ -44,9 +44,9 @@ internal sealed partial class GroupProxy
         }
     }
 
-    private void SendAgain(Flight flight)
+    private void SendAgain(InflightBatch flight)
     {
-        FlightTable.GiveUp(flight);
+        InflightTable.GiveUp(flight);
         foreach (var transmission in flight.Transmissions)
         {
             var request = transmission.Request;

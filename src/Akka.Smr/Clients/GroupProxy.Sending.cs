@@ -8,7 +8,7 @@ namespace Akka.Smr.Clients;
 /// <content>What goes out when: batches, and the one timer.</content>
 internal sealed partial class GroupProxy
 {
-    private readonly Post _post = Post.Of(Context.System);
+    private readonly MessageBatcher _post = MessageBatcher.Of(Context.System);
     private bool _flushIsTold;
     private TimeSpan _tickDue;
 
@@ -38,14 +38,14 @@ internal sealed partial class GroupProxy
                 _opening = null;
             else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
                 request.Fault = _opening?.Fault ?? request.Fault;
-            Finish(request, ReplyRule.TimedOut(request, _routing.Finder.IsConfirmed, _routing.LeaderName, _settings.RetryInterval));
+            Finish(request, RetryDecision.TimedOut(request, _routing.Finder.IsConfirmed, _routing.LeaderName, _settings.RetryInterval));
         }
 
         while (_undescribed.TryPeek(out var waiting) && waiting.IsAnswered)
             _undescribed.Dequeue();
     }
 
-    private void Send(Lane lane, TimeSpan now)
+    private void Send(RequestQueue lane, TimeSpan now)
     {
         while (now >= lane.PausedUntil && lane.HasWork
             && _routing.TargetOf(lane, now) is { } target && lane.Flights.Count < _routing.MaxFlights(target))
@@ -68,7 +68,7 @@ internal sealed partial class GroupProxy
         }
     }
 
-    private static Dictionary<long, string>? SpansOf(Flight flight)
+    private static Dictionary<long, string>? SpansOf(InflightBatch flight)
     {
         Dictionary<long, string>? spans = null;
         foreach (var sent in flight.Transmissions)
@@ -92,7 +92,7 @@ internal sealed partial class GroupProxy
     /// A query with a bound goes to this node's replica first. What that can't answer at once goes the way of linearizable queries, bound
     /// included: whoever is asked answers by itself if it is new enough, and else with the leader's help.
     /// </summary>
-    private Lane LaneOf(PendingRequest request)
+    private RequestQueue LaneOf(PendingRequest request)
     {
         if (request.Kind != RequestKind.Query)
             return _commands;
@@ -102,7 +102,7 @@ internal sealed partial class GroupProxy
     }
 
     /// <summary>How long a batch may be without a word: longer each time, for a group that is slow is not helped by copies.</summary>
-    private TimeSpan SilenceOf(Lane lane) => Backoff.Doubled(_settings.RetryInterval, Math.Min(lane.Silences, 3));
+    private TimeSpan SilenceOf(RequestQueue lane) => Backoff.Doubled(_settings.RetryInterval, Math.Min(lane.Silences, 3));
 
     /// <summary>One timer, for whatever is due next, and none when nothing waits.</summary>
     private void Arm(TimeSpan now)

@@ -22,20 +22,20 @@ namespace Akka.Smr.Clients;
 /// </remarks>
 internal sealed partial class GroupProxy : UntypedActor
 {
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly ProxyRouting _routing;
     private readonly GroupDescriptionCache _description;
     private readonly ProxyShutdown _shutdown;
     private readonly ProxySession _session;
     private readonly PendingTable _pending;
-    private readonly FlightTable _flights = new();
-    private readonly CommandLane _commands;
-    private readonly Lane[] _queries;
+    private readonly InflightTable _flights = new();
+    private readonly CommandQueue _commands;
+    private readonly RequestQueue[] _queries;
 
     // Queries with a bound, for this node's replica to answer at once. No query that waits for a leader can hold them up.
-    private readonly Lane _atOnce;
-    private readonly Lane[] _lanes;
+    private readonly RequestQueue _atOnce;
+    private readonly RequestQueue[] _lanes;
 
     // Requests that came before anybody had said what the state machine handles, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
@@ -50,15 +50,15 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         _settings = settings;
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
-        chance ??= Chance.For(Context.System, $"proxy of {settings.Name}").Next;
+        chance ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
         _description = new GroupDescriptionCache(settings, _routing, NewBackoff());
         _shutdown = new ProxyShutdown(settings, Self);
         _pending = new PendingTable(settings.MaxPendingRequests, settings.MaxPendingBytes);
         _session = new ProxySession(settings.Sessions.WindowCommands);
-        _commands = new CommandLane(NewBackoff(), _session);
-        _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new Lane(NewBackoff(), consistency))];
-        _atOnce = new Lane(NewBackoff(), ReadConsistency.Linearizable);
+        _commands = new CommandQueue(NewBackoff(), _session);
+        _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new RequestQueue(NewBackoff(), consistency))];
+        _atOnce = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable);
         _lanes = [_commands, .. _queries, _atOnce];
 
         Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, chance);
@@ -137,10 +137,10 @@ internal sealed partial class GroupProxy : UntypedActor
                     request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
                 break;
             case PastRequest request:
-                Context.ActorBeside(PastCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.Form));
+                Context.ActorBeside(HistoricalQueryCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.Form));
                 break;
-            case NewsRequest request:
-                _news ??= Context.ActorBeside(NewsReader.Props(_settings));
+            case LongPollRequest request:
+                _news ??= Context.ActorBeside(LongPollClient.Props(_settings));
                 var replicas = _routing.Finder.Candidates.Select(address => (address, _routing.Replicas.At(address)));
                 _news.Tell(request with { Replicas = [.. replicas] });
                 break;
@@ -153,7 +153,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 Unhandled(message);
                 break;
             default:
-                Accept(message, Handling.None, ProxyApi.CallerFor(Sender, Context));
+                Accept(message, MessageKind.None, ProxyApi.CallerFor(Sender, Context));
                 break;
         }
     }
@@ -163,12 +163,12 @@ internal sealed partial class GroupProxy : UntypedActor
         Context.System.EventStream.Unsubscribe(Self);
         _timers.CancelAll();
         while (_pending.First is { } request)
-            Finish(request, ReplyRule.Stopped(request));
+            Finish(request, RetryDecision.Stopped(request));
         CloseSession();
         _metrics.Dispose();
     }
 
-    private void Accept(object message, Handling intent, Caller? caller)
+    private void Accept(object message, MessageKind intent, RequestCompletion? caller)
     {
         var request = Unwrap(message, intent, caller);
         if (request.Message is null)
@@ -185,7 +185,7 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private void Add(PendingRequest request)
     {
-        request.Activity = SmrTracing.StartRequest(_settings.Name, request.Intent == Handling.Query, _callersSpan);
+        request.Activity = SmrTracing.StartRequest(_settings.Name, request.Intent == MessageKind.Query, _callersSpan);
         _pending.Add(request);
         _metrics.Pending = _pending.Count;
         if (_description.Classifier is null)
@@ -198,23 +198,23 @@ internal sealed partial class GroupProxy : UntypedActor
         Self.Tell(Flush.Instance);
     }
 
-    private PendingRequest Unwrap(object message, Handling intent, Caller? caller)
+    private PendingRequest Unwrap(object message, MessageKind intent, RequestCompletion? caller)
     {
         var deadline = Now + _settings.RequestTimeout;
         return message switch
         {
-            SmrCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, Handling.Command, caller)
+            SmrCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller)
             {
                 Kind = RequestKind.CallersSession,
                 SessionName = Encoding.UTF8.GetBytes(command.Session ?? ""),
                 Sequence = command.Sequence,
             },
-            RepeatableCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, Handling.Command, caller) { Kind = RequestKind.Repeatable },
-            SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, Handling.Query, caller)
+            IdempotentCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller) { Kind = RequestKind.Repeatable },
+            SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
             {
                 Consistency = Enum.IsDefined(query.Consistency) ? query.Consistency : _settings.Read,
             },
-            SmrBoundedQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, Handling.Query, caller)
+            SmrBoundedQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
             {
                 Consistency = query.Bound.IsNone ? ReadConsistency.Local : ReadConsistency.Linearizable,
                 Bound = query.Bound.IsNone ? null : query.Bound,
@@ -240,10 +240,10 @@ internal sealed partial class GroupProxy : UntypedActor
     private void Prepare(PendingRequest request)
     {
         var message = request.Message!;
-        var addressed = message as IAddressed;
+        var addressed = message as IEntityMessage;
         var type = (addressed?.Message ?? message).GetType();
         var handling = _description.Classifier!.Classify(type);
-        if (handling == Handling.None)
+        if (handling == MessageKind.None)
         {
             // The state machine may have learned something since: it is asked, though not for each of very many.
             _description.RefreshIfDue(Now);
@@ -257,14 +257,14 @@ internal sealed partial class GroupProxy : UntypedActor
             return;
         }
 
-        if (request.Intent != Handling.None && request.Intent != handling)
+        if (request.Intent != MessageKind.None && request.Intent != handling)
         {
-            var declared = handling == Handling.Query ? "a query" : "a command";
+            var declared = handling == MessageKind.Query ? "a query" : "a command";
             Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares {type} as {declared}.");
             return;
         }
 
-        if (handling == Handling.Query)
+        if (handling == MessageKind.Query)
             request.Kind = RequestKind.Query;
         if (!TryEncode(request, addressed?.For(handling) ?? message, type))
             return;
@@ -276,7 +276,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private bool TryEncode(PendingRequest request, object message, Type type)
     {
         // Every version that has parts of state machines reads the second form, whether the log shows it or not.
-        var form = request.Message is IAddressed ? PayloadForm.Second : _description.Form;
+        var form = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.Form;
         byte[] bytes;
         try
         {
@@ -321,7 +321,7 @@ internal sealed partial class GroupProxy : UntypedActor
     private void Reject(PendingRequest request, SmrRejection reason, string detail) =>
         Finish(request, Results.Rejected(reason, detail, _routing.LeaderName));
 
-    private void Refuse(Caller? caller, SmrRejection reason, string detail, TimeSpan retryAfter = default)
+    private void Refuse(RequestCompletion? caller, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
         _metrics.Answered(isQuery: false, SmrOutcome.Rejected, reason, TimeSpan.Zero);
         caller?.Answer(Results.Rejected(reason, detail, _routing.LeaderName, retryAfter));

@@ -19,12 +19,12 @@ internal enum RequestKind : byte
     /// <summary>The opening of the proxy's own session: a second one does no harm, it is never used.</summary>
     Opening = 3,
 
-    /// <summary>A <see cref="RepeatableCommand"/>, which has no session.</summary>
+    /// <summary>A <see cref="IdempotentCommand"/>, which has no session.</summary>
     Repeatable = 4,
 }
 
 /// <summary>One request between its arrival and its answer.</summary>
-internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? message, Handling intent, Caller? caller)
+internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? message, MessageKind intent, RequestCompletion? caller)
 {
     private bool _mayBeInALog;
 
@@ -40,11 +40,11 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The user's object until its bytes are made.</summary>
     public object? Message { get; private set; } = message;
 
-    /// <summary>What its caller takes it for; <see cref="Handling.None"/> leaves it to its type.</summary>
-    public Handling Intent { get; } = intent;
+    /// <summary>What its caller takes it for; <see cref="MessageKind.None"/> leaves it to its type.</summary>
+    public MessageKind Intent { get; } = intent;
 
     /// <summary>Who waits; null for nobody.</summary>
-    public Caller? Caller { get; } = caller;
+    public RequestCompletion? Caller { get; } = caller;
 
     /// <summary>Where it stands in the <see cref="PendingTable"/>; null once it is answered.</summary>
     public LinkedListNode<PendingRequest>? Place { get; set; }
@@ -81,7 +81,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
     /// <summary>Its sendings that were not answered yet, the latest last.</summary>
-    public List<Transmission> Transmissions { get; } = new(1);
+    public List<SendAttempt> Transmissions { get; } = new(1);
 
     /// <summary>Whether it waits in a queue to be sent.</summary>
     public bool IsQueued { get; set; }

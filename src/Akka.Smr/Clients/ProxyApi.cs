@@ -6,7 +6,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Requests to a group's proxy that complete a <see cref="Caller"/> instead of replying to a sender, and support for actors that forward
+/// Requests to a group's proxy that complete a <see cref="RequestCompletion"/> instead of replying to a sender, and support for actors that forward
 /// users' requests to proxies. Each caller is completed exactly once.
 /// </summary>
 [ExtensionApi]
@@ -15,20 +15,20 @@ internal static class ProxyApi
     /// <summary>Submits a command or query.</summary>
     /// <param name="proxy">The group's ref.</param>
     /// <param name="message">The message, bare or in a wrapper such as <see cref="SmrCommand"/> or <see cref="SmrQuery"/>.</param>
-    /// <param name="intent">The expected kind of message, or <see cref="Handling.None"/> for either.</param>
+    /// <param name="intent">The expected kind of message, or <see cref="MessageKind.None"/> for either.</param>
     /// <param name="caller">Receives the result.</param>
     /// <param name="span">The parent of the request's span, if it is not the current activity.</param>
-    public static void Submit(this IActorRef proxy, object message, Handling intent, Caller caller, ActivityContext span = default)
+    public static void Submit(this IActorRef proxy, object message, MessageKind intent, RequestCompletion caller, ActivityContext span = default)
     {
         var request = new ClientRequest(message, intent, caller);
         proxy.Tell(span == default ? request : new TracedMessage(request, span), ActorRefs.NoSender);
     }
 
     /// <summary>Wraps an idempotent command so that it needs no session, and runs even if the session table is full.</summary>
-    public static object Idempotent(object command) => new RepeatableCommand(command);
+    public static object Idempotent(object command) => new IdempotentCommand(command);
 
     /// <summary>Submits an admin request to the replica at an address or, if that is null, to whichever replica can handle it.</summary>
-    public static void SubmitAdmin(this IActorRef proxy, ISmrMessage message, Caller caller, string? address) =>
+    public static void SubmitAdmin(this IActorRef proxy, ISmrMessage message, RequestCompletion caller, string? address) =>
         proxy.Tell(new AdministrationRequest(message, caller) { At = address }, ActorRefs.NoSender);
 
     /// <summary>Gives the proxy member addresses that are newer than its settings.</summary>
@@ -36,11 +36,11 @@ internal static class ProxyApi
         proxy.Tell(new MembersKnown(addresses), ActorRefs.NoSender);
 
     /// <summary>Returns a caller that replies to an actor or an <c>Ask</c>; null if the message had no sender.</summary>
-    public static Caller? CallerFor(IActorRef sender, IActorContext context) =>
-        sender.IsNobody() || sender.Equals(context.System.DeadLetters) ? null : new ActorCaller(sender, context.Self);
+    public static RequestCompletion? CallerFor(IActorRef sender, IActorContext context) =>
+        sender.IsNobody() || sender.Equals(context.System.DeadLetters) ? null : new ActorRequestCompletion(sender, context.Self);
 
     /// <summary>Returns the client's proxy, and a caller with the task that it completes. The token only ends the wait.</summary>
-    public static (IActorRef Proxy, Caller Caller, Task<SmrResult<T>> Result) NewCall<T>(
+    public static (IActorRef Proxy, RequestCompletion Caller, Task<SmrResult<T>> Result) NewCall<T>(
         this SmrClient client, CancellationToken cancellationToken)
     {
         var caller = client.NewCaller<T>(cancellationToken);

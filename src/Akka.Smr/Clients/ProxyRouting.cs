@@ -46,8 +46,8 @@ internal sealed class ProxyRouting
     public void SubscribeToLeaders() => _localReplica?.Tell(WatchLeaders.Instance, _proxy);
 
     /// <summary>The address for the next batch of a lane. Queries go to the local replica unless it has just failed to serve one.</summary>
-    public string? TargetOf(Lane lane, TimeSpan now) =>
-        lane is not CommandLane && LocalAddress is not null && now >= lane.NearestShunnedUntil ? LocalAddress : Finder.Target;
+    public string? TargetOf(RequestQueue lane, TimeSpan now) =>
+        lane is not CommandQueue && LocalAddress is not null && now >= lane.NearestShunnedUntil ? LocalAddress : Finder.Target;
 
     /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
     public int MaxFlights(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;

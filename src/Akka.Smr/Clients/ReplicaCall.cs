@@ -7,12 +7,12 @@ namespace Akka.Smr.Clients;
 /// Base of the actors that take one request from replica to replica. It keeps the cursor and the deadlines, answers the caller exactly
 /// once, and then stops. Subclasses decide when and where to retry.
 /// </summary>
-internal abstract class ReplicaCall(Caller caller, GroupSettings settings, IReadOnlyList<string> addresses) : UntypedActor
+internal abstract class ReplicaCall(RequestCompletion caller, GroupSettings settings, IReadOnlyList<string> addresses) : UntypedActor
 {
     private TimeSpan _retryUntil;
     private bool _isAnswered;
 
-    protected SteadyTimers Timers { get; } = new(Context);
+    protected ActorTimers Timers { get; } = new(Context);
 
     protected GroupSettings Settings => settings;
 

@@ -24,6 +24,6 @@ internal sealed class ReplicaRefs(Func<string, IActorRef?> resolve)
     public static Func<string, IActorRef?> In(ActorSystem system, string group)
     {
         var provider = ((ExtendedActorSystem)system).Provider;
-        return address => KnownNodes.TryParse(address, out var node) ? provider.ResolveActorRef(GroupPaths.ReplicaAt(node, group)) : null;
+        return address => AddressCache.TryParse(address, out var node) ? provider.ResolveActorRef(GroupPaths.ReplicaAt(node, group)) : null;
     }
 }

@@ -92,8 +92,8 @@ public sealed partial class SmrClient
     }
 
     /// <summary>Asks what any replica answers as soon as there is something to tell.</summary>
-    private async Task<T> News<T>(Func<Caller, NewsRequest> ask, CancellationToken cancellationToken)
-        where T : INewsAnswer
+    private async Task<T> News<T>(Func<RequestCompletion, LongPollRequest> ask, CancellationToken cancellationToken)
+        where T : ILongPollResponse
     {
         var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(ask(caller), ActorRefs.NoSender);
@@ -107,6 +107,6 @@ public sealed partial class SmrClient
     private Task<SmrResult<long>> Order(FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
-        return Ask<long>(new FeedOrder(action, subscription, sequence), Handling.Command, cancellationToken);
+        return Ask<long>(new FeedCommand(action, subscription, sequence), MessageKind.Command, cancellationToken);
     }
 }

@@ -51,7 +51,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Execute<T>(object command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return Ask<T>(command, Handling.Command, cancellationToken);
+        return Ask<T>(command, MessageKind.Command, cancellationToken);
     }
 
     /// <summary>
@@ -66,7 +66,7 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(session);
-        return Ask<T>(new SmrCommand(command, session, sequence), Handling.Command, cancellationToken);
+        return Ask<T>(new SmrCommand(command, session, sequence), MessageKind.Command, cancellationToken);
     }
 
     /// <summary>Asks something of the state machine. It writes nothing, and may be asked again at will.</summary>
@@ -76,7 +76,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Query<T>(object query, ReadConsistency? consistency = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return Ask<T>(consistency is { } asked ? new SmrQuery(query, asked) : query, Handling.Query, cancellationToken);
+        return Ask<T>(consistency is { } asked ? new SmrQuery(query, asked) : query, MessageKind.Query, cancellationToken);
     }
 
     /// <summary>
@@ -90,7 +90,7 @@ public sealed partial class SmrClient
     public Task<SmrResult<T>> Query<T>(object query, ReadBound bound, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return Ask<T>(new SmrBoundedQuery(query, bound), Handling.Query, cancellationToken);
+        return Ask<T>(new SmrBoundedQuery(query, bound), MessageKind.Query, cancellationToken);
     }
 
     /// <summary>
@@ -190,7 +190,7 @@ public sealed partial class SmrClient
     /// Lets timers, and calls to the outside, go on in a group that was restored from a backup. Until then they rest, so that nothing is done in the
     /// world that the old group has done, or does. Done as well where nothing rests.
     /// </summary>
-    public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => Administer<bool>(ReleaseAgenda.Instance, cancellationToken);
+    public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
 
     /// <summary>Adds a member that counts, after it has caught up. It must run, and wait to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>
@@ -273,14 +273,14 @@ public sealed partial class SmrClient
         return Administer<bool>(new ChangeMembership(step, name, address) { Force = force }, cancellationToken);
     }
 
-    internal TaskCaller<T> NewCaller<T>(CancellationToken cancellationToken)
+    internal TaskRequestCompletion<T> NewCaller<T>(CancellationToken cancellationToken)
     {
-        var caller = new TaskCaller<T>(Continuations.In(System));
+        var caller = new TaskRequestCompletion<T>(Continuations.In(System));
         caller.StopWaitingWith(cancellationToken, _termination);
         return caller;
     }
 
-    private Task<SmrResult<T>> Ask<T>(object message, Handling intent, CancellationToken cancellationToken)
+    private Task<SmrResult<T>> Ask<T>(object message, MessageKind intent, CancellationToken cancellationToken)
     {
         var caller = NewCaller<T>(cancellationToken);
         Proxy.Tell(new ClientRequest(message, intent, caller), ActorRefs.NoSender);

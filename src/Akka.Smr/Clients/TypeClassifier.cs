@@ -6,7 +6,7 @@ namespace Akka.Smr.Clients;
 
 /// <summary>What the state machine does with messages of a type.</summary>
 [ExtensionApi]
-internal enum Handling : byte
+internal enum MessageKind : byte
 {
     None = 0,
     Command = 1,
@@ -21,11 +21,11 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
 {
     private const int MaxRememberedTypes = 4096;
 
-    private readonly Dictionary<Type, Handling> _known = [];
+    private readonly Dictionary<Type, MessageKind> _known = [];
 
     public IReadOnlyList<HandledType> Handled { get; } = handled;
 
-    public Handling Classify(Type type)
+    public MessageKind Classify(Type type)
     {
         if (_known.TryGetValue(type, out var handling))
             return handling;
@@ -34,10 +34,10 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
         return _known[type] = Decide(type);
     }
 
-    private Handling Decide(Type type)
+    private MessageKind Decide(Type type)
     {
-        if (type == typeof(FeedOrder))
-            return Handling.Command;
+        if (type == typeof(FeedCommand))
+            return MessageKind.Command;
         var names = new HashSet<string>(StringComparer.Ordinal);
         for (var t = type; t is not null; t = t.BaseType)
             names.Add(HandledType.NameOf(t));
@@ -47,9 +47,9 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
         foreach (var declared in Handled)
         {
             if (names.Contains(declared.TypeName))
-                return declared.IsQuery ? Handling.Query : Handling.Command;
+                return declared.IsQuery ? MessageKind.Query : MessageKind.Command;
         }
 
-        return Handling.None;
+        return MessageKind.None;
     }
 }

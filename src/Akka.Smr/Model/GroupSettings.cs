@@ -181,7 +181,7 @@ public sealed record GroupSettings
     /// key that does not exist.
     /// </summary>
     public static GroupSettings Create(string name, Config config) =>
-        GroupSection.Read(name, ByteOrderMark.Over(config, SmrSettings.Reference));
+        GroupSettingsParser.Read(name, ByteOrderMark.Over(config, SmrSettings.Reference));
 
     /// <summary>
     /// Whether the group's ref goes on while its node leaves, until the actor system ends. Others begin to refuse before singletons and shards stop, and what those

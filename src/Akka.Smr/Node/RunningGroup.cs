@@ -62,7 +62,7 @@ internal sealed class RunningGroup
         }
         else
         {
-            _replica.Tell(new ComeBack(PluginInstances.Give(_system, settings)), ActorRefs.NoSender);
+            _replica.Tell(new ReactivateReplica(PluginInstances.Give(_system, settings)), ActorRefs.NoSender);
         }
 
         (_asked, Description) = (asked, Description with { HasReplica = true });
@@ -75,11 +75,11 @@ internal sealed class RunningGroup
     {
         Description = Description with { HasReplica = false };
         Proxy.Tell(new ReplicaMoved(null, addresses), ActorRefs.NoSender);
-        _replica?.Tell(GoAway.Instance, ActorRefs.NoSender);
+        _replica?.Tell(DeactivateReplica.Instance, ActorRefs.NoSender);
     }
 
     /// <summary>Tells this node's replica where the members are now.</summary>
-    public void Relist(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new Relisted(members), ActorRefs.NoSender);
+    public void Relist(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
 
     /// <summary>Throws if the group was started here in another way than is asked for now.</summary>
     public void MustFit(GroupSettings settings, Props? stateMachine)
@@ -94,18 +94,18 @@ internal sealed class RunningGroup
 
     private static GroupSettings Checked(ExtendedActorSystem system, GroupSettings asked, bool hostsReplica)
     {
-        var settings = Placement.Complete(system, asked, hostsReplica);
-        GroupRules.Check(settings);
-        SystemRules.Check(system, settings, hostsReplica);
+        var settings = NodeSettingsResolver.Complete(system, asked, hostsReplica);
+        GroupSettingsValidator.Check(settings);
+        ActorSystemValidator.Check(system, settings, hostsReplica);
         return settings;
     }
 
     private static IActorRef MakeReplica(ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? calls)
     {
-        Rehearsal.Begin(system);
+        JitWarmup.Begin(system);
         settings = PluginInstances.Give(system, settings);
-        calls = (effects ?? DeclaredActors.Effects(settings)) is { } worker
-            ? system.SystemActorOf(CallsActor.Props(settings, worker).OnThreadsOf(settings), GroupPaths.Calls(settings.Name))
+        calls = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
+            ? system.SystemActorOf(EffectExecutor.Props(settings, worker).OnThreadsOf(settings), GroupPaths.Calls(settings.Name))
             : null;
         return system.SystemActorOf(ReplicaActor.Props(settings, stateMachine, calls).OnThreadsOf(settings), GroupPaths.Replica(settings.Name));
     }

@@ -27,13 +27,13 @@ public sealed class Smr : IExtension
         _system = system;
         system.Settings.InjectTopLevelFallback(SmrSettings.Reference);
         Settings = SmrSettings.Create(system.Settings.Config);
-        SmrRules.Check(Settings);
+        SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
-        _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnThreads(GroupThreads.Replicas), GroupPaths.Guardian);
-        var longTurns = LongTurns.On(system, GroupThreads.Replicas);
-        _post = system.SystemActorOf(PostActor.Props().OnThreads(longTurns), GroupPaths.Post);
-        system.SystemActorOf(VigilActor.Props(Settings).OnThreads(longTurns), GroupPaths.Vigil);
-        Leaving.Arrange(system, _guardian);
+        _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnThreads(SmrDispatchers.Replicas), GroupPaths.Guardian);
+        var longTurns = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);
+        _post = system.SystemActorOf(MessageBatchActor.Props().OnThreads(longTurns), GroupPaths.Post);
+        system.SystemActorOf(NodeLivenessActor.Props(Settings).OnThreads(longTurns), GroupPaths.Vigil);
+        ShutdownTasks.Arrange(system, _guardian);
     }
 
     /// <summary>The settings of this node.</summary>
@@ -140,7 +140,7 @@ public sealed class Smr : IExtension
         {
             var settings = GroupSettings.Create(group, _system.Settings.Config);
             if (settings.StateMachine.Length > 0)
-                Start(settings, DeclaredActors.StateMachine(settings));
+                Start(settings, ConfiguredActorTypes.StateMachine(settings));
         }
     }
 
@@ -153,14 +153,14 @@ public sealed class Smr : IExtension
     private RunningGroup Run(GroupSettings settings, Props? stateMachine, Props? effects = null)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        GroupRules.CheckName(settings.Name);
+        GroupSettingsValidator.CheckName(settings.Name);
         var mine = new Lazy<RunningGroup>(() => RunningGroup.Start(_system, settings, stateMachine, effects, _guardian));
         var running = _running.GetOrAdd(settings.Name, mine);
         try
         {
             running.Value.MustFit(settings, stateMachine);
             if (running == mine && _running.Count > 1)
-                Post.Of(_system).Open(_post);
+                MessageBatcher.Of(_system).Open(_post);
             return running.Value;
         }
         catch when (!running.IsValueCreated)

@@ -40,7 +40,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private readonly HashSet<IActorRef> _handingOver = [];
     private readonly HashSet<IActorRef> _stopping = [];
     private readonly List<IActorRef> _waiting = [];
-    private readonly bool _isInCluster = FoundingRules.IsInCluster((ExtendedActorSystem)Context.System);
+    private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
     private (string Group, IActorRef Actor)? _former;
     private bool _isLeaving;
 
@@ -125,7 +125,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             Context.Stop(former.Actor);
         }
 
-        _former = (group, Context.ActorBeside(ClusterFormer.Props(group, replica, settings.FormClusterAfter)));
+        _former = (group, Context.ActorBeside(ClusterJoinFallback.Props(group, replica, settings.FormClusterAfter)));
     }
 
     private void BeginHandOver()

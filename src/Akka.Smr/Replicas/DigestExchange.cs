@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas;
 /// <summary>Members tell each other the digests of their states. Whoever differs is named everywhere; whoever is it, by the word of a majority, serves nobody any more.</summary>
 internal sealed class DigestExchange(IReplicaIncarnation life)
 {
-    private readonly ReplicaHost _host = life.Host;
+    private readonly ReplicaContext _host = life.Host;
 
     /// <summary>An index at which members compare is applied here.</summary>
     public void Reached(DigestReached reached)

@@ -5,13 +5,13 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// The view that the components of a <see cref="ReplicaLife"/> have of it: the Raft core, the replica's identity and role, and the
+/// The view that the components of a <see cref="ReplicaIncarnation"/> have of it: the Raft core, the replica's identity and role, and the
 /// operations that all of them share. It exposes no component and no child actor; those are constructor arguments.
 /// </summary>
 internal interface IReplicaIncarnation
 {
     /// <summary>The state and services that outlive this incarnation.</summary>
-    ReplicaHost Host { get; }
+    ReplicaContext Host { get; }
 
     /// <summary>The Raft core, for reading only. Inputs go through <see cref="Step"/>.</summary>
     RaftReplica Core { get; }

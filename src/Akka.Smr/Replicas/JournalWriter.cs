@@ -8,10 +8,10 @@ using Akka.Smr.Storage.Journal;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Has the journal write the core's records, one at a time, and watches how long it takes.</summary>
-internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageResidents residents)
+internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck residents)
 {
-    private readonly ReplicaHost _host = life.Host;
-    private readonly JournalWatch _watch = new(life.Host.Settings.JournalStallTimeout, life.Host.Settings.JournalWriteTimeout);
+    private readonly ReplicaContext _host = life.Host;
+    private readonly JournalStallDetector _watch = new(life.Host.Settings.JournalStallTimeout, life.Host.Settings.JournalWriteTimeout);
     private SnapshotMeta? _snapshot;
     private long _bytes;
 
@@ -61,14 +61,14 @@ internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder
     {
         switch (_watch.Look(_host.Clock))
         {
-            case JournalWatch.Verdict.Stalled:
+            case JournalStallDetector.Verdict.Stalled:
                 _host.Health.Report(ReplicaFault.DiskFault, $"The journal has not answered for {_host.Settings.JournalStallTimeout.TotalMilliseconds:0} ms.");
                 life.Step(Input.StorageStalled());
                 break;
-            case JournalWatch.Verdict.GivenUp:
+            case JournalStallDetector.Verdict.GivenUp:
                 life.Step(Input.StorageFailed(_watch.InFlight));
                 return;
-            case JournalWatch.Verdict.Fine:
+            case JournalStallDetector.Verdict.Fine:
                 break;
             default:
                 throw new InvalidOperationException("An unknown verdict of the journal's watch.");

@@ -15,7 +15,7 @@ namespace Akka.Smr.Replicas;
 
 /// <summary>
 /// One member of a group on its node. It lives as long as its actor system, so that a ref to it stays good: when its storage or its state
-/// machine fails, only a <see cref="ReplicaLife"/> ends, and the next begins from what is on disk. Its behaviour is its Raft role, which the
+/// machine fails, only a <see cref="ReplicaIncarnation"/> ends, and the next begins from what is on disk. Its behaviour is its Raft role, which the
 /// life sets; here are those of a replica without one.
 /// </summary>
 internal sealed partial class ReplicaActor : UntypedActor
@@ -36,11 +36,11 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private readonly Props _stateMachine;
     private GroupSettings _settings;
-    private ReplicaHost _host;
-    private OtherGroups _otherGroups;
+    private ReplicaContext _host;
+    private DuplicateGroupDetector _otherGroups;
     private readonly HashSet<IActorRef> _dying = [];
-    private ReplicaBirth? _birth;
-    private ReplicaLife? _life;
+    private ReplicaStartup? _birth;
+    private ReplicaIncarnation? _life;
     private long _lives;
     private bool _isRested;
     private string? _childFailure;
@@ -54,8 +54,8 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _settings = settings;
         _stateMachine = stateMachine;
-        _host = new ReplicaHost(Context, settings, calls);
-        _otherGroups = new OtherGroups(_host, detail => EndLife(ReplicaFault.TwoGroups, detail));
+        _host = new ReplicaContext(Context, settings, calls);
+        _otherGroups = new DuplicateGroupDetector(_host, detail => EndLife(ReplicaFault.TwoGroups, detail));
         _lastStatus = StatusReports.Empty(settings);
     }
 
@@ -65,7 +65,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     /// <summary>Of a group's replica on this node.</summary>
     /// <param name="settings">Complete and checked.</param>
     /// <param name="stateMachine">Makes the state machine.</param>
-    /// <param name="calls">See <see cref="ReplicaHost.Calls"/>.</param>
+    /// <param name="calls">See <see cref="ReplicaContext.Calls"/>.</param>
     public static Props Props(GroupSettings settings, Props stateMachine, IActorRef? calls = null) =>
         Akka.Actor.Props.Create(() => new ReplicaActor(settings, stateMachine, calls));
 
@@ -100,11 +100,11 @@ internal sealed partial class ReplicaActor : UntypedActor
     private void BeginLife()
     {
         _lives++;
-        _birth = new ReplicaBirth(_host, _lives, _expected, BeginCore, (fault, detail) => EndLife(fault, detail));
+        _birth = new ReplicaStartup(_host, _lives, _expected, BeginCore, (fault, detail) => EndLife(fault, detail));
         Become(BeingBorn);
     }
 
-    private void BeginCore(Beginning beginning)
+    private void BeginCore(StartupResult beginning)
     {
         _birth = null;
         _host.Health.Recover();
@@ -120,7 +120,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             return;
         }
 
-        _life = new ReplicaLife(_host, beginning, core, _lives, _stateMachine, _otherGroups, Always, EndLife);
+        _life = new ReplicaIncarnation(_host, beginning, core, _lives, _stateMachine, _otherGroups, Always, EndLife);
         _life.Start();
     }
 
@@ -207,7 +207,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             case GetStatus:
                 Sender.Tell(StatusReports.Report(_lastStatus, _host.Health, state, leader: null, isRunning: false), Self);
                 break;
-            case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or ReleaseAgenda:
+            case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or ResumeScheduledWork:
                 // The group may have a leader all the same.
                 Sender.Tell(new AdministrationDone(false, false, OutOf(state), null) { TryAgain = true }, Self);
                 break;
@@ -244,10 +244,10 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ClusterNodesKnown known:
                 _otherGroups.NodesKnown(known, _life?.Core.Configuration);
                 break;
-            case WhichGroup question when question.GroupName == _settings.Name:
+            case GetGroupId question when question.GroupName == _settings.Name:
                 AnswerWhichGroup(question);
                 break;
-            case ThisGroup answer when answer.GroupName == _settings.Name:
+            case GroupIdResponse answer when answer.GroupName == _settings.Name:
                 _otherGroups.Meet(answer.Group, answer.Member, OwnGroup);
                 break;
             case ReplicaSignals.LookAround:
@@ -259,13 +259,13 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ThisActorSystemQuarantinedEvent shutOut:
                 ShutOutBy(shutOut.RemoteAddress);
                 break;
-            case Relisted list:
+            case UpdateMemberAddresses list:
                 _host.Book.Relist(list.Members);
                 break;
-            case GoAway:
+            case DeactivateReplica:
                 Depart();
                 break;
-            case ComeBack back:
+            case ReactivateReplica back:
                 Arrive(back.Settings);
                 break;
             case ILocalMessage or ISmrMessage or DisassociatedEvent:
@@ -282,7 +282,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private string OutOf(string state) => $"The replica is {state}: {_host.Health.Detail ?? "it is on its way."}";
 
     /// <summary>What stands on the disk is told also by a replica that is out, so that its whole group hears of the other one.</summary>
-    private void AnswerWhichGroup(WhichGroup question)
+    private void AnswerWhichGroup(GetGroupId question)
     {
         if (_life is not null)
             _otherGroups.Answer(question, OwnGroup);

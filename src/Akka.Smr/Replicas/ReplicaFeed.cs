@@ -18,14 +18,14 @@ namespace Akka.Smr.Replicas;
 /// The feed of one life: between the state machine, which has it, and <see cref="FeedActor"/>, which stores and serves it and is there once the group
 /// has published something, or somebody asks. The leader has it trimmed.
 /// </summary>
-internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, RequestDesk requests, ReplicaSnapshots snapshots)
+internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, CommandHandler requests, ReplicaSnapshots snapshots)
 {
     private const int MostChecks = 4096;
 
     // Schedulers take no wait of more than some weeks.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
-    private readonly ReplicaHost _host = life.Host;
+    private readonly ReplicaContext _host = life.Host;
     private IActorRef? _actor;
     private FeedState _state = FeedState.Empty;
     private long _trimmedTo;
@@ -53,7 +53,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
         FinishChecks();
     }
 
-    private void Hear(FeedNews news)
+    private void Hear(FeedUpdated news)
     {
         if (news.IsRestored)
             _uncounted++;
@@ -162,7 +162,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
             if (upTo > _trimmedTo || _host.Clock >= _trimmedAt + nextLook)
             {
                 (_trimmedTo, _trimmedAt) = (upTo, _host.Clock);
-                Propose(new FeedOrder(FeedAction.Trim, "", upTo));
+                Propose(new FeedCommand(FeedAction.Trim, "", upTo));
             }
         }
 
@@ -174,7 +174,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Request
     /// <summary>This replica leads now.</summary>
     public void TrimLater() => _host.Me.Tell(ReplicaSignals.TrimFeed.Instance, _host.Me);
 
-    private void Propose(FeedOrder order)
+    private void Propose(FeedCommand order)
     {
         var command = UserPayload.Encode(_host.Context.System.Serialization, order, PayloadUse.Request, _host.Answers.Form);
         requests.Gate.Add(new Proposal(life.NextNumber(), EntryKind.Command, command));

@@ -4,7 +4,7 @@ using Akka.Smr.Observability;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Why a replica can't do its part, if it can't: kept for whoever asks, logged and published whenever it changes.</summary>
-internal sealed class ReplicaHealth(ReplicaHost host)
+internal sealed class ReplicaHealth(ReplicaContext host)
 {
     public ReplicaFault Fault { get; private set; }
 

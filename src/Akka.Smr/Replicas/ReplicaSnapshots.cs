@@ -17,10 +17,10 @@ namespace Akka.Smr.Replicas;
 
 /// <summary>Snapshots of one life: between machine, store and peers, whose bytes pass beside the core.</summary>
 internal sealed class ReplicaSnapshots(
-    IReplicaIncarnation life, SnapshotMeta? present, IActorRef store, IActorRef machine, IActorRef recorder, Standing standing,
-    QueryDesk queries)
+    IReplicaIncarnation life, SnapshotMeta? present, IActorRef store, IActorRef machine, IActorRef recorder, MembershipStatus standing,
+    QueryHandler queries)
 {
-    private readonly ReplicaHost _host = life.Host;
+    private readonly ReplicaContext _host = life.Host;
     private readonly List<IActorRef> _askers = [];
 
     // What the journal points to.

@@ -28,7 +28,7 @@ internal static class GroupPaths
     public static string Calls(string group) => $"smr-calls-{group}";
 
     /// <summary>The replica of a group on the node at an address.</summary>
-    public static ActorPath ReplicaAt(Address node, string group) => KnownNodes.SystemAt(node) / Replica(group);
+    public static ActorPath ReplicaAt(Address node, string group) => AddressCache.SystemAt(node) / Replica(group);
 
     /// <summary>The post of the node at an address.</summary>
     public static ActorPath PostAt(Address node) => new RootActorPath(node) / "system" / Post;

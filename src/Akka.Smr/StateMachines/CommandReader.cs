@@ -7,7 +7,7 @@ namespace Akka.Smr.StateMachines;
 /// Reads what users send, and finds its handler. A replica has two: its machine's own, and one by which it judges, in its own actor,
 /// what asks to be let into the log. They share nothing that changes.
 /// </summary>
-internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, OneSidedFailure oneSided)
+internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
 {
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
@@ -44,7 +44,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
                 ? $"it comes back as another type, and {invalid}" : null;
         }
-        catch (Exception thrown) when (!OneSidedFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
+        catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
         {
             return thrown.GetBaseException().Message;
         }
@@ -80,7 +80,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             if (Find(UserPayload.Decode(serialization, payload), isQuery: false, out command, out why) is { } handler)
                 return handler;
         }
-        catch (Exception thrown) when (!OneSidedFailure.IsShortage(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown))
         {
             throw new UnknownCommandException($"{UserPayload.Describe(payload)} can't be read: {thrown.Message}", thrown);
         }
@@ -95,7 +95,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
         {
             return UserPayload.Decode(serialization, payload);
         }
-        catch (Exception thrown) when (OneSidedFailure.IsShortage(thrown))
+        catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))
         {
             return UserPayload.Decode(serialization, payload);
         }

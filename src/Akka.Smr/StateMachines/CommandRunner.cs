@@ -12,7 +12,7 @@ namespace Akka.Smr.StateMachines;
 /// go on.
 /// </summary>
 internal sealed class CommandRunner(
-    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, OneSidedFailure oneSided)
+    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
 {
     private readonly CommandReader _reader = new(definition.Handlers, serialization, oneSided);
 
@@ -29,7 +29,7 @@ internal sealed class CommandRunner(
     public UnbuiltReply? Unbuilt { get; set; }
 
     /// <summary>Timers, and calls to the outside.</summary>
-    public Agenda Agenda => definition.Agenda;
+    public ScheduledWork Agenda => definition.Agenda;
 
     /// <summary>Runs a command and makes the bytes of its reply, which are part of the replicated state.</summary>
     /// <param name="entry">Where it stands.</param>
@@ -58,7 +58,7 @@ internal sealed class CommandRunner(
             Unbuilt = streamed is null ? null : new UnbuiltReply(bytes, streamed);
             return new Outcome(ReplyKind.Done, entry.Id, bytes);
         }
-        catch (Exception thrown) when (!OneSidedFailure.InHandler(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
             IsSpoiled = definition.Accept is null;
             return Said(ReplyKind.Failed, entry.Id, SentenceOf(thrown));
@@ -108,7 +108,7 @@ internal sealed class CommandRunner(
                 var reply => new Outcome(ReplyKind.Done, position.At, Encode(reply, payload)),
             };
         }
-        catch (Exception thrown) when (!OneSidedFailure.InHandler(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
             return Said(ReplyKind.Failed, position.At, SentenceOf(thrown));
         }

@@ -11,7 +11,7 @@ namespace Akka.Smr.StateMachines;
 /// Runs entries of all kinds, one after the other: sessions before the command, its outcome into session and digest behind it. What
 /// it throws is no command's failure, which is an outcome, but means that this replica can't go on.
 /// </summary>
-internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
+internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
 {
     /// <summary>How far it has come.</summary>
     public Position Position { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
     public required Func<Entry, Outcome> TakePart { get; init; }
 
     /// <summary>Timers, and calls to the outside.</summary>
-    public Agenda Agenda => versions.Agenda;
+    public ScheduledWork Agenda => versions.Agenda;
 
     /// <summary>The command that the last entry ran, to be run again after a rollback.</summary>
     public DoneCommand Done => new(Body, Agenda.Answers);
@@ -141,7 +141,7 @@ internal sealed class EntryRunner(VersionLine versions, SessionOptions proposed)
     /// <summary>The first answer counts. A leader that was deposed may have another.</summary>
     private Outcome TakeAnswer(Entry entry, object? read)
     {
-        if (!CallAnswer.TryDecode(entry.Payload, out var answer))
+        if (!EffectResult.TryDecode(entry.Payload, out var answer))
             return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no answer to a call.");
 
         // What the leader has read ahead lacks what the agenda adds.

@@ -44,7 +44,7 @@ internal sealed class Feed
     }
 
     /// <summary>Does what is ordered, and gives the answer to it.</summary>
-    public object Do(FeedOrder order)
+    public object Do(FeedCommand order)
     {
         if (order.Action == FeedAction.Trim)
         {
@@ -108,11 +108,11 @@ internal sealed class Feed
     }
 
     /// <summary>What has changed since the last time, or null.</summary>
-    public FeedNews? TakeNews()
+    public FeedUpdated? TakeNews()
     {
         if (!_hasNews)
             return null;
-        var news = new FeedNews(State, _closed) { IsRestored = _isRestored };
+        var news = new FeedUpdated(State, _closed) { IsRestored = _isRestored };
         (_closed, _hasNews, _isRestored) = ([], false, false);
         return news;
     }
@@ -121,7 +121,7 @@ internal sealed class Feed
 /// <summary>From the machine: how the feed is now. Every replica has a use for it.</summary>
 /// <param name="State">It.</param>
 /// <param name="Closed">The chunks that were closed since the last news, in order, to be stored.</param>
-internal sealed record FeedNews(FeedState State, IReadOnlyList<FilledChunk> Closed) : ILocalMessage
+internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> Closed) : ILocalMessage
 {
     /// <summary>Whether it comes from a snapshot: there may be chunks whose events were never here.</summary>
     public bool IsRestored { get; init; }

@@ -28,7 +28,7 @@ internal sealed class HandlerTable
 
     /// <summary>What a proxy must know about them. It knows what every state machine handles.</summary>
     public IReadOnlyList<HandledType> Describe() =>
-        [.. _declared.Where(handler => handler.Type != typeof(FeedOrder)).SelectMany(handler => handler.Describe())];
+        [.. _declared.Where(handler => handler.Type != typeof(FeedCommand)).SelectMany(handler => handler.Describe())];
 
     public void Add(Handler handler)
     {

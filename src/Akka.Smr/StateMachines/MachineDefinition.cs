@@ -9,12 +9,12 @@ internal sealed class MachineDefinition
 {
     private bool _isClosed;
 
-    public MachineDefinition() => Agenda = new Agenda { Handlers = Handlers };
+    public MachineDefinition() => Agenda = new ScheduledWork { Handlers = Handlers };
 
     public HandlerTable Handlers { get; } = new();
 
     /// <summary>Timers, and calls to the outside.</summary>
-    public Agenda Agenda { get; set; }
+    public ScheduledWork Agenda { get; set; }
 
     /// <summary>The version that the class is.</summary>
     public int Version { get; private set; } = 1;

@@ -19,7 +19,7 @@ internal sealed partial class MachineHost
     private SessionOptions? _agreedSessions;
 
     /// <summary>The indexes that this group never has.</summary>
-    private LostRange _lost;
+    private RestoreIndexGap _lost;
 
     /// <summary>A group that does not begin at the first index is to be filled from a backup.</summary>
     private void AwaitBackup(SnapshotMeta founding)
@@ -91,7 +91,7 @@ internal sealed partial class MachineHost
         _entries.Agenda.Feed.Load(_entries.Agenda.Feed.State.BeginAnew());
         _versions.Current.Commands.Forget();
         _entries.Agenda.Forget();
-        (_mode, _lost) = (new MachineMode.Running(), new LostRange(last, entry.Index.Value));
+        (_mode, _lost) = (new MachineMode.Running(), new RestoreIndexGap(last, entry.Index.Value));
         BeginRollbackLog(TakeBase(entry.Index));
         _log.Info("Group {0} is restored as of index {1} of its backup, and goes on at {2}.", _settings.Name, last, entry.Index);
         TellVersion();

@@ -103,7 +103,7 @@ internal sealed partial class MachineHost
 
         // What a rollback misses may be only out of date: the next life reads what it can't do without.
         throw unreadable.Failure.IsDamage && !restorer.IsRollback
-            ? new SnapshotDamageException(unreadable.Failure.Reason)
+            ? new CorruptSnapshotException(unreadable.Failure.Reason)
             : new InvalidDataException($"The {restorer.Snapshot} can't be read: {unreadable.Failure.Reason}");
     }
 

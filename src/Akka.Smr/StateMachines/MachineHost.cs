@@ -17,7 +17,7 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 internal sealed partial class MachineHost
 {
-    private readonly VersionLine _versions;
+    private readonly StateMachineVersions _versions;
     private readonly GroupSettings _settings;
     private readonly IActorRef _self;
     private readonly IActorRef _replica;
@@ -26,7 +26,7 @@ internal sealed partial class MachineHost
     private (int Version, bool AwaitsBackup) _told;
     private MachineMode _mode = new MachineMode.Running();
 
-    public MachineHost(VersionLine versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
+    public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
     {
         _versions = versions;
         _settings = start.Settings;

@@ -32,10 +32,10 @@ internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantRepl
 internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiters, ReadOnlyMemory<Outcome> Outcomes) : ILocalMessage
 {
     /// <summary>What has changed on the machine's agenda; null for nothing.</summary>
-    public AgendaNews? Agenda { get; init; }
+    public ScheduledWorkChanged? Agenda { get; init; }
 
     /// <summary>What has changed on the machine's feed; null for nothing.</summary>
-    public FeedNews? Feed { get; init; }
+    public FeedUpdated? Feed { get; init; }
 }
 
 /// <summary>What became of one entry. For a session's repeated command it is the first outcome, with the index at which it was first run.</summary>
@@ -64,7 +64,7 @@ internal sealed record QueriesRun(ReadOnlyMemory<PendingQuery> Queries, ReadOnly
 internal sealed record TakeSnapshot(SnapshotMeta Snapshot, IActorRef Store) : ILocalMessage
 {
     /// <summary>The form that all members read: any of them may be sent this snapshot.</summary>
-    public PayloadForm Form { get; init; } = PayloadForm.First;
+    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
 }
 
 /// <summary>To the machine: replace everything by this snapshot, read from the store by <see cref="Storage.Snapshots.ReadSnapshot"/>. Answered by <see cref="EntriesApplied"/> with the snapshot's index.</summary>
@@ -99,7 +99,7 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     public bool AwaitsBackup { get; init; }
 
     /// <summary>The indexes that this group never has.</summary>
-    public LostRange Lost { get; init; }
+    public RestoreIndexGap Lost { get; init; }
 }
 
 /// <summary>To the machine, first of all. Answered by <see cref="MachineStarted"/>.</summary>

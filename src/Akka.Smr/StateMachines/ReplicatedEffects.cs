@@ -34,7 +34,7 @@ public sealed class ReplicatedEffects
     public void Tell(IActorRef target, object message)
     {
         ArgumentNullException.ThrowIfNull(target);
-        _machine.Agenda.Tell(new ToldMessage(target, null, message));
+        _machine.Agenda.Tell(new PendingTell(target, null, message));
     }
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
@@ -43,6 +43,6 @@ public sealed class ReplicatedEffects
     public void Tell(string path, object message)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        _machine.Agenda.Tell(new ToldMessage(null, path, message));
+        _machine.Agenda.Tell(new PendingTell(null, path, message));
     }
 }

@@ -14,13 +14,13 @@ namespace Akka.Smr.StateMachines;
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
     /// <summary>Makes the bytes of an object.</summary>
-    public byte[] Encode(object? part, PayloadForm form)
+    public byte[] Encode(object? part, PayloadFormatVersion form)
     {
         try
         {
             return UserPayload.Encode(serialization, part, PayloadUse.State, form);
         }
-        catch (Exception) when (form != PayloadForm.First)
+        catch (Exception) when (form != PayloadFormatVersion.First)
         {
             // The first form carries some odd types that the second refuses, and states of them have been saved so. It is read back like any other.
             if (TryEncodeInFirstForm(part) is { } bytes)
@@ -46,14 +46,14 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             (trouble, cause) = (thrown.Message, thrown);
         }
 
-        return AkkaJsonRescue.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, trouble, cause);
+        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, trouble, cause);
     }
 
     private byte[]? TryEncodeInFirstForm(object? part)
     {
         try
         {
-            return UserPayload.Encode(serialization, part, PayloadUse.State, PayloadForm.First);
+            return UserPayload.Encode(serialization, part, PayloadUse.State, PayloadFormatVersion.First);
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {

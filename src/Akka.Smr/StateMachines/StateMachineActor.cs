@@ -50,7 +50,7 @@ public abstract class StateMachineActor : StateMachineBase
     protected StateMachineActor()
         : base(new MachineDefinition())
     {
-        Definition.Add(new Handler<FeedOrder>(Definition.Agenda.Do, isQuery: false));
+        Definition.Add(new Handler<FeedCommand>(Definition.Agenda.Do, isQuery: false));
     }
 
     /// <summary>

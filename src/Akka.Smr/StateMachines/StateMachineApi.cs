@@ -32,14 +32,14 @@ internal sealed class StateMachineApi(StateMachineBase machine)
         Agenda.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));
 
     /// <summary>The effects without a result, with their serialized messages, oldest first.</summary>
-    public IEnumerable<(Origin Id, ReadOnlyMemory<byte> Message)> Effects =>
+    public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
         Agenda.Calls.Select(static call => (call.Origin, call.Message));
 
     // Not cached: the definition's agenda is replaced by the one that all versions of the state machine share.
-    private Agenda Agenda => _definition.Agenda;
+    private ScheduledWork Agenda => _definition.Agenda;
 
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
-    public static bool IsNonDeterministic(Exception thrown) => OneSidedFailure.InHandler(thrown);
+    public static bool IsNonDeterministic(Exception thrown) => NonDeterministicFailure.InHandler(thrown);
 
     /// <summary>Takes the state machine's version from the <see cref="StateMachineVersionAttribute"/> of another class.</summary>
     public void DeclareVersionOf(Type type) => _definition.Describe(type);
@@ -49,7 +49,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Declares the handler of the built-in commands that control the event feed.</summary>
     /// <param name="before">Runs before each such command.</param>
-    public void DeclareFeedCommands(Action before) => Declare(new Handler<FeedOrder>(
+    public void DeclareFeedCommands(Action before) => Declare(new Handler<FeedCommand>(
         order =>
         {
             before();
@@ -91,5 +91,5 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void ImportEffect(ReadOnlyMemory<byte> message) => Agenda.AddCall(message);
 
     /// <summary>Removes an effect, so that its result is ignored. This is not undone if the command fails.</summary>
-    public void RemoveEffect(Origin id) => Agenda.Close(id);
+    public void RemoveEffect(WorkId id) => Agenda.Close(id);
 }

@@ -92,7 +92,7 @@ public abstract partial class StateMachineBase : ActorBase
     {
         try
         {
-            var versions = new VersionLine(this, _actor.System.Serialization, static props => props.NewActor());
+            var versions = new StateMachineVersions(this, _actor.System.Serialization, static props => props.NewActor());
 
             // Whoever is made an actor here becomes the behaviour.
             _actor.Become(Receive);

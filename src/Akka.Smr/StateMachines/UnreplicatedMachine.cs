@@ -23,11 +23,11 @@ internal sealed class UnreplicatedMachine
     public UnreplicatedMachine(Props machine, Akka.Serialization.Serialization serialization)
     {
         _serialization = serialization;
-        Versions = new VersionLine((StateMachineBase)machine.NewActor(), serialization, static older => older.NewActor());
+        Versions = new StateMachineVersions((StateMachineBase)machine.NewActor(), serialization, static older => older.NewActor());
     }
 
     /// <summary>The versions themselves, for tests that inspect internals.</summary>
-    public VersionLine Versions { get; }
+    public StateMachineVersions Versions { get; }
 
     /// <summary>The state machine of the active version.</summary>
     public StateMachineBase Current => Versions.Current.Machine;
@@ -41,7 +41,7 @@ internal sealed class UnreplicatedMachine
     /// <summary>The messages of the effects without a result, oldest first.</summary>
     public IEnumerable<object> PendingEffects => Agenda.Describe().Opened.Select(call => Decode(call.Message)!);
 
-    private Agenda Agenda => Versions.Agenda;
+    private ScheduledWork Agenda => Versions.Agenda;
 
     /// <summary>Activates a version without transferring the state.</summary>
     public void Restore(int version) => Versions.Restore(version);

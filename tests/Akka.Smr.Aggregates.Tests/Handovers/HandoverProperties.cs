@@ -24,7 +24,7 @@ public sealed class HandoverProperties(OneSystem one)
     private readonly Dictionary<int, int> _plan = Ids.ToDictionary(id => Slices.Of(id), _ => 1);
     private readonly Dictionary<string, int> _written = Ids.ToDictionary(id => id, _ => 0);
     private readonly List<(int Shard, object Question)> _said = [];
-    private readonly List<Errand> _errands = [];
+    private readonly List<HandoverProtocol> _errands = [];
     private RegionHandover _handover = new(0, 1, 2, []);
     private int _moved;
 
@@ -56,7 +56,7 @@ public sealed class HandoverProperties(OneSystem one)
 
     private static T Pick<T>(Random chance, IReadOnlyList<T> all) => all[chance.Next(all.Count)];
 
-    private List<int> Servers(int slice) => [.. _shards.Where(shard => shard.Tell(new WhereIs(slice)) is Elsewhere said && said.Shard == shard.Number).Select(shard => shard.Number)];
+    private List<int> Servers(int slice) => [.. _shards.Where(shard => shard.Tell(new GetSliceOwner(slice)) is WrongShard said && said.Shard == shard.Number).Select(shard => shard.Number)];
 
     private void Step(Random chance)
     {
@@ -74,7 +74,7 @@ public sealed class HandoverProperties(OneSystem one)
                 Pick(chance, _shards).Restart();
                 break;
             case < 37 when _errands.Count < 3:
-                _errands.Add(new Errand(_handover, pieceBytes: 300 + chance.Next(3000)));
+                _errands.Add(new HandoverProtocol(_handover, pieceBytes: 300 + chance.Next(3000)));
                 break;
             case 37:
                 errand.Close();
@@ -95,7 +95,7 @@ public sealed class HandoverProperties(OneSystem one)
         for (var (number, last) = (Math.Max(1, _written[id]), _written[id] + 1); number <= last; number++)
         {
             var reply = shard.Run(id, new Deposit(1), "writer", number);
-            if (reply is Elsewhere)
+            if (reply is WrongShard)
                 return;
             Assert.Equal(_written[id] = number, reply);
         }
@@ -104,7 +104,7 @@ public sealed class HandoverProperties(OneSystem one)
         feed.Add(new RegionEvent(shard.Number, feed.Count + 1, shard.Lone.TakeEvents().Single()));
     }
 
-    private void Carry(Errand errand, Random chance)
+    private void Carry(HandoverProtocol errand, Random chance)
     {
         _said.Add(errand.Next);
         var reply = _shards[errand.Next.Shard - 1].Tell(errand.Next.Question);
@@ -127,7 +127,7 @@ public sealed class HandoverProperties(OneSystem one)
     {
         var from = _plan[Slices.Of(Pick(chance, Ids))];
         _handover = new RegionHandover(_handover.Number + 1, from, 1 + ((from + chance.Next(2)) % 3), [.. _plan.Keys.Where(slice => _plan[slice] == from && chance.Next(4) > 0).Order()]);
-        _errands.Add(new Errand(_handover, pieceBytes: 1000));
+        _errands.Add(new HandoverProtocol(_handover, pieceBytes: 1000));
     }
 
     /// <summary>Reads the feeds at any speeds, and after each few events begins anew from the places of the last one.</summary>
@@ -137,7 +137,7 @@ public sealed class HandoverProperties(OneSystem one)
         while (told.Count < all)
         {
             var places = told.LastOrDefault()?.Places ?? new Dictionary<int, long>();
-            var (weaver, enough) = (new FeedWeaver(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, told.Count + 1 + chance.Next(30)));
+            var (weaver, enough) = (new FeedMerger(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, told.Count + 1 + chance.Next(30)));
             var unread = _shards.Select(shard => new Queue<RegionEvent>(_feeds[shard.Number - 1].Skip((int)places.GetValueOrDefault(shard.Number)))).ToList();
             var pages = new FeedPage?[_feeds.Length];
             while (told.Count < enough)

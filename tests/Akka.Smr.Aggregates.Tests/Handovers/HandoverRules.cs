@@ -32,13 +32,13 @@ public sealed class HandoverRules
         _one.Run("a", new Deposit(5));
         _one.Run("stays", new Deposit(1));
         var errand = Halt("a");
-        Assert.All([_one, _two], shard => Assert.Equal(new Elsewhere(0), shard.Run("a", new Deposit(1))));
-        Assert.All([_one, _two], shard => Assert.Equal(new Elsewhere(0, IsQuery: true), shard.Ask("a", new GetBalance())));
+        Assert.All([_one, _two], shard => Assert.Equal(new WrongShard(0), shard.Run("a", new Deposit(1))));
+        Assert.All([_one, _two], shard => Assert.Equal(new WrongShard(0, IsQuery: true), shard.Ask("a", new GetBalance())));
         Assert.Equal(2, _one.Run("stays", new Deposit(1)));
 
         Assert.Equal([Slices.Of("a")], Finish(errand));
 
-        Assert.Equal(new Elsewhere(2), _one.Run("a", new Deposit(1)));
+        Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(1)));
         Assert.Equal(6, _two.Run("a", new Deposit(1)));
         Assert.Equal((1, 1), (_one.Lone.Machine.Count.All, _two.Lone.Machine.Count.All));
     }
@@ -46,7 +46,7 @@ public sealed class HandoverRules
     [Fact]
     public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
     {
-        _one.Run("a", new History(0, [new PastEvent(new Deposited(5), 1), new PastEvent(new Deposited(1), 1)]) { IsWhole = true });
+        _one.Run("a", new ImportEvents(0, [new PastEvent(new Deposited(5), 1), new PastEvent(new Deposited(1), 1)]) { IsWhole = true });
         _one.Run("native", new Deposit(1));
         _one.Restart();
         Assert.Equal(0L, _one.Ask("a", GetEndedImport.Instance));
@@ -68,11 +68,11 @@ public sealed class HandoverRules
     {
         _one.Run(id, new Deposit(5), session, 1);
         var errand = Halt(id);
-        Assert.Equal(new Elsewhere(0), _one.Run(id, new Deposit(1), session, 2));
+        Assert.Equal(new WrongShard(0), _one.Run(id, new Deposit(1), session, 2));
         Finish(errand);
 
-        Assert.Equal(new Elsewhere(2), _one.Run(id, new Deposit(1), session, 2));
-        Assert.Equal(new Elsewhere(2), _one.Recall(id, new Deposit(5), session, 1));
+        Assert.Equal(new WrongShard(2), _one.Run(id, new Deposit(1), session, 2));
+        Assert.Equal(new WrongShard(2), _one.Recall(id, new Deposit(5), session, 1));
         Assert.Equal((5, 6), (_two.Run(id, new Deposit(5), session, 1), _two.Run(id, new Deposit(1), session, 2)));
         Finish(Begin(id, from: 2));
         Assert.Equal(6, _one.Run(id, new Deposit(1), session, 2));
@@ -100,7 +100,7 @@ public sealed class HandoverRules
         _one.Run("a", new Deposit(1), session, 1);
         Finish(Begin("a"));
         Assert.Equal(1, _one.Run("a", new Deposit(1), session, 1));
-        Assert.Equal(new Elsewhere(2), _one.Run("a", new Deposit(5), session, 2));
+        Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(5), session, 2));
         Finish(Begin("a", from: 2));
 
         _one.Run("a", new Deposit(5), session, 2);
@@ -164,7 +164,7 @@ public sealed class HandoverRules
     {
         _one.Run("a", new Hold("x", 5, Seconds: 10));
         var failing = Halt("a");
-        Until(failing, question => question is CargoPiece piece && piece.Offset + piece.Bytes.Length == piece.Length);
+        Until(failing, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
         _said.Add(failing.Next);
         failing.Fail("It was cut off.");
         Assert.Empty(Finish(failing));
@@ -188,13 +188,13 @@ public sealed class HandoverRules
     {
         _one.Run("a", new Deposit(5));
         var errand = Halt("a");
-        Until(errand, question => question is CargoPiece piece && piece.Offset + piece.Bytes.Length == piece.Length);
+        Until(errand, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
         _two.Tell(errand.Next.Question);
 
         errand.Fail("Its answer was lost.");
 
         Assert.Single(Finish(errand));
-        Assert.Equal(new Elsewhere(2), _one.Run("a", new Deposit(1)));
+        Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(1)));
     }
 
     [Fact]
@@ -202,8 +202,8 @@ public sealed class HandoverRules
     {
         _one.Run("a", new Deposit(5));
         var errand = Halt("a");
-        Until(errand, question => question is CargoPiece);
-        var piece = (CargoPiece)errand.Next.Question;
+        Until(errand, question => question is TransferChunk);
+        var piece = (TransferChunk)errand.Next.Question;
 
         errand.Hear(_two.Tell(piece with { Bytes = new byte[piece.Bytes.Length] }));
 
@@ -220,7 +220,7 @@ public sealed class HandoverRules
         _one.Run("a", new Count(5));
         var errand = Halt("a");
         _one.Lone.SwitchTo(2);
-        Assert.Equal(new Elsewhere(0), _one.Run("a", new Count(1)));
+        Assert.Equal(new WrongShard(0), _one.Run("a", new Count(1)));
         Assert.Empty(Finish(errand));
         Assert.Contains("of version 2, and shard 2 runs version 1", errand.Refusal, StringComparison.Ordinal);
 
@@ -243,7 +243,7 @@ public sealed class HandoverRules
 
         Assert.Empty(Finish(errand));
         Assert.Contains("It never was negative.", errand.Refusal, StringComparison.Ordinal);
-        Assert.Equal(new Elsewhere(1), _one.Tell(new WhereIs(Slices.Of("a"))));
+        Assert.Equal(new WrongShard(1), _one.Tell(new GetSliceOwner(Slices.Of("a"))));
     }
 
     [Fact]
@@ -251,15 +251,15 @@ public sealed class HandoverRules
     {
         for (var i = 0; i < 3000; i++)
             _one.Run($"{i}", new Deposit(i));
-        var before = (ShardWeight)_one.Tell(new WeighShard())!;
+        var before = (ShardStats)_one.Tell(new GetShardStats())!;
 
-        Finish(new Errand(new RegionHandover(1, 1, 2, [.. Enumerable.Range(0, Slices.Count)]), pieceBytes: 16_000));
+        Finish(new HandoverProtocol(new RegionHandover(1, 1, 2, [.. Enumerable.Range(0, Slices.Count)]), pieceBytes: 16_000));
 
-        var legs = _said.Select(said => said.Question).OfType<CargoPiece>().Where(piece => piece.Offset == 0).ToList();
+        var legs = _said.Select(said => said.Question).OfType<TransferChunk>().Where(piece => piece.Offset == 0).ToList();
         Assert.InRange(legs.Max(piece => piece.Length), 8_000, 48_000);
         Assert.InRange(before.Bytes / (double)legs.Sum(piece => piece.Length), 0.8, 2);
-        Assert.Equal(new ShardWeight(0, 0, 0, 3000, default), _one.Tell(new WeighShard()));
-        Assert.Equal(before with { Commands = 0 }, _two.Tell(new WeighShard()));
+        Assert.Equal(new ShardStats(0, 0, 0, 3000, default), _one.Tell(new GetShardStats()));
+        Assert.Equal(before with { Commands = 0 }, _two.Tell(new GetShardStats()));
     }
 
     [Fact]
@@ -268,7 +268,7 @@ public sealed class HandoverRules
         for (var i = 0; i < 100; i++)
             _one.Run("a", new Deposit(1), $"{i}", 1);
 
-        var whenFull = ((ShardWeight)_one.Tell(new WeighShard())!).Bytes / 100 * new Raft.Sessions.SessionOptions().MaxSessions;
+        var whenFull = ((ShardStats)_one.Tell(new GetShardStats())!).Bytes / 100 * new Raft.Sessions.SessionOptions().MaxSessions;
 
         Assert.InRange(whenFull, new GrowthSettings().SplitAboveBytes, long.MaxValue);
     }
@@ -278,23 +278,23 @@ public sealed class HandoverRules
 
     private LoggedShard Shard(int number) => number == 1 ? _one : _two;
 
-    private Errand Begin(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), pieceBytes: 150);
+    private HandoverProtocol Begin(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), pieceBytes: 150);
 
     /// <summary>Begins a handover, and stops when the slice is out of service.</summary>
-    private Errand Halt(string id)
+    private HandoverProtocol Halt(string id)
     {
         var errand = Begin(id);
-        Until(errand, _ => _one.Tell(new WhereIs(Slices.Of(id))) is Elsewhere(0, _));
+        Until(errand, _ => _one.Tell(new GetSliceOwner(Slices.Of(id))) is WrongShard(0, _));
         return errand;
     }
 
-    private IReadOnlyList<int> Finish(Errand errand)
+    private IReadOnlyList<int> Finish(HandoverProtocol errand)
     {
         Until(errand, _ => false);
         return errand.Outcome!.Slices;
     }
 
-    private void Until(Errand errand, Predicate<object> isNext)
+    private void Until(HandoverProtocol errand, Predicate<object> isNext)
     {
         while (!isNext(errand.Next.Question) && errand.Outcome is null)
         {

@@ -20,34 +20,34 @@ namespace Akka.Smr.Aggregates.Tests.Handovers;
 internal sealed class LoggedShard
 {
     private readonly ActorSystem _system;
-    private readonly Func<LoneShard> _make;
+    private readonly Func<InMemoryShard> _make;
     private EntryRunner _runner;
 
     public LoggedShard(ActorSystem system, Props aggregate, int number)
     {
         (_system, Number) = (system, number);
-        _make = () => new LoneShard(system, aggregate, new ShardOptions { Number = number, MostAwake = 3 });
+        _make = () => new InMemoryShard(system, aggregate, new ShardOptions { Number = number, MostAwake = 3 });
         (Lone, _runner) = Start();
     }
 
     public int Number { get; }
 
-    public LoneShard Lone { get; private set; }
+    public InMemoryShard Lone { get; private set; }
 
     public TimeSpan Time { get; set; }
 
     public SessionTable Sessions => _runner.Sessions;
 
     /// <summary>The open calls, each with the key that the outside is told.</summary>
-    public IReadOnlyList<(Origin Origin, AggregateCall Call, string Key)> Calls =>
+    public IReadOnlyList<(WorkId Origin, AggregateCall Call, string Key)> Calls =>
     [
         .. from open in Lone.Agenda.Calls
            let call = (AggregateCall)UserPayload.Decode(_system.Serialization, open.Message)!
-           select (open.Origin, call, call.Key.Length > 0 ? call.Key : CallKeys.Of(CallKeys.PrefixOf(_runner.Group), open.Origin)),
+           select (open.Origin, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Origin)),
     ];
 
     /// <summary>Gives the reply; for a failure its sentence in an exception, and for anything else its kind.</summary>
-    public object? Tell(object message) => message is ReadCargo or WeighShard or AggregateQuery
+    public object? Tell(object message) => message is ReadCargo or GetShardStats or AggregateQuery
         ? Read(Lone.Copy.Commands.Query(Lone.Encode(message), _runner.Position))
         : Apply(EntryKind.VettedCommand, Lone.Encode(message));
 
@@ -77,8 +77,8 @@ internal sealed class LoggedShard
         return Apply(EntryKind.TimeDue, []);
     }
 
-    public void Answer((Origin Origin, AggregateCall Call, string Key) open, object answer) =>
-        Apply(EntryKind.EffectAnswer, CallAnswer.Encode(open.Origin, Lone.Encode(new AggregateAnswer(open.Call.Id, answer, open.Call.Born))));
+    public void Answer((WorkId Origin, AggregateCall Call, string Key) open, object answer) =>
+        Apply(EntryKind.EffectAnswer, EffectResult.Encode(open.Origin, Lone.Encode(new AggregateAnswer(open.Call.Id, answer, open.Call.Born))));
 
     /// <summary>Goes on as another replica would that has nothing but a snapshot.</summary>
     public void Restart()
@@ -97,7 +97,7 @@ internal sealed class LoggedShard
     private byte[] Named(string id, object command, string session, long sequence) =>
         new SessionCommand(0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode();
 
-    private (LoneShard, EntryRunner) Start()
+    private (InMemoryShard, EntryRunner) Start()
     {
         var lone = _make();
         var runner = new EntryRunner(lone.Versions, new SessionOptions()) { TakePart = _ => default, Group = new GroupId(Guid.Empty, Number) };

@@ -23,6 +23,6 @@ public sealed class HomecomingRules
     private static MoveMember? MoveOf(string keepers, string asker, bool isDismissed = false)
     {
         var nodes = Enumerable.Range(1, 6).Select(n => new RegionNode($"n{n}", "", $"{n % 3}") { IsLeaving = isDismissed && asker == $"n{n}" });
-        return Homecoming.Of(new RegionPlan { Nodes = [.. nodes], Groups = [new RegionGroup(0, keepers.Split(' '))] }, ["n1", "n2", "n3"], asker);
+        return SeedNodeAffinity.Of(new RegionPlan { Nodes = [.. nodes], Groups = [new RegionGroup(0, keepers.Split(' '))] }, ["n1", "n2", "n3"], asker);
     }
 }

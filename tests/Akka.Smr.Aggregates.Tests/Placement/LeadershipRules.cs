@@ -12,7 +12,7 @@ public sealed class LeadershipRules
     {
         var plan = PlacementRules.Found(PlacementRules.Nodes(3), 12, 3);
 
-        Assert.Same(plan, Leaderships.Spread(plan, _ => Presence.Here));
+        Assert.Same(plan, LeaderBalancer.Spread(plan, _ => NodeLiveness.Here));
     }
 
     [Fact]
@@ -20,8 +20,8 @@ public sealed class LeadershipRules
     {
         var plan = PlacementRules.Found(PlacementRules.Nodes(3), 12, 3);
 
-        var without = Leaderships.Spread(plan, node => node.Name == "n1" ? Presence.Away : Presence.Here);
-        var again = Leaderships.Spread(without, _ => Presence.Here);
+        var without = LeaderBalancer.Spread(plan, node => node.Name == "n1" ? NodeLiveness.Away : NodeLiveness.Here);
+        var again = LeaderBalancer.Spread(without, _ => NodeLiveness.Here);
 
         Assert.Equal([0, 6, 6], Leads(without));
         Assert.Equal([4, 4, 4], Leads(again));
@@ -35,7 +35,7 @@ public sealed class LeadershipRules
         var first = plan.Groups[1].Members[0];
         plan = plan.With(plan.Groups[1] with { Joining = "n9" });
 
-        Assert.Equal(first, Leaderships.Spread(plan, node => node.Name == first ? Presence.Away : Presence.Here).Groups[1].Members[0]);
+        Assert.Equal(first, LeaderBalancer.Spread(plan, node => node.Name == first ? NodeLiveness.Away : NodeLiveness.Here).Groups[1].Members[0]);
     }
 
     [Fact]
@@ -44,10 +44,10 @@ public sealed class LeadershipRules
         var plan = PlacementRules.Found(PlacementRules.Nodes(3), 12, 3);
         var busy = plan.Groups.Skip(1).Where(group => group.Members[0] == "n1").Take(3).Select(group => group.Number).ToList();
 
-        var spread = Leaderships.Spread(plan, _ => Presence.Here, Loads(1000, 1000, 1000));
+        var spread = LeaderBalancer.Spread(plan, _ => NodeLiveness.Here, Loads(1000, 1000, 1000));
 
         Assert.Equal(["n1", "n2", "n3"], busy.Select(shard => spread.Groups[shard].Members[0]).Order());
-        Assert.Same(spread, Leaderships.Spread(spread, _ => Presence.Here, Loads(950, 1050, 1000)));
+        Assert.Same(spread, LeaderBalancer.Spread(spread, _ => NodeLiveness.Here, Loads(950, 1050, 1000)));
 
         Dictionary<int, ShardLoad> Loads(params int[] commands) => busy.Zip(commands).ToDictionary(pair => pair.First, pair => new ShardLoad(pair.First, 1, 1, 1, pair.Second));
     }

@@ -25,7 +25,7 @@ public sealed class PlacementProperties
     {
         var plan = PlacementRules.Found(PlacementRules.Nodes(nodes), 60, Replicas);
 
-        var moves = PlacementRules.Moves(plan with { Nodes = [.. plan.Nodes, PlacementRules.Node("new")] }, _ => Presence.Here);
+        var moves = PlacementRules.Moves(plan with { Nodes = [.. plan.Nodes, PlacementRules.Node("new")] }, _ => NodeLiveness.Here);
 
         Assert.All(moves, move => Assert.Equal("new", move.To));
         Assert.InRange(moves.Count, 1, (60 * Replicas / (nodes + 1)) + 1);
@@ -37,7 +37,7 @@ public sealed class PlacementProperties
         private readonly ulong _seed;
         private readonly SeededRandom _chance;
         private readonly bool _hasZones;
-        private readonly Dictionary<string, Presence> _presence = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, NodeLiveness> _presence = new(StringComparer.Ordinal);
         private RegionPlan _plan;
         private int _born;
 
@@ -58,8 +58,8 @@ public sealed class PlacementProperties
             }
 
             // Everybody comes back or is given up, and everything comes to rest.
-            foreach (var name in _presence.Keys.Where(name => _presence[name] == Presence.Away).ToList())
-                _presence[name] = Presence.Here;
+            foreach (var name in _presence.Keys.Where(name => _presence[name] == NodeLiveness.Away).ToList())
+                _presence[name] = NodeLiveness.Here;
             var left = 20_000;
             while (Move())
                 Assert.True(--left > 0, $"Seed {_seed}: it never comes to rest.");
@@ -69,31 +69,31 @@ public sealed class PlacementProperties
         private RegionNode Born()
         {
             var node = PlacementRules.Node($"n{++_born:000}", _hasZones ? $"z{_chance.Next(4)}" : "");
-            _presence[node.Name] = Presence.Here;
+            _presence[node.Name] = NodeLiveness.Here;
             return node;
         }
 
-        private Presence Of(RegionNode node) => _presence[node.Name];
+        private NodeLiveness Of(RegionNode node) => _presence[node.Name];
 
         /// <summary>Somebody comes, falls silent, is given up, or comes back. No more than one is silent at a time: more would be no fault of the rules.</summary>
         private void Befall()
         {
-            var here = _plan.Nodes.Where(node => Of(node) == Presence.Here).ToList();
-            var away = _plan.Nodes.Where(node => Of(node) == Presence.Away).ToList();
-            var hasTrouble = _plan.Nodes.Any(node => Of(node) is Presence.Away or Presence.Gone && _plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name));
+            var here = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Here).ToList();
+            var away = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Away).ToList();
+            var hasTrouble = _plan.Nodes.Any(node => Of(node) is NodeLiveness.Away or NodeLiveness.Gone && _plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name));
             switch (_chance.Next(5))
             {
                 case 0 when here.Count < 12:
                     _plan = _plan with { Nodes = [.. _plan.Nodes, Born()] };
                     break;
                 case 1 when !hasTrouble && here.Count > Replicas:
-                    _presence[here[_chance.Next(here.Count)].Name] = Presence.Away;
+                    _presence[here[_chance.Next(here.Count)].Name] = NodeLiveness.Away;
                     break;
                 case 2 when away.Count > 0:
-                    _presence[away[0].Name] = _chance.Next(2) == 0 ? Presence.Gone : Presence.Here;
+                    _presence[away[0].Name] = _chance.Next(2) == 0 ? NodeLiveness.Gone : NodeLiveness.Here;
                     break;
                 case 3 when here.Count > Replicas + 1:
-                    _presence[here[_chance.Next(here.Count)].Name] = Presence.Leaving;
+                    _presence[here[_chance.Next(here.Count)].Name] = NodeLiveness.Leaving;
                     break;
             }
         }
@@ -102,7 +102,7 @@ public sealed class PlacementProperties
         private bool Move()
         {
             var moving = _plan.Groups.Where(group => group.IsMoving).ToList();
-            if (moving.Count < 3 && NextMove.Of(_plan, Of) is { } move)
+            if (moving.Count < 3 && Rebalancer.Of(_plan, Of) is { } move)
             {
                 var chosen = _plan.Groups.Single(group => group.Number == move.Group);
                 _plan = _plan.With(chosen with { Joining = move.To, Leaving = move.From });
@@ -115,7 +115,7 @@ public sealed class PlacementProperties
             if (group.Joining is { } joining)
             {
                 // Who has died on the way never catches up: it is called off.
-                var hasCome = _presence[joining] is Presence.Here or Presence.Leaving;
+                var hasCome = _presence[joining] is NodeLiveness.Here or NodeLiveness.Leaving;
                 group = hasCome ? group with { Members = [.. group.Members, joining], Joining = null } : group with { Joining = null, Leaving = null };
             }
             else
@@ -130,18 +130,18 @@ public sealed class PlacementProperties
 
         private void JudgeMajority(RegionGroup group)
         {
-            var answering = group.Members.Count(member => _presence[member] is Presence.Here or Presence.Leaving);
+            var answering = group.Members.Count(member => _presence[member] is NodeLiveness.Here or NodeLiveness.Leaving);
             Assert.True(answering > group.Members.Count / 2, $"Seed {_seed}: of group {group.Number} with {string.Join(", ", group.Members)} only {answering} answer.");
         }
 
         private void JudgeRest()
         {
-            var here = _plan.Nodes.Where(node => Of(node) == Presence.Here).ToList();
+            var here = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Here).ToList();
             foreach (var group in _plan.Groups)
             {
                 var members = group.Members.Select(name => _plan.Find(name)!).ToList();
                 var what = $"Seed {_seed}: group {group.Number} has {string.Join(", ", members.Select(member => $"{member.Name} in {member.Zone}"))}";
-                Assert.True(members.TrueForAll(member => Of(member) == Presence.Here) && members.Count == Replicas, what);
+                Assert.True(members.TrueForAll(member => Of(member) == NodeLiveness.Here) && members.Count == Replicas, what);
                 if (_hasZones)
                     Assert.True(members.Select(member => member.Zone).Distinct().Count() == Math.Min(Replicas, here.Select(node => node.Zone).Distinct().Count()), what);
             }

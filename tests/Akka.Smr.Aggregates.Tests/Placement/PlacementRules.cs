@@ -49,15 +49,15 @@ public sealed class PlacementRules
     }
 
     [Fact]
-    public void A_plan_that_is_as_it_should_be_stays_as_it_is() => Assert.Null(NextMove.Of(Found(Nodes(5), 32, 3), _ => Presence.Here));
+    public void A_plan_that_is_as_it_should_be_stays_as_it_is() => Assert.Null(Rebalancer.Of(Found(Nodes(5), 32, 3), _ => NodeLiveness.Here));
 
     [Fact]
     public void Who_is_gone_is_replaced_and_who_is_only_away_is_not()
     {
         var plan = Found(Nodes(4), 8, 3);
 
-        Assert.Null(NextMove.Of(plan, node => node.Name == "n2" ? Presence.Away : Presence.Here));
-        var move = NextMove.Of(plan, node => node.Name == "n2" ? Presence.Gone : Presence.Here);
+        Assert.Null(Rebalancer.Of(plan, node => node.Name == "n2" ? NodeLiveness.Away : NodeLiveness.Here));
+        var move = Rebalancer.Of(plan, node => node.Name == "n2" ? NodeLiveness.Gone : NodeLiveness.Here);
 
         Assert.Equal("n2", move?.From);
         Assert.DoesNotContain(move!.To, plan.Groups.Single(group => group.Number == move.Group).Members);
@@ -69,7 +69,7 @@ public sealed class PlacementRules
         var plan = Found(Nodes(5), 1, 3);
         var members = plan.Groups[1].Members;
 
-        Assert.DoesNotContain(1, Moves(plan, node => node.Name == members[0] || node.Name == members[1] ? Presence.Gone : Presence.Here).Select(move => move.Group));
+        Assert.DoesNotContain(1, Moves(plan, node => node.Name == members[0] || node.Name == members[1] ? NodeLiveness.Gone : NodeLiveness.Here).Select(move => move.Group));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class PlacementRules
         RegionNode[] nodes = [Node("a1", "a"), Node("b1", "b"), Node("b2", "b"), Node("c1", "c"), Node("c2", "c")];
         var plan = Found(nodes, 1, 3) with { Groups = [new RegionGroup(0, ["a1", "b1", "c1"]), new RegionGroup(1, ["a1", "b1", "c1"])] };
 
-        var moves = Moves(plan, node => node.Name == "b1" ? Presence.Gone : Presence.Here);
+        var moves = Moves(plan, node => node.Name == "b1" ? NodeLiveness.Gone : NodeLiveness.Here);
 
         Assert.Contains(new Move(1, "b2", "b1"), moves);
     }
@@ -87,9 +87,9 @@ public sealed class PlacementRules
     public void Members_that_share_a_zone_part_when_another_zone_comes()
     {
         var plan = Found([Node("a1", "a"), Node("a2", "a"), Node("b1", "b")], 1, 3);
-        Assert.Null(NextMove.Of(plan, _ => Presence.Here));
+        Assert.Null(Rebalancer.Of(plan, _ => NodeLiveness.Here));
 
-        var moves = Moves(plan with { Nodes = [.. plan.Nodes, Node("c1", "c")] }, _ => Presence.Here);
+        var moves = Moves(plan with { Nodes = [.. plan.Nodes, Node("c1", "c")] }, _ => NodeLiveness.Here);
 
         Assert.All(moves, move => Assert.Equal("c1", move.To));
         Assert.Equal([0, 1], moves.Select(move => move.Group).Order());
@@ -104,7 +104,7 @@ public sealed class PlacementRules
     [InlineData(1, 1, true, true)]
     [InlineData(5, 3, false, true)]
     public void A_majority_answers_at_every_step_of_a_move(int members, int here, bool isLosingOneThatIsHere, bool isSafe) =>
-        Assert.Equal(isSafe, NextMove.KeepsMajority(members, here, isLosingOneThatIsHere));
+        Assert.Equal(isSafe, Rebalancer.KeepsMajority(members, here, isLosingOneThatIsHere));
 
     internal static RegionNode Node(string name, string zone = "") => new(name, $"akka.tcp://shop@{name}:2552", zone);
 
@@ -114,10 +114,10 @@ public sealed class PlacementRules
         FirstPlacement.Of(new RegionPlan { Replicas = replicas, Nodes = nodes, Groups = [new RegionGroup(0, [.. nodes.Take(replicas).Select(node => node.Name)])] }, shards);
 
     /// <summary>All moves, one after the other, until nothing is left to do.</summary>
-    internal static List<Move> Moves(RegionPlan plan, Func<RegionNode, Presence> presence)
+    internal static List<Move> Moves(RegionPlan plan, Func<RegionNode, NodeLiveness> presence)
     {
         var moves = new List<Move>();
-        while (NextMove.Of(plan, presence) is { } move)
+        while (Rebalancer.Of(plan, presence) is { } move)
         {
             moves.Add(move);
             Assert.True(moves.Count <= 10_000, "It never comes to an end.");

@@ -14,9 +14,9 @@ public sealed class ReshapingRules
     private TimeSpan _now;
     private PlanState _state = new(
         PlacementRules.Found(PlacementRules.Nodes(3), shards: 2, replicas: 3),
-        new RegionTerms(3, 2, 3) { Moves = 2, AwayAfter = TimeSpan.FromDays(1), GoneAfter = TimeSpan.FromDays(3) });
+        new RegionParameters(3, 2, 3) { Moves = 2, AwayAfter = TimeSpan.FromDays(1), GoneAfter = TimeSpan.FromDays(3) });
 
-    private Reshaping Rules => new(_state, _now);
+    private SplitMergePolicy Rules => new(_state, _now);
 
     private int[] Sizes => [.. _state.Plan.Groups.Skip(1).Select(group => _state.Plan.SlicesOf(group.Number).Count)];
 
@@ -82,7 +82,7 @@ public sealed class ReshapingRules
     public void Nothing_begins_by_itself_while_the_plan_is_held_or_a_member_is_away()
     {
         Report(Load(1, 2000));
-        Assert.Null(new Reshaping(_state with { Plan = _state.Plan with { IsHeld = true } }, _now).Next());
+        Assert.Null(new SplitMergePolicy(_state with { Plan = _state.Plan with { IsHeld = true } }, _now).Next());
         Silence("n2", days: 2);
         Assert.Null(Rules.Next());
         Assert.Equal("too few nodes are there for another shard", Rules.WhyNoSplit(1));
@@ -93,7 +93,7 @@ public sealed class ReshapingRules
     public void Nothing_begins_while_a_node_may_be_of_a_version_that_knows_no_handovers()
     {
         Report(Load(1, 2000));
-        _state = _state.Hear(new Enlist("old", "akka.tcp://shop@old:1", "", _state.Terms!, 0), _now);
+        _state = _state.Hear(new NodeHeartbeat("old", "akka.tcp://shop@old:1", "", _state.Terms!, 0), _now);
 
         Assert.Null(Rules.Next());
         Assert.StartsWith("old has not weighed its shards yet", Rules.WhyNoMerge(1, 2), StringComparison.Ordinal);
@@ -150,14 +150,14 @@ public sealed class ReshapingRules
     [InlineData(4, 1100, 1, null)]
     public void A_replica_that_catches_up_or_starts_anew_is_not_taken_for_busy(int slices, long commands, int groupSeconds, long? expected) => Assert.Equal(
         expected,
-        Scales.LoadOf(1, new ShardWeight(8, 0, 0, 100, default), new ShardWeight(slices, 0, 0, commands, TimeSpan.FromSeconds(groupSeconds)), TimeSpan.FromSeconds(10))?.Commands);
+        ShardStatsCollector.LoadOf(1, new ShardStats(8, 0, 0, 100, default), new ShardStats(slices, 0, 0, commands, TimeSpan.FromSeconds(groupSeconds)), TimeSpan.FromSeconds(10))?.Commands);
 
     private ShardLoad Load(int shard, long bytes, long commands = 0) => new(shard, _state.Plan.SlicesOf(shard).Count, 1, bytes, commands);
 
     private void Report(params ShardLoad[] loads)
     {
         foreach (var node in _state.Plan.Nodes)
-            _state = _state with { Growth = (_state.Growth ?? new GrowthState(_limits)).Hear(new Weighed(node.Name, _limits, loads), _state.Plan, _now) };
+            _state = _state with { Growth = (_state.Growth ?? new GrowthState(_limits)).Hear(new ShardStatsReport(node.Name, _limits, loads), _state.Plan, _now) };
     }
 
     private void Silence(string name, int days) => _state = _state with

@@ -19,12 +19,12 @@ public sealed class StoredPlanRules
     private static readonly RegionNode Node = new("n1", "akka.tcp://s@h:1", "z") { IsLeaving = true, HeardAt = TimeSpan.FromSeconds(5) };
     private static readonly RegionGroup Group = new(3, ["n1", "n2"]) { Joining = "n4", Leaving = "n1", HasMoved = true };
     private static readonly RegionPlan Plan = new() { Version = 7, Replicas = 3, IsHeld = true, Nodes = [Node], Groups = [Group], Slices = [3, 3] };
-    private static readonly RegionTerms Terms = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
+    private static readonly RegionParameters Terms = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
 
     private static readonly RegionHandover Handover = new(9, 3, 4, [5, 6]);
-    private static readonly LegId Leg = new(9, 70);
-    private static readonly Verdict Verdict = new(Leg, "no", 7);
-    private static readonly CargoPiece Piece = new(Leg, "AB", 9, 3, new byte[] { 251, 239, 190 });
+    private static readonly TransferBatchId Leg = new(9, 70);
+    private static readonly TransferDecision Verdict = new(Leg, "no", 7);
+    private static readonly TransferChunk Piece = new(Leg, "AB", 9, 3, new byte[] { 251, 239, 190 });
     private static readonly ShardLoad Load = new(5, 1, 2, 3, 4);
 
     private const string LegJson = """{"Handover":9,"Index":70}""";
@@ -48,49 +48,49 @@ public sealed class StoredPlanRules
 
     internal static IReadOnlyList<(string Manifest, string Json, object Message)> Forms =>
     [
-        ("bring-in-1", """{"Group":3,"Node":"n1","Address":"a","At":["b","c"]}""", new BringIn(3, "n1", "a", ["b", "c"])),
-        ("brought-in-1", """{"Group":3,"Node":"n1"}""", new BroughtIn(3, "n1")),
-        ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new SendOff(3, "n1", ["b"])),
-        ("sent-off-1", """{"Group":3,"Node":"n1"}""", new SentOff(3, "n1")),
-        ("disowned-1", """{"Group":3,"Node":"n1"}""", new Disowned(3, "n1")),
+        ("bring-in-1", """{"Group":3,"Node":"n1","Address":"a","At":["b","c"]}""", new AddReplica(3, "n1", "a", ["b", "c"])),
+        ("brought-in-1", """{"Group":3,"Node":"n1"}""", new ReplicaAdded(3, "n1")),
+        ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new RemoveReplica(3, "n1", ["b"])),
+        ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),
+        ("disowned-1", """{"Group":3,"Node":"n1"}""", new ReplicaLost(3, "n1")),
         ("hold-1", """{"IsHeld":true}""", new HoldPlan(IsHeld: true)),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
-        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{TermsJson}},"Known":6,"IsKeeper":true}""", new Enlist("n1", "a", "z", Terms, 6) { IsKeeper = true }),
+        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{TermsJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat("n1", "a", "z", Terms, 6) { IsKeeper = true }),
         ("get-1", """{"Known":6}""", new GetPlan(6)),
         ("show-1", "{}", new ShowPlan()),
-        ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanNews(Plan)),
-        ("news-1", """{"Plan":null}""", new PlanNews(null)),
+        ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanUpdate(Plan)),
+        ("news-1", """{"Plan":null}""", new PlanUpdate(null)),
         ("read-plan-1", """{"Offset":8,"MostBytes":16}""", new ReadPlan(8, 16)),
         ("page-1", """{"Stamp":-5,"Length":9,"Bytes":"AQ=="}""", new PlanPage(-5, 9, [1])),
         ("plan-1", PlanJson, Plan),
         ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{TermsJson}}}""", new PlanState(Plan, Terms)),
         ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""", new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
-        ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new CarrySlices(Handover, ["a"], ["b"])),
+        ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new RunHandover(Handover, ["a"], ["b"])),
         ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandedOver(9, [5])),
-        ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new Weighed("n1", new GrowthSettings(), [Load])),
+        ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new ShardStatsReport("n1", new GrowthSettings(), [Load])),
         ("show-load-1", "{}", new ShowLoad()),
         ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
         ("split-1", """{"Shard":3}""", new SplitShard(3)),
         ("merge-1", """{"Shard":3,"Into":4}""", new MergeShard(3, 4)),
-        ("weigh-1", "{}", new WeighShard()),
-        ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardWeight(1, 2, 3, 4, default)),
-        ("where-is-1", """{"Slice":5}""", new WhereIs(5)),
-        ("elsewhere-1", """{"Shard":4,"IsQuery":true}""", new Elsewhere(4, true)),
-        ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{VerdictJson}},"Next":2}""", new Give(Handover, Verdict, 2)),
-        ("giving-1", $$"""{"Open":{{LegJson}},"Slices":[5]}""", new Giving(Leg, [5])),
+        ("weigh-1", "{}", new GetShardStats()),
+        ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardStats(1, 2, 3, 4, default)),
+        ("where-is-1", """{"Slice":5}""", new GetSliceOwner(5)),
+        ("elsewhere-1", """{"Shard":4,"IsQuery":true}""", new WrongShard(4, true)),
+        ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{VerdictJson}},"Next":2}""", new AdvanceHandover(Handover, Verdict, 2)),
+        ("giving-1", $$"""{"Open":{{LegJson}},"Slices":[5]}""", new HandoverProgress(Leg, [5])),
         ("read-cargo-1", $$"""{"Leg":{{LegJson}},"Mark":1,"Offset":2,"MostBytes":3}""", new ReadCargo(Leg, 1, 2, 3)),
         ("piece-1", PieceJson, Piece),
         ("refuse-leg-1", $$"""{"Leg":{{LegJson}},"Why":"no"}""", new RefuseLeg(Leg, "no")),
-        ("receipt-1", $$"""{"Bytes":0,"Verdict":{{VerdictJson}}}""", new Receipt(0, Verdict)),
+        ("receipt-1", $$"""{"Bytes":0,"Verdict":{{VerdictJson}}}""", new TransferAck(0, Verdict)),
         (
             "holdings-1",
             $$$"""{"Come":{"5":{"Index":1,"Ticks":-2,"Trail":[{"Shard":3,"Offset":4}]}},"Gone":{"5":0},"Leaving":{"Id":{{{LegJson}}},"To":4,"Slices":{},"Timers":[{"Key":"k","LeftTicks":1,"IntervalTicks":2,"Command":""}],"Calls":["AQ=="]},"Closed":8,"Arriving":[{{{PieceJson}}}],"Decided":{{{VerdictJson}}}}""",
-            new Holdings
+            new SliceOwnership
             {
                 Come = Of(new SlicePast(1, -2, [new FeedPlace(3, 4)])),
                 Gone = Of(0),
-                Leaving = new Leg(Leg, 4, Holdings.Untouched.Come, [new HaltedTimer("k", 1, 2, default)], [[1]]),
+                Leaving = new TransferBatch(Leg, 4, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
                 Closed = 8,
                 Arriving = [Piece],
                 Decided = Verdict,
@@ -130,7 +130,7 @@ public sealed class StoredPlanRules
         var leg = """{"Id":{"Handover":9,"Index":70},"To":4,"Slices":{},"Timers":[],"Calls":[]}"""u8;
         byte[] bytes = [8, 2, 18, (byte)leg.Length, .. leg, 26, 8, 10, 6, 10, 1, (byte)'a', 18, 1, 7, 34, 1, 3];
 
-        var cargo = Cargo.Read(bytes);
+        var cargo = TransferPayload.Read(bytes);
 
         Assert.Equal((2, Leg, "a", 1), (cargo.Version, cargo.Leg.Id, cargo.Aggregates.Aggregates.Single().Id, cargo.Sessions.Length));
         Assert.Equal(bytes, cargo.Write());

@@ -114,7 +114,7 @@ public sealed class ErasingWorldTests
 
         // The plan wants it back, and the shard does not know that yet.
         region.Order(region => region.Move(1, "n4", "n1"));
-        system.ActorOf(Janitor.Props(RegionExtension.Of(system).GroupsOf("orders"), old, 1));
+        system.ActorOf(ShardDataCleaner.Props(RegionExtension.Of(system).GroupsOf("orders"), old, 1));
 
         for (var end = world.Now + AWhile; world.Now < end; world.RunFor(TimeSpan.FromMilliseconds(10)))
             Assert.Equal([1], world["n1"].Disk.EventsOf(Name));

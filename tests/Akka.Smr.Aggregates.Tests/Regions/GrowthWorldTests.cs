@@ -139,7 +139,7 @@ public sealed class GrowthWorldTests
 
         // As by a courier that has ended there.
         var handover = new RegionHandover(1, 1, 2, [0]);
-        Assert.NotNull(world.RunUntil(smr.Client("orders.1").Execute<Giving>(new Give(handover, null, Next: 1)), Long).Value!.Open);
+        Assert.NotNull(world.RunUntil(smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, Next: 1)), Long).Value!.Open);
         var refusals = new List<SmrRejection>();
         for (var i = 0; i < 10; i++)
         {
@@ -152,7 +152,7 @@ public sealed class GrowthWorldTests
         Assert.Equal([.. Enumerable.Repeat(SmrRejection.Overloaded, 2), .. Enumerable.Repeat(SmrRejection.Unavailable, 8)], refusals);
 
         region.Order(region => region.Merge(1, into: 2));
-        Assert.Null(world.RunUntil(smr.Client("orders.0").Execute<object>(new EffectGivenUp(new CarrySlices(handover, [], []), "It took too long.")), Long).Detail);
+        Assert.Null(world.RunUntil(smr.Client("orders.0").Execute<object>(new EffectGivenUp(new RunHandover(handover, [], []), "It took too long.")), Long).Detail);
         region.Until(plan => !plan.Slices.Contains(1), Long);
         Assert.Equal(2, region.Ask<int>(id, new Add(2)));
     });

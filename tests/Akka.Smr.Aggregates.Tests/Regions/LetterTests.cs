@@ -15,11 +15,11 @@ public sealed class LetterTests
     [InlineData(false, true, SmrOutcome.Rejected)]
     public async Task A_command_whose_session_has_moved_is_not_said_to_be_without_effect(bool isInSession, bool wasSentOn, SmrOutcome expected)
     {
-        var asker = new TaskCaller<int>(TaskCreationOptions.None);
-        var letter = new Letter(ActorRefs.Nobody, asker) { Number = 1, Slice = 0, Until = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
+        var asker = new TaskRequestCompletion<int>(TaskCreationOptions.None);
+        var letter = new RoutedRequest(ActorRefs.Nobody, asker) { Number = 1, Slice = 0, Until = default, Message = isInSession ? new SmrCommand(new Add(1), "s", 1) : new Add(1) };
 
         if (wasSentOn)
-            letter.Answer(Results.Done(new Elsewhere(2), default));
+            letter.Answer(Results.Done(new WrongShard(2), default));
         Assert.False(asker.Result.IsCompleted);
         letter.Answer(Results.Rejected(SmrRejection.NoLeader, ""));
 

@@ -53,12 +53,12 @@ public sealed class PlanRequestRules
     [InlineData(6, true)]
     [InlineData(7, false)]
     public void Only_a_newer_plan_is_news(long known, bool isNews) =>
-        Assert.Equal(isNews, Assert.IsType<PlanNews>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
+        Assert.Equal(isNews, Assert.IsType<PlanUpdate>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
 
     [Fact]
     public void An_order_that_an_older_version_has_done_is_not_told_as_rejected()
     {
-        var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), Handling.Command);
+        var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (answer.Outcome, answer.Unknown));
         Assert.Equal("Too large. Nor could the plan be read in pages: a member of group 0 is of an older version, which has none.", answer.Detail);
@@ -90,7 +90,7 @@ public sealed class PlanRequestRules
         return read => read.MostBytes > mostBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
     }
 
-    private static SmrResult<object?> Ask(object message, Func<ReadPlan, SmrResult<object?>> pages, Handling handling = Handling.Query)
+    private static SmrResult<object?> Ask(object message, Func<ReadPlan, SmrResult<object?>> pages, MessageKind handling = MessageKind.Query)
     {
         var (keepers, asker) = (new Keepers(), new Asker());
         PlanRequest.Send(keepers, message, handling, asker);
@@ -99,7 +99,7 @@ public sealed class PlanRequestRules
         return Assert.Single(asker.Answers);
     }
 
-    private sealed class Asker : Caller
+    private sealed class Asker : RequestCompletion
     {
         public List<SmrResult<object?>> Answers { get; } = [];
 

@@ -91,7 +91,7 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     [Fact]
     public void The_places_of_an_event_count_those_that_were_passed_over_and_are_no_part_of_it()
     {
-        var weaver = new FeedWeaver(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");
+        var weaver = new FeedMerger(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");
         var wanted = new RegionEvent(2, 1, new AggregateEvent("wanted", 1, new Added(1)));
 
         Assert.Empty(weaver.Add(new FeedPage().With(new RegionEvent(1, 5, new AggregateEvent("other", 1, new Added(1))))));
@@ -104,7 +104,7 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     [Fact]
     public void A_skipped_event_releases_the_events_that_wait_for_it_and_a_failure_waits_for_them()
     {
-        var weaver = new FeedWeaver(new Dictionary<int, long>(), static _ => true);
+        var weaver = new FeedMerger(new Dictionary<int, long>(), static _ => true);
         var moved = new RegionEvent(2, 1, new AggregateEvent("moved", 2, new Added(1)) { Follows = [new FeedPlace(1, 1)] });
         var failure = new InvalidDataException();
 

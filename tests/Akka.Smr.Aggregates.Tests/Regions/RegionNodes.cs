@@ -54,7 +54,7 @@ internal sealed class RegionNodes : IAsyncDisposable
     /// <summary>The plan as a node's region group has it.</summary>
     public async Task<RegionPlan> Plan(string node)
     {
-        var news = await Smr.Get(System(node)).Client($"{Region}.0").Query<PlanNews>(new GetPlan(-1));
+        var news = await Smr.Get(System(node)).Client($"{Region}.0").Query<PlanUpdate>(new GetPlan(-1));
         return news.Value?.Plan ?? new RegionPlan();
     }
 

@@ -29,7 +29,7 @@ public sealed class RollCallRules
     public void Who_does_not_vote_goes_on_the_leaders_word()
     {
         Assert.True(With().CanSpare("n5"));
-        Assert.False(new RollCall(5).CanSpare("n5"));
+        Assert.False(new MemberStatusSurvey(5).CanSpare("n5"));
     }
 
     [Fact]
@@ -38,12 +38,12 @@ public sealed class RollCallRules
         Assert.True(With(Whole("n2"), Whole("n3")).HasDoneWithout("n6"));
         Assert.False(With(Whole("n2"), Whole("n3")).HasDoneWithout("n5"));
         Assert.False(With(Whole("n2"), Whole("n3") with { MissingEvents = 1 }).HasDoneWithout("n6"));
-        Assert.False(new RollCall(5).HasDoneWithout("n6"));
+        Assert.False(new MemberStatusSurvey(5).HasDoneWithout("n6"));
     }
 
-    private static RollCall With(params GroupStatus?[] others)
+    private static MemberStatusSurvey With(params GroupStatus?[] others)
     {
-        var roll = new RollCall(5);
+        var roll = new MemberStatusSurvey(5);
         roll.Hear(Whole("n1") with { Role = "Leader", FirstLogIndex = 51, Members = [.. Enumerable.Range(1, 5).Select(n => new GroupMember($"n{n}", "", n < 5 ? "voter" : "learner"))] });
         Array.ForEach(others, roll.Hear);
         return roll;

@@ -110,7 +110,7 @@ public sealed class SettingsTests
     [InlineData("orders.1")]
     [InlineData("-orders")]
     public void A_name_is_refused_that_could_be_a_groups(string name) =>
-        Assert.Contains("can't be a region's name", Assert.Throws<ConfigurationException>(() => RegionRules.CheckName(name)).Message, StringComparison.Ordinal);
+        Assert.Contains("can't be a region's name", Assert.Throws<ConfigurationException>(() => RegionSettingsValidator.CheckName(name)).Message, StringComparison.Ordinal);
 
     private static string Read(string hocon)
     {

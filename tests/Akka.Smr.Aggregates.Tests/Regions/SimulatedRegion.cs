@@ -186,7 +186,7 @@ internal sealed class SimulatedRegion
     /// <summary>All events so far, in the order that a projection gets. Nobody may be writing.</summary>
     public List<AggregateEvent> Events(string? through = null)
     {
-        var weaver = new FeedWeaver(new Dictionary<int, long>(), static _ => true);
+        var weaver = new FeedMerger(new Dictionary<int, long>(), static _ => true);
         var shards = Order(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
         return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
     }
@@ -205,7 +205,7 @@ internal sealed class SimulatedRegion
 
     private EventsPage PageOf(int group, string node, long after)
     {
-        var caller = new TaskCaller<EventsPage>(TaskCreationOptions.None);
+        var caller = new TaskRequestCompletion<EventsPage>(TaskCreationOptions.None);
         Smr.Get(_world[node].System).Client($"{Name}.{group}").Proxy.Tell(new EventsRequest(after, caller), ActorRefs.NoSender);
         var answer = _world.RunUntil(caller.Result, TimeSpan.FromMinutes(1));
         return answer.IsDone ? answer.Value! : throw new InvalidOperationException(answer.Detail);

@@ -14,7 +14,7 @@ public class AggregateBenchmarks
     private const int Commands = 16 * 1024;
 
     private ActorSystem _system = null!;
-    private LoneShard _shard = null!;
+    private InMemoryShard _shard = null!;
     private ReadOnlyMemory<byte>[] _commands = [];
 
     /// <summary>How many of them are kept as objects. Of the others each must be woken, and another one laid to rest for it.</summary>
@@ -25,7 +25,7 @@ public class AggregateBenchmarks
     public void Setup()
     {
         _system = ActorSystem.Create("micro", "akka.loglevel = WARNING");
-        _shard = new LoneShard(_system, Props.Create<Counter>(), new ShardOptions { MostAwake = Awake });
+        _shard = new InMemoryShard(_system, Props.Create<Counter>(), new ShardOptions { MostAwake = Awake });
         for (var i = 0; i < Aggregates; i++)
             _shard.Run(new AggregateCommand($"counter-{i}", new Count(i)));
         var random = new Random(1);

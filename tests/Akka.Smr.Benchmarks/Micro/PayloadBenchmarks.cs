@@ -29,7 +29,7 @@ public class PayloadBenchmarks
     public void Cleanup() => _system.Terminate().Wait();
 
     [Benchmark]
-    public byte[] Write() => UserPayload.Encode(_system.Serialization, Command, PayloadUse.Request, (PayloadForm)Form);
+    public byte[] Write() => UserPayload.Encode(_system.Serialization, Command, PayloadUse.Request, (PayloadFormatVersion)Form);
 
     [Benchmark]
     public object? Read() => UserPayload.Decode(_system.Serialization, _bytes);

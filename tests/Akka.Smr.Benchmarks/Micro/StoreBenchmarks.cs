@@ -8,7 +8,7 @@ namespace Akka.Smr.Benchmarks.Micro;
 /// <summary>The coordination service's store by itself, with values of 100 bytes, a full history, and keys taken at random: what a command costs each replica.</summary>
 public class StoreBenchmarks
 {
-    private static readonly Moment Now = new(Ticks: 1, Index: 1, Term: 1);
+    private static readonly CommandContext Now = new(Ticks: 1, Index: 1, Term: 1);
 
     private readonly Random _random = new(1);
     private readonly ByteString _value = ByteString.CopyFrom(new byte[100]);

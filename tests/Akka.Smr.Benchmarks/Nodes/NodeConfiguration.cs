@@ -111,8 +111,8 @@ internal static class NodeConfiguration
               }
             }
             dispatchers {
-              journal { type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr", throughput = 10, dedicated-thread-pool { thread-count = 2 } }
-              snapshots { type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr", throughput = 10, dedicated-thread-pool { thread-count = 1 } }
+              journal { type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr", throughput = 10, dedicated-thread-pool { thread-count = 2 } }
+              snapshots { type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr", throughput = 10, dedicated-thread-pool { thread-count = 1 } }
             }
           }
           smr {

@@ -182,8 +182,8 @@ public sealed class BackupTests : IDisposable
     private static async Task AssertStaleCursorIsRefused(TestNode node)
     {
         var replica = node.System.ActorSelection(GroupPaths.ReplicaAt(Address.Parse(node.Address), TestNodes.Group));
-        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupPlace.AsItIs), TimeSpan.FromSeconds(30));
-        var place = BackupPlace.TryDecode(header.Next)!;
+        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupCursor.AsItIs), TimeSpan.FromSeconds(30));
+        var place = BackupCursor.TryDecode(header.Next)!;
         var stale = place with { Last = place.Last with { Term = place.Last.Term.Previous } };
         var refusal = await replica.Ask<AdministrationDone>(new ReadBackup(stale.Encode()), TimeSpan.FromSeconds(30));
         Assert.Contains("replaced uncommitted entries", refusal.ToString(), StringComparison.Ordinal);

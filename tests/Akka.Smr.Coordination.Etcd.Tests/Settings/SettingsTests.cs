@@ -10,7 +10,7 @@ public class SettingsTests
     public void Left_alone_it_listens_on_the_loopback()
     {
         var settings = Read("");
-        Assert.Equal("127.0.0.1", Opening.AddressOf(settings).ToString());
+        Assert.Equal("127.0.0.1", ListenEndpoint.AddressOf(settings).ToString());
         Assert.Equal(2379, settings.Port);
         Assert.Empty(settings.Users);
         Assert.False(settings.Tls.IsOn);
@@ -38,7 +38,7 @@ public class SettingsTests
     [InlineData("hostname = store.example", "hostname")]
     public void What_would_let_anybody_in_is_refused(string written, string key)
     {
-        var refused = Assert.Throws<ConfigurationException>(() => Opening.AddressOf(Read(written)));
+        var refused = Assert.Throws<ConfigurationException>(() => ListenEndpoint.AddressOf(Read(written)));
         Assert.StartsWith("akka.smr.coordination.etcd.hostname = ", refused.Message, StringComparison.Ordinal);
         Assert.Contains(key, refused.Message, StringComparison.Ordinal);
     }
@@ -47,7 +47,7 @@ public class SettingsTests
     [InlineData("users { shop = secret }")]
     [InlineData("tls.client-authorities = ca.pem")]
     public void Others_come_in_under_TLS_when_they_say_who_they_are(string written) =>
-        Assert.Equal("0.0.0.0", Opening.AddressOf(Read($"hostname = 0.0.0.0, tls.certificate = a.pem, {written}")).ToString());
+        Assert.Equal("0.0.0.0", ListenEndpoint.AddressOf(Read($"hostname = 0.0.0.0, tls.certificate = a.pem, {written}")).ToString());
 
     [Theory]
     [InlineData("port = 65536", "etcd.port")]

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Coordination.Etcd.Auth;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Coordination.Etcd.Tests.Nodes;
@@ -26,7 +26,7 @@ public sealed class CancellationTests
 
         // Kestrel sometimes fails the read of a reset stream before it cancels the call's token. A real client cannot force that order.
         using var front = Fronts.Open(node.System, CancellationToken.None);
-        var reset = await Assert.ThrowsAsync<RpcException>(() => new Gate(front).UnaryServerHandler<string, string>(
+        var reset = await Assert.ThrowsAsync<RpcException>(() => new AuthInterceptor(front).UnaryServerHandler<string, string>(
             "", new UncancelledCall(), (_, _) => throw new IOException("The client reset the request stream.")));
         Assert.Equal(StatusCode.Cancelled, reset.StatusCode);
 

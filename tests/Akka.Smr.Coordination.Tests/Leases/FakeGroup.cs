@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.Leases;
 namespace Akka.Smr.Coordination.Tests.Leases;
 
 /// <summary>A group as leases see it, in memory. It answers, refuses, falls silent, or does what it is told without a word.</summary>
-internal sealed class FakeGroup(TimeProvider clock) : ILeaseDoor
+internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
 {
     private readonly Dictionary<string, (LeaseOwner Owner, FakeSession Session)> _leases = [];
     private readonly List<(string Lease, long Token, TaskCompletionSource Overtaken)> _watches = [];

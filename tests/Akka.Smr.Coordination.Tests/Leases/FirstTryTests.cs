@@ -65,12 +65,12 @@ public sealed class FirstTryTests
     {
         using var node = new CancellationTokenSource();
         _group.Before = FakeGroup.NoLeader;
-        var trying = new FirstTry(_group, Times, _notes, _time).Run(node.Token);
+        var trying = new LeaseStartupProbe(_group, Times, _notes, _time).Run(node.Token);
 
         await node.CancelAsync();
 
         await trying;
     }
 
-    private Task Try() => new FirstTry(_group, Times, _notes, _time).Run(CancellationToken.None);
+    private Task Try() => new LeaseStartupProbe(_group, Times, _notes, _time).Run(CancellationToken.None);
 }

@@ -285,5 +285,5 @@ public sealed class HoldingTests
         return isSo();
     });
 
-    private Holding Of(string owner) => new(Lease, owner, Times, _group, _time);
+    private LeaseHolder Of(string owner) => new(Lease, owner, Times, _group, _time);
 }

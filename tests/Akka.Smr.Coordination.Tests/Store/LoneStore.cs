@@ -15,7 +15,7 @@ internal sealed class LoneStore
 
     public TimeSpan Time { get; set; }
 
-    public Moment Now => new(Time.Ticks, _index, 1);
+    public CommandContext Now => new(Time.Ticks, _index, 1);
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 

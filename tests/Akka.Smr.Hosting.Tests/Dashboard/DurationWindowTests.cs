@@ -38,7 +38,7 @@ public class DurationWindowTests
     [Fact]
     public void A_replica_that_begins_anew_has_not_done_in_a_second_what_it_learns_then()
     {
-        var traffic = new Traffic(_clock);
+        var traffic = new GroupStatistics(_clock);
         foreach (var index in new[] { 100, 150, 0, 5000, 5010 })
         {
             traffic.Committed(index);

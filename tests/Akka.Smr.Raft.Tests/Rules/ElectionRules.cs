@@ -32,7 +32,7 @@ public sealed class ElectionRules
     public void Timeouts_are_drawn_from_seed_member_term_and_attempt_alone()
     {
         var options = new RaftOptions { Seed = 7 };
-        var turn = new Turn(1, 3, 0);
+        var turn = new CampaignOrder(1, 3, 0);
         var draws = new HashSet<TimeSpan>();
         for (var i = 0; i < 4; i++)
         {
@@ -82,7 +82,7 @@ public sealed class ElectionRules
         for (var term = 1; term <= 10; term++)
         {
             group.Say(group[5], group[1], term, new Heartbeat(1, 0, LogIndex.Zero, 0));
-            Assert.Equal(Turn.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Turn);
+            Assert.Equal(CampaignOrder.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Turn);
         }
     }
 
@@ -342,8 +342,8 @@ public sealed class ElectionRules
         Assert.Equal(RoleKind.Follower, group[2].Replica.Role);
     }
 
-    private static Turn TurnOf(Configuration configuration, int number, Term term) =>
-        Turn.Draw(new GroupId(new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]), 1), configuration, TestGroup.Named(number), term);
+    private static CampaignOrder TurnOf(Configuration configuration, int number, Term term) =>
+        CampaignOrder.Draw(new GroupId(new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]), 1), configuration, TestGroup.Named(number), term);
 
     private static TimeSpan TimeoutOf(Configuration configuration, int number, Term term, RaftOptions options) =>
         ElectionTimeout.Of(options, TurnOf(configuration, number, term), new MemberId(number), term, 0, null);

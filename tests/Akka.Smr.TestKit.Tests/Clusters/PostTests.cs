@@ -23,7 +23,7 @@ public sealed class PostTests
     private SimulatedWorld _world = null!;
     private IActorRef _proxy = ActorRefs.Nobody;
 
-    private IEnumerable<Packet> Packets => _heard.Select(heard => heard.Message).OfType<Packet>();
+    private IEnumerable<MessageBatch> Packets => _heard.Select(heard => heard.Message).OfType<MessageBatch>();
 
     [Fact]
     public void What_waits_together_travels_together_in_packets_that_fit_a_frame() => Run(() =>
@@ -103,10 +103,10 @@ public sealed class PostTests
     {
         Listen(StartWithGroups("n2"), Replica);
         Listen(SystemOf("n2"), "stranger");
-        var sound = new Letter(new Correspondent(Replica, 0), new Correspondent(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
-        Letter[] letters = [sound with { Manifest = "X9" }, sound with { Message = [0xFF] }, sound with { To = new("stranger", 0) }, sound with { To = new("..", 0) }, sound];
+        var sound = new BatchedMessage(new ActorEndpoint(Replica, 0), new ActorEndpoint(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
+        BatchedMessage[] letters = [sound with { Manifest = "X9" }, sound with { Message = [0xFF] }, sound with { To = new("stranger", 0) }, sound with { To = new("..", 0) }, sound];
 
-        OnOtherNode(GroupPaths.Post).Tell(new Packet(letters), _proxy);
+        OnOtherNode(GroupPaths.Post).Tell(new MessageBatch(letters), _proxy);
 
         _world.RunFor(While);
         Assert.Equal(Replica, Assert.Single(_heard).By);
@@ -166,7 +166,7 @@ public sealed class PostTests
         _world.RunFor(While);
     }
 
-    private void Tell(int id, int bytes = 10, string to = Replica) => Post.Of(SystemOf("n1")).Tell(OnOtherNode(to), Numbered(id, bytes), _proxy);
+    private void Tell(int id, int bytes = 10, string to = Replica) => MessageBatcher.Of(SystemOf("n1")).Tell(OnOtherNode(to), Numbered(id, bytes), _proxy);
 
     private IActorRef OnOtherNode(string name) => SystemOf("n1").Provider.ResolveActorRef($"{SimulatedGroup.AddressOf("n2")}/system/{name}");
 

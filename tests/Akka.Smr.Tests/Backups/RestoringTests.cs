@@ -115,7 +115,7 @@ public sealed class RestoringTests : MachineTest
     /// <summary>Founds a group that is to be restored, as one does that has seen the backup's head.</summary>
     private Replica AwaitBackup(Replica replica, long last)
     {
-        var founding = new EntryId(new LogIndex(LostRange.BeginningBehind(last)), new Term(1));
+        var founding = new EntryId(new LogIndex(RestoreIndexGap.BeginningBehind(last)), new Term(1));
         replica.Tell(new RestoreSnapshot(MetaOf(founding), replica.Probe.Ref));
         Assert.Equal(new BackupAwaited(0, null), replica.Probe.ExpectMsg<BackupAwaited>());
         Assert.True(replica.Probe.ExpectMsg<MachineStarted>().AwaitsBackup);

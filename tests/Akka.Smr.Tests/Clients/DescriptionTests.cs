@@ -70,18 +70,18 @@ public sealed class DescriptionTests : ProxyTest
     public void What_not_all_members_may_read_is_written_once_a_replica_says_that_they_do()
     {
         var proxy = Proxy(Group, _n1);
-        Assert.Equal(PayloadForm.First, FormOfNext());
+        Assert.Equal(PayloadFormatVersion.First, FormOfNext());
 
-        _n1.Form = PayloadForm.Second;
+        _n1.Form = PayloadFormatVersion.Second;
         _n1.Describe(proxy);
-        Assert.Equal(PayloadForm.Second, FormOfNext());
+        Assert.Equal(PayloadFormatVersion.Second, FormOfNext());
 
         // Another replica may have started only now.
-        _n1.Form = PayloadForm.First;
+        _n1.Form = PayloadFormatVersion.First;
         _n1.Describe(proxy);
-        Assert.Equal(PayloadForm.Second, FormOfNext());
+        Assert.Equal(PayloadFormatVersion.Second, FormOfNext());
 
-        PayloadForm FormOfNext()
+        PayloadFormatVersion FormOfNext()
         {
             proxy.Tell(new Add(1), TestActor);
             var commands = _n1.Commands();

@@ -56,7 +56,7 @@ internal sealed class FakeReplica
     public string? Leader { get; set; }
 
     /// <summary>What it says that all members read.</summary>
-    public PayloadForm Form { get; set; } = PayloadForm.First;
+    public PayloadFormatVersion Form { get; set; } = PayloadFormatVersion.First;
 
     /// <summary>The window of sessions on which it says that the group has agreed; zero for none.</summary>
     public int Window { get; set; }

@@ -69,7 +69,7 @@ public sealed class NewsReaderTests : Akka.TestKit.Xunit2.TestKit
 
     private static void Serve(TestProbe replica, long first) => replica.Reply(new EventsPage(replica.ExpectMsg<ReadEvents>().Id, EventsAnswer.Events, first, default));
 
-    private IActorRef Open(GroupSettings? settings = null) => Sys.ActorOf(NewsReader.Props(settings ?? Settings));
+    private IActorRef Open(GroupSettings? settings = null) => Sys.ActorOf(LongPollClient.Props(settings ?? Settings));
 
     private TestProbe Read(IActorRef reader, long after, bool isOwn = true)
     {
@@ -81,7 +81,7 @@ public sealed class NewsReaderTests : Akka.TestKit.Xunit2.TestKit
         return caller;
     }
 
-    private sealed class Told(IActorRef probe) : Caller
+    private sealed class Told(IActorRef probe) : RequestCompletion
     {
         public override void Answer(in SmrResult<object?> result) => probe.Tell(result.Value ?? result.Detail!);
     }

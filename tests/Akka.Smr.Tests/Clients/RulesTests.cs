@@ -14,7 +14,7 @@ public sealed class RulesTests
     [Fact]
     public void A_command_enters_its_first_session_without_a_copy_and_the_next_leaves_what_was_sent_as_it_is()
     {
-        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), Handling.Command, caller: null);
+        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), MessageKind.Command, caller: null);
         byte[] body = [7, 8, 9];
         byte[] bytes = [.. new byte[request.RoomForSession], .. body];
         request.Encoded(bytes);
@@ -33,11 +33,11 @@ public sealed class RulesTests
     {
         var classifier = new TypeClassifier([Declared<Get>(true), Declared<IChange>(false), Declared<Add>(true), Declared<object>(true)]);
 
-        Assert.Equal(Handling.Query, classifier.Classify(typeof(Get)));
-        Assert.Equal(Handling.Command, classifier.Classify(typeof(Add)));
-        Assert.Equal(Handling.Command, classifier.Classify(typeof(Blob)));
-        Assert.Equal(Handling.Query, classifier.Classify(typeof(Stranger)));
-        Assert.Equal(Handling.None, new TypeClassifier([Declared<Get>(true)]).Classify(typeof(Add)));
+        Assert.Equal(MessageKind.Query, classifier.Classify(typeof(Get)));
+        Assert.Equal(MessageKind.Command, classifier.Classify(typeof(Add)));
+        Assert.Equal(MessageKind.Command, classifier.Classify(typeof(Blob)));
+        Assert.Equal(MessageKind.Query, classifier.Classify(typeof(Stranger)));
+        Assert.Equal(MessageKind.None, new TypeClassifier([Declared<Get>(true)]).Classify(typeof(Add)));
     }
 
     [Fact]
@@ -233,13 +233,13 @@ public sealed class RulesTests
     [Hazard(42)]
     public void A_kind_of_answer_that_nobody_knows_leaves_a_command_in_doubt()
     {
-        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), Handling.Command, caller: null) { Kind = RequestKind.OwnSession };
+        var request = new PendingRequest(1, TimeSpan.Zero, new Add(1), MessageKind.Command, caller: null) { Kind = RequestKind.OwnSession };
         var reply = new Reply(1, (ReplyKind)77, default, RefusalReason.None, default);
         Assert.False(request.InDoubt);
 
-        var step = ReplyRule.Judge(request, reply, new ReplyBatch([reply], null, null, TimeSpan.Zero), (_, _) => null, out _);
+        var step = RetryDecision.Judge(request, reply, new ReplyBatch([reply], null, null, TimeSpan.Zero), (_, _) => null, out _);
         Assert.Equal(NextStep.Retry, step);
-        Assert.Equal(SmrOutcome.Unknown, ReplyRule.TimedOut(request, hasLeader: true, leader: null, TimeSpan.Zero).Outcome);
+        Assert.Equal(SmrOutcome.Unknown, RetryDecision.TimedOut(request, hasLeader: true, leader: null, TimeSpan.Zero).Outcome);
     }
 
     private static HandledType Declared<T>(bool isQuery) => new(HandledType.NameOf(typeof(T)), isQuery);

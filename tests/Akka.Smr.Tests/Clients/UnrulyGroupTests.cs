@@ -36,7 +36,7 @@ public sealed class UnrulyGroupTests : ProxyTest
         var proxy = Sys.ActorOf(GroupProxy.Props(settings, null, address => replicas[Array.IndexOf(addresses, address)], new Random(seed).Next));
         var callers = Enumerable.Range(0, Requests).Select(_ => new CountingCaller()).ToArray();
         for (var i = 0; i < Requests; i++)
-            proxy.Tell(new ClientRequest(new Add(i), Handling.Command, callers[i]), ActorRefs.NoSender);
+            proxy.Tell(new ClientRequest(new Add(i), MessageKind.Command, callers[i]), ActorRefs.NoSender);
 
         AwaitCondition(() => callers.All(c => c.Answers > 0), TimeSpan.FromSeconds(20));
         group.IsCalm = true;
@@ -59,7 +59,7 @@ public sealed class UnrulyGroupTests : ProxyTest
         Assert.True(done > Requests / 30, $"{done} were done.");
     }
 
-    private sealed class CountingCaller : Caller
+    private sealed class CountingCaller : RequestCompletion
     {
         private int _answers;
 

@@ -85,14 +85,14 @@ public sealed class DefaultsTests : IAsyncLifetime
     [InlineData(Internal, "default-executor")]
     [InlineData(Internal, "channel-executor")]
     [InlineData(Remoting, "thread-pool-executor")]
-    [InlineData(GroupThreads.StateMachines, "default-executor")]
+    [InlineData(SmrDispatchers.StateMachines, "default-executor")]
     public async Task An_executor_of_the_application_is_used(string dispatcher, string executor)
     {
         var system = Start($"{dispatcher}.executor = {executor}");
         Smr.Get(system);
 
         Assert.True(await On(system.Dispatchers.Lookup(dispatcher), static () => Thread.CurrentThread.IsThreadPoolThread));
-        Assert.False(await On(system.Dispatchers.Lookup(GroupThreads.Replicas), static () => Thread.CurrentThread.IsThreadPoolThread));
+        Assert.False(await On(system.Dispatchers.Lookup(SmrDispatchers.Replicas), static () => Thread.CurrentThread.IsThreadPoolThread));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class DefaultsTests : IAsyncLifetime
             Warnings($"{Remoting}.executor = default-executor"), warning => warning.Contains("thread pool", StringComparison.Ordinal));
 
         static IEnumerable<string> Warnings(Config own) =>
-            SystemRules.Warnings(
+            ActorSystemValidator.Warnings(
                 own.WithFallback(SmrDefaults.Config).WithFallback(AkkaDefaults), new GroupSettings { Name = "g" }, isOnTheWire: true);
     }
 
@@ -120,7 +120,7 @@ public sealed class DefaultsTests : IAsyncLifetime
         var config =
             ConfigurationFactory.ParseString($"{dispatcher} {{ {own} }}").WithFallback(SmrDefaults.Config).WithFallback(AkkaDefaults);
         var section = config.GetConfig(dispatcher).WithFallback(config.GetConfig(Dispatchers.DefaultDispatcherId));
-        Assert.Equal(threads, SleepingThreads.ThreadCount(section, cores));
+        Assert.Equal(threads, BlockingDispatcherConfigurator.ThreadCount(section, cores));
     }
 
     [Fact]

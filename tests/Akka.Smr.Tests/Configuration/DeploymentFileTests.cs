@@ -32,8 +32,8 @@ public class DeploymentFileTests
     public void Every_file_is_valid_by_itself(string file)
     {
         var config = Read(file);
-        SmrRules.Check(SmrSettings.Create(config));
-        GroupRules.Check(GroupSettings.Create("accounts", config) with { NodeName = "n1", MaxCommandBytes = 100_000 });
+        SmrSettingsValidator.Check(SmrSettings.Create(config));
+        GroupSettingsValidator.Check(GroupSettings.Create("accounts", config) with { NodeName = "n1", MaxCommandBytes = 100_000 });
     }
 
     [Theory]
@@ -59,11 +59,11 @@ public class DeploymentFileTests
             var settings = GroupSettings.Create("accounts", system.Settings.Config);
             if (settings.Members.Count > 0)
                 settings = settings with { Members = [new("n1", extended.Provider.DefaultAddress.ToString()), .. settings.Members.Skip(1)] };
-            settings = Placement.Complete(extended, settings, hostsReplica: true);
-            GroupRules.Check(settings);
-            SystemRules.Check(extended, settings, hostsReplica: true);
+            settings = NodeSettingsResolver.Complete(extended, settings, hostsReplica: true);
+            GroupSettingsValidator.Check(settings);
+            ActorSystemValidator.Check(extended, settings, hostsReplica: true);
             JournalGuard.Check(system.Settings.Config, settings);
-            Assert.Empty(SystemRules.Warnings(system.Settings.Config, settings, isOnTheWire: true));
+            Assert.Empty(ActorSystemValidator.Warnings(system.Settings.Config, settings, isOnTheWire: true));
         }
         finally
         {

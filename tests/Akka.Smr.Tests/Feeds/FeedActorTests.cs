@@ -82,7 +82,7 @@ public sealed class FeedActorTests : SnapshotTest
         var feed = Open();
         feed.Tell(news with { Closed = [], IsRestored = true });
         Replica.ExpectMsg(new EventsMissing(news.State.Open.First - 1));
-        Replica.ExpectMsg<WhoElse>();
+        Replica.ExpectMsg<GetPeerReplicas>();
         Replica.ExpectMsg<EventsCounted>();
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3).Kind);
 
@@ -111,7 +111,7 @@ public sealed class FeedActorTests : SnapshotTest
         var (feed, saves) = (Open(), 0);
         Script.Rule = call => call.Act == StoreAct.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
         feed.Tell(installed);
-        Replica.FishForMessage(message => message is WhoElse);
+        Replica.FishForMessage(message => message is GetPeerReplicas);
         var later = Publish(installed.State, 50);
         Store(feed, later);
         StopAndWait(feed);
@@ -134,7 +134,7 @@ public sealed class FeedActorTests : SnapshotTest
         feed.Tell(news with { Closed = [], IsRestored = true });
         replica.FishForMessage(message =>
         {
-            if (message is WhoElse)
+            if (message is GetPeerReplicas)
                 feed.Tell(others);
             return message is EventsMissing { Count: EventsInChunk };
         });
@@ -152,7 +152,7 @@ public sealed class FeedActorTests : SnapshotTest
         Script.Replace(Script.RowsOf($"n1-a1{Chunks}")[1], new SnapshotPiece(new byte[9]));
 
         Assert.Equal(EventsAnswer.NotHere, Read(feed, EventsInChunk).Kind);
-        Replica.FishForMessage(message => message is WhoElse);
+        Replica.FishForMessage(message => message is GetPeerReplicas);
         feed.Tell(new OtherReplicas([Peer(other).Ref]));
         AwaitCondition(() => Read(feed, EventsInChunk).Kind == EventsAnswer.Events);
         Assert.Equal(Enumerable.Range(1, 200), ReadAll(feed, 0));
@@ -182,7 +182,7 @@ public sealed class FeedActorTests : SnapshotTest
         var feed = Open();
         Store(feed, news);
         var trimmed = news.State.Trim(3 * EventsInChunk);
-        Store(feed, new FeedNews(trimmed, []));
+        Store(feed, new FeedUpdated(trimmed, []));
 
         Assert.True(Read(feed, 5) is { Kind: EventsAnswer.Trimmed, First: (3 * EventsInChunk) + 1 });
         AwaitCondition(() => Script.RowsOf(Chunks).Count == trimmed.Closed.Count);
@@ -207,7 +207,7 @@ public sealed class FeedActorTests : SnapshotTest
         Sys.ActorOf(Foster.Props(FeedActor.Props(Settings with { NodeName = $"n{member}" }, Member(member)), Replica.Ref));
 
     /// <summary>Tells news, and waits until they are stored.</summary>
-    private void Store(IActorRef feed, FeedNews news)
+    private void Store(IActorRef feed, FeedUpdated news)
     {
         feed.Tell(news);
         feed.Tell(new StoreChunks(Meta(1)));
@@ -241,13 +241,13 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     /// <summary>Events whose time is their sequence, so large that a few of them fill a chunk.</summary>
-    private static FeedNews Publish(FeedState state, int count, byte fill = 0)
+    private static FeedUpdated Publish(FeedState state, int count, byte fill = 0)
     {
         var closed = new List<FilledChunk>();
         var payload = new byte[(OpenChunk.MostBytes / EventsInChunk) - EventBytes.SizeOf(0)];
         payload.AsSpan().Fill(fill);
         for (var i = 0; i < count; i++)
             state = state.Add(payload, state.Last + 1, 0, closed);
-        return new FeedNews(state, closed);
+        return new FeedUpdated(state, closed);
     }
 }

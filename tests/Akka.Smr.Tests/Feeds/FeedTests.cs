@@ -63,7 +63,7 @@ public sealed class FeedTests : MachineTest
         var counter = Start(Props.Create<Counter>());
         Assert.Equal(1L, counter.Reply(Script.Command(new Print("a"))));
         Assert.Equal(ReplyKind.Failed, counter.Apply(Script.Command(new Print("b", Fails: "refuses")))[0].Kind);
-        Assert.Equal(1L, counter.Reply(Script.Command(new FeedOrder(FeedAction.Commit, "reader", 1))));
+        Assert.Equal(1L, counter.Reply(Script.Command(new FeedCommand(FeedAction.Commit, "reader", 1))));
         var news = NewsOf(counter, Script.Command(new Print("c")))!;
         Assert.Equal([(1, "a", 1), (2, "c", 1)], EventsOf(news));
         Assert.Equal(2L, counter.Value(new CountPrinted()));
@@ -92,7 +92,7 @@ public sealed class FeedTests : MachineTest
         Assert.Equal(1, before[0][sizeof(int)]);
         for (var i = 0; i < 30; i++)
             Print(paper, new Print($"{i}", 2, 3000));
-        Order(paper, new FeedOrder(FeedAction.Commit, "reader", 7));
+        Order(paper, new FeedCommand(FeedAction.Commit, "reader", 7));
         var at = Script.All[^1].Id;
         var pieces = paper.Capture(at);
 
@@ -126,16 +126,16 @@ public sealed class FeedTests : MachineTest
     {
         var paper = Open();
         Print(paper, new Print("a", 50, 3000));
-        Assert.Equal(0L, Order(paper, new FeedOrder(FeedAction.Subscribe, "slow", 0)));
-        Assert.Equal(30L, Order(paper, new FeedOrder(FeedAction.Commit, "quick", 30)));
-        Assert.Equal(30L, Order(paper, new FeedOrder(FeedAction.Commit, "quick", 20)));
+        Assert.Equal(0L, Order(paper, new FeedCommand(FeedAction.Subscribe, "slow", 0)));
+        Assert.Equal(30L, Order(paper, new FeedCommand(FeedAction.Commit, "quick", 30)));
+        Assert.Equal(30L, Order(paper, new FeedCommand(FeedAction.Commit, "quick", 20)));
 
-        var firstLeft = (long)Order(paper, new FeedOrder(FeedAction.Trim, "", 30))!;
+        var firstLeft = (long)Order(paper, new FeedCommand(FeedAction.Trim, "", 30))!;
         Assert.InRange(firstLeft, 2, 31);
-        Assert.Equal(firstLeft - 1, Order(paper, new FeedOrder(FeedAction.Subscribe, "late", 0)));
-        Assert.Equal(0L, Order(paper, new FeedOrder(FeedAction.Subscribe, "slow", 0)));
-        Assert.Equal(30L, Order(paper, new FeedOrder(FeedAction.Unsubscribe, "quick", 0)));
-        Assert.Equal(firstLeft - 1, Order(paper, new FeedOrder(FeedAction.Subscribe, "quick", 0)));
+        Assert.Equal(firstLeft - 1, Order(paper, new FeedCommand(FeedAction.Subscribe, "late", 0)));
+        Assert.Equal(0L, Order(paper, new FeedCommand(FeedAction.Subscribe, "slow", 0)));
+        Assert.Equal(30L, Order(paper, new FeedCommand(FeedAction.Unsubscribe, "quick", 0)));
+        Assert.Equal(firstLeft - 1, Order(paper, new FeedCommand(FeedAction.Subscribe, "quick", 0)));
     }
 
     [Theory]
@@ -145,7 +145,7 @@ public sealed class FeedTests : MachineTest
     {
         var paper = Open();
         Print(paper, new Print("a"));
-        var outcome = Assert.Single(paper.Apply(Script.Command(new FeedOrder(FeedAction.Commit, name, sequence))));
+        var outcome = Assert.Single(paper.Apply(Script.Command(new FeedCommand(FeedAction.Commit, name, sequence))));
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
         Assert.Contains(says, Text(outcome), StringComparison.Ordinal);
     }
@@ -172,13 +172,13 @@ public sealed class FeedTests : MachineTest
 
     private Replica Open() => Start(Props.Create<Newspaper>());
 
-    private FeedNews Print(Replica paper, params Print[] prints)
+    private FeedUpdated Print(Replica paper, params Print[] prints)
     {
         paper.Tell(new ApplyEntries(prints.Select(print => Script.Command(print)).ToArray(), WantReplies: false));
         return paper.Probe.ExpectMsg<EntriesApplied>().Feed!;
     }
 
-    private object? Order(Replica paper, FeedOrder order) => paper.Reply(Script.Command(order));
+    private object? Order(Replica paper, FeedCommand order) => paper.Reply(Script.Command(order));
 
     private static EntryId Applied(Replica paper, Entry entry)
     {
@@ -186,13 +186,13 @@ public sealed class FeedTests : MachineTest
         return entry.Id;
     }
 
-    private static FeedNews? NewsOf(Replica paper, Entry entry)
+    private static FeedUpdated? NewsOf(Replica paper, Entry entry)
     {
         paper.Tell(new ApplyEntries(new[] { entry }, WantReplies: false));
         return paper.Probe.ExpectMsg<EntriesApplied>().Feed;
     }
 
-    private List<(long Sequence, string Headline, int Number)> EventsOf(FeedNews news)
+    private List<(long Sequence, string Headline, int Number)> EventsOf(FeedUpdated news)
     {
         var events = new List<(long, string, int)>();
         var (rest, sequence) = (news.State.Open.Events, news.State.Open.First);

@@ -11,7 +11,7 @@ public class ChanceTests
     [Fact]
     public void A_seed_gives_the_same_numbers_for_ever()
     {
-        var chance = Chance.FromSeed("7");
+        var chance = RandomSource.FromSeed("7");
         Assert.Equal([11304521301537036197UL, 3001556243746390133UL], [chance.NextULong(), chance.NextULong()]);
         Assert.Equal(Guid.Parse("5678016c-88e6-4ddb-91ae-29cacd9a0aea"), chance.NextGuid());
     }
@@ -35,7 +35,7 @@ public class ChanceTests
     [Fact]
     public void Numbers_below_a_bound_are_all_there_and_alike()
     {
-        var chance = Chance.FromSeed("bounds");
+        var chance = RandomSource.FromSeed("bounds");
         var counts = new int[7];
         for (var i = 0; i < 70_000; i++)
             counts[chance.Next(7)]++;
@@ -51,7 +51,7 @@ public class ChanceTests
     private static async Task<ulong[]> Draw(string config)
     {
         var system = ActorSystem.Create("chance", config);
-        ulong[] drawn = [Chance.For(system, "a").NextULong(), Chance.For(system, "a").NextULong(), Chance.For(system, "b").NextULong()];
+        ulong[] drawn = [RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "a").NextULong(), RandomSource.For(system, "b").NextULong()];
         await system.Terminate();
         return drawn;
     }

@@ -18,7 +18,7 @@ public class ClusterFormerTests : ClusterNodes
     {
         ActorSystem[] nodes = [StartNode(), StartNode(), StartNode()];
         foreach (var node in nodes)
-            node.ActorOf(ClusterFormer.Props("g", Replica(node, "n1", nodes), Soon));
+            node.ActorOf(ClusterJoinFallback.Props("g", Replica(node, "n1", nodes), Soon));
 
         await Task.WhenAll(nodes.Select(UpOf));
         await AllSeeAll(nodes);
@@ -31,7 +31,7 @@ public class ClusterFormerTests : ClusterNodes
         ClusterOf(nodes[1]).Join(ClusterOf(nodes[1]).SelfAddress);
         await UpOf(nodes[1]);
 
-        nodes[0].ActorOf(ClusterFormer.Props("g", Replica(nodes[0], "n0", nodes), Soon));
+        nodes[0].ActorOf(ClusterJoinFallback.Props("g", Replica(nodes[0], "n0", nodes), Soon));
         await UpOf(nodes[0]);
         await AllSeeAll(nodes);
     }
@@ -42,7 +42,7 @@ public class ClusterFormerTests : ClusterNodes
         var node = StartNode();
         ClusterOf(node).Join(ClusterOf(node).SelfAddress);
         await UpOf(node);
-        var former = node.ActorOf(ClusterFormer.Props("g", Replica(node, "n0", node), Soon));
+        var former = node.ActorOf(ClusterJoinFallback.Props("g", Replica(node, "n0", node), Soon));
         Assert.True(await former.WatchAsync(Patience));
     }
 

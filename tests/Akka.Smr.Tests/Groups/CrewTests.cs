@@ -11,7 +11,7 @@ public sealed class CrewTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Endless = TimeSpan.FromDays(1);
 
-    private readonly List<Crew> _crews = [];
+    private readonly List<BlockingWorkerPool> _crews = [];
 
     public void Dispose() => _crews.ForEach(static crew => crew.End());
 
@@ -29,7 +29,7 @@ public sealed class CrewTests : IDisposable
     [Fact]
     public async Task A_turn_that_waits_for_the_work_that_it_has_given_does_not_wait_for_ever()
     {
-        var (teller, told) = (Hire("teller", Endless), Hire("told", Crew.Watch));
+        var (teller, told) = (Hire("teller", Endless), Hire("told", BlockingWorkerPool.Watch));
         for (var i = 0; i < 3; i++)
             Assert.True(await Give(teller, () => Give(told, ThreadName).Wait(Patience)));
     }
@@ -49,7 +49,7 @@ public sealed class CrewTests : IDisposable
     {
         var (teller, told) = (Hire("teller", Endless), Hire("told", Endless));
 
-        Assert.True(await Give(teller, () => Task.WaitAll([.. Enumerable.Range(0, Crew.MostPassed + 1).Select(_ => Give(told, ThreadName))], Patience)));
+        Assert.True(await Give(teller, () => Task.WaitAll([.. Enumerable.Range(0, BlockingWorkerPool.MostPassed + 1).Select(_ => Give(told, ThreadName))], Patience)));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class CrewTests : IDisposable
     [InlineData(int.MaxValue)]
     public void No_work_is_lost_however_it_goes_from_crew_to_crew(int watchMilliseconds)
     {
-        Crew[] crews = [.. Enumerable.Range(1, 3).Select(threads => Hire($"crew-{threads}", TimeSpan.FromMilliseconds(watchMilliseconds), threads)), Hire("apart", null)];
+        BlockingWorkerPool[] crews = [.. Enumerable.Range(1, 3).Select(threads => Hire($"crew-{threads}", TimeSpan.FromMilliseconds(watchMilliseconds), threads)), Hire("apart", null)];
         for (var seed = 0; seed < 2000; seed++)
         {
             using var left = new CountdownEvent(1);
@@ -100,7 +100,7 @@ public sealed class CrewTests : IDisposable
 
     private static string ThreadName() => Thread.CurrentThread.Name!;
 
-    private static Task<T> Give<T>(Crew crew, Func<T> work)
+    private static Task<T> Give<T>(BlockingWorkerPool crew, Func<T> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         Assert.True(crew.Take(new ActionRunnable(() => done.SetResult(work()))));
@@ -108,9 +108,9 @@ public sealed class CrewTests : IDisposable
     }
 
     /// <summary>One that has had work, and keeps watch if that lasts.</summary>
-    private Crew Hire(string id, TimeSpan? watch, int threads = 1)
+    private BlockingWorkerPool Hire(string id, TimeSpan? watch, int threads = 1)
     {
-        var crew = new Crew(id, threads, watch, new EventStream(debug: false));
+        var crew = new BlockingWorkerPool(id, threads, watch, new EventStream(debug: false));
         _crews.Add(crew);
         Assert.True(Give(crew, ThreadName).Wait(Patience));
         Assert.True(watch != Endless || SpinWait.SpinUntil(() => crew.IsWatched, Patience));

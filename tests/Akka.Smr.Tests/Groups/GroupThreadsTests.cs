@@ -30,9 +30,9 @@ public class GroupThreadsTests() : Akka.TestKit.Xunit2.TestKit("""
 
     private static string ExpectedOf(ActorPath path) =>
         path.Elements.Any(name => name.Contains("asked", StringComparison.Ordinal)) ? "own-dispatcher"
-        : path.Elements.Any(name => name.StartsWith("machine-", StringComparison.Ordinal)) ? GroupThreads.StateMachines
-        : path.Name is GroupPaths.Post or GroupPaths.Vigil ? $"{GroupThreads.Replicas}-long-turns"
-        : GroupThreads.Replicas;
+        : path.Elements.Any(name => name.StartsWith("machine-", StringComparison.Ordinal)) ? SmrDispatchers.StateMachines
+        : path.Name is GroupPaths.Post or GroupPaths.Vigil ? $"{SmrDispatchers.Replicas}-long-turns"
+        : SmrDispatchers.Replicas;
 
     private static async Task Serve(IActorRef group) => Assert.Equal(1, await group.Ask<int>(new Increment(1), TimeSpan.FromSeconds(20)));
 

@@ -37,11 +37,11 @@ public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
     public void A_node_finds_itself_in_a_list_with_capitals(string name)
     {
         var line = new MemberAddress("n1", $"akka.tcp://{Own.System}@LOCALHOST:{Own.Port}");
-        var settings = Placement.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = name, Members = [line] }, hostsReplica: true);
+        var settings = NodeSettingsResolver.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = name, Members = [line] }, hostsReplica: true);
 
         Assert.Equal(("n1", Own.ToString()), (settings.NodeName, Assert.Single(settings.Members).Address));
-        var complaints = new Complaints("akka.smr.groups.bank");
-        FoundingRules.Check((ExtendedActorSystem)Sys, settings, complaints);
+        var complaints = new ValidationErrors("akka.smr.groups.bank");
+        BootstrapValidator.Check((ExtendedActorSystem)Sys, settings, complaints);
         complaints.Throw();
     }
 
@@ -50,7 +50,7 @@ public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
     public void A_list_of_addresses_alone_leaves_a_node_the_name_that_it_has_been_given()
     {
         MemberAddress[] list = [MemberList.Parse(Own.ToString(), "members"), MemberList.Parse("akka.tcp://bank@there:1", "members")];
-        var settings = Placement.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = "old:1", Members = list }, hostsReplica: true);
+        var settings = NodeSettingsResolver.Complete((ExtendedActorSystem)Sys, new GroupSettings { Name = "bank", NodeName = "old:1", Members = list }, hostsReplica: true);
 
         Assert.Equal(["old:1", "there:1"], settings.Members.Select(member => member.Name));
     }

@@ -7,5 +7,5 @@ namespace Akka.Smr.Tests.Groups;
 public sealed class RehearsalTests
 {
     [Fact]
-    public void A_rehearsal_takes_a_command_all_the_way_on_all_members() => Assert.Equal(3, new Rehearsal().Run());
+    public void A_rehearsal_takes_a_command_all_the_way_on_all_members() => Assert.Equal(3, new JitWarmup().Run());
 }

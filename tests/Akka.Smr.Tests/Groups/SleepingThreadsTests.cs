@@ -13,11 +13,11 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
 
     private static readonly Config Threads = """
         threads {
-          type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr"
+          type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr"
           dedicated-thread-pool.thread-count = 3
           shutdown-timeout = 1 ms
         }
-        alone { type = "Akka.Smr.Runtime.SleepingThreads, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
+        alone { type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr", throughput = 30, dedicated-thread-pool.thread-count = 1 }
         """;
 
     public SleepingThreadsTests()
@@ -41,7 +41,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
     [InlineData(true)]
     public async Task They_end_when_all_of_their_actors_have_stopped_and_are_there_again_for_the_next(bool hasLongTurns)
     {
-        var dispatcher = hasLongTurns ? LongTurns.On(Sys, "threads") : "threads";
+        var dispatcher = hasLongTurns ? HighThroughputDispatcher.On(Sys, "threads") : "threads";
         using var alone = new Barrier(1);
         for (var i = 0; i < 3; i++)
         {
@@ -68,7 +68,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Who_serves_all_groups_has_long_turns_on_the_same_threads()
     {
-        var servant = Sys.ActorOf(Props.Create(() => new Parrot()).WithDispatcher(LongTurns.On(Sys, "alone")));
+        var servant = Sys.ActorOf(Props.Create(() => new Parrot()).WithDispatcher(HighThroughputDispatcher.On(Sys, "alone")));
         var other = Sys.ActorOf(Props.Create(() => new Parrot()).WithDispatcher("alone"));
         foreach (var actor in new[] { other, servant })
         {
@@ -90,7 +90,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
     {
         using var system = ActorSystem.Create("passing", SmrDefaults.Config);
         Smr.Get(system);
-        var (replicas, remoting) = (system.Dispatchers.Lookup(GroupThreads.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
+        var (replicas, remoting) = (system.Dispatchers.Lookup(SmrDispatchers.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
         using var patience = new CancellationTokenSource(Patience);
 
         // Not before one of its threads keeps watch.
@@ -100,7 +100,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
         Task<bool> IsPassed()
         {
             var isPassed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-            replicas.Schedule(() => remoting.Schedule(() => isPassed.SetResult(Thread.CurrentThread.Name!.StartsWith(GroupThreads.Replicas, StringComparison.Ordinal))));
+            replicas.Schedule(() => remoting.Schedule(() => isPassed.SetResult(Thread.CurrentThread.Name!.StartsWith(SmrDispatchers.Replicas, StringComparison.Ordinal))));
             return isPassed.Task;
         }
     }

@@ -11,7 +11,7 @@ public sealed class SteadySchedulerTests() : Akka.TestKit.Xunit2.TestKit("akka.l
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(1);
 
-    private IScheduler Scheduler => SteadyScheduler.Of(Sys);
+    private IScheduler Scheduler => DedicatedThreadScheduler.Of(Sys);
 
     [Fact]
     public async Task What_is_due_first_rings_first_whenever_it_was_set()
@@ -55,7 +55,7 @@ public sealed class SteadySchedulerTests() : Akka.TestKit.Xunit2.TestKit("akka.l
     {
         using var system = ActorSystem.Create("chosen", $"akka.scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\"");
 
-        Assert.Same(system.Scheduler, SteadyScheduler.Of(system));
+        Assert.Same(system.Scheduler, DedicatedThreadScheduler.Of(system));
 
         await system.Terminate();
     }

@@ -51,7 +51,7 @@ public sealed class SteadyTimersTests() : Akka.TestKit.Xunit2.TestKit(
     });
 
     /// <summary>Runs a script in an actor, which can make time pass, and expects what the actor then receives.</summary>
-    private async Task Expect(Action<SteadyTimers, Action<TimeSpan>> script, params string[] messages)
+    private async Task Expect(Action<ActorTimers, Action<TimeSpan>> script, params string[] messages)
     {
         var owner = Sys.ActorOf(Props.Create(() => new Owner(TestActor)));
         owner.Tell(script);
@@ -63,7 +63,7 @@ public sealed class SteadyTimersTests() : Akka.TestKit.Xunit2.TestKit(
 
     private sealed class Owner : UntypedActor
     {
-        private readonly SteadyTimers _timers = new(Context);
+        private readonly ActorTimers _timers = new(Context);
         private readonly IActorRef _witness;
 
         public Owner(IActorRef witness) => _witness = witness;
@@ -72,7 +72,7 @@ public sealed class SteadyTimersTests() : Akka.TestKit.Xunit2.TestKit(
 
         protected override void OnReceive(object message)
         {
-            if (message is not Action<SteadyTimers, Action<TimeSpan>> script)
+            if (message is not Action<ActorTimers, Action<TimeSpan>> script)
             {
                 _witness.Tell(((string)message, Sender));
                 return;

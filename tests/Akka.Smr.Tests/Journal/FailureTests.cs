@@ -115,6 +115,6 @@ public sealed class FailureTests : JournalTest
     public void Nothing_persists_but_what_stands_behind_the_journal()
     {
         var persisting = typeof(JournalActor).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(Eventsourced)));
-        Assert.Equal([typeof(IdentityActor), typeof(RecordsActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));
+        Assert.Equal([typeof(StorageIdActor), typeof(RecordsActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));
     }
 }

@@ -46,7 +46,7 @@ public sealed class JournalReplayTests
             var missing = kept[1 + (seed % (kept.Count - 2))];
             kept.Remove(missing);
 
-            var damage = Assert.Throws<JournalDamageException>(() => Recover(kept));
+            var damage = Assert.Throws<CorruptJournalException>(() => Recover(kept));
             Assert.Contains($"follows record {missing.Record.Number - 1}", damage.Message, StringComparison.Ordinal);
         }
     }
@@ -90,7 +90,7 @@ public sealed class JournalReplayTests
             if (kept.Count == 0)
                 continue;
 
-            Assert.Throws<JournalDamageException>(() => Recover(kept));
+            Assert.Throws<CorruptJournalException>(() => Recover(kept));
         }
     }
 
@@ -117,7 +117,7 @@ public sealed class JournalReplayTests
 
     private static void Damaged(string what, params StoredRecord[] records)
     {
-        var damage = Assert.Throws<JournalDamageException>(() => Recover(records));
+        var damage = Assert.Throws<CorruptJournalException>(() => Recover(records));
         Assert.Contains(what, damage.Message, StringComparison.Ordinal);
     }
 

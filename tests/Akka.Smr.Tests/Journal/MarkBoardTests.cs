@@ -56,8 +56,8 @@ public sealed class MarkBoardTests : JournalTest
         var first = _store.ExpectMsg<SaveSnapshot>();
         foreach (var group in new[] { "d", "c", "b", "a" })
             board.Tell(new NoteMark(group, 5));
-        board.Tell(new MarkStands("b", 4));
-        board.Tell(new MarkStands("c", 5));
+        board.Tell(new HighWaterMarkSaved("b", 4));
+        board.Tell(new HighWaterMarkSaved("c", 5));
         board.Tell(new SaveSnapshotSuccess(new SnapshotMetadata("d", 6, DateTime.UnixEpoch)));
 
         board.Tell(new SaveSnapshotSuccess(first.Metadata));
@@ -71,7 +71,7 @@ public sealed class MarkBoardTests : JournalTest
     [Fact]
     public void After_a_crash_it_knows_what_was_saved_and_keeps_it_for_groups_that_have_not_started()
     {
-        var board = Loaded(Stored(StoredForm.Write(new MarkList([new("a", 3), new("b", 4)]))), expected: 3);
+        var board = Loaded(Stored(StorageEnvelope.Write(new MarkList([new("a", 3), new("b", 4)]))), expected: 3);
 
         board.Tell(new NoteMark("a", 9));
 
@@ -104,9 +104,9 @@ public sealed class MarkBoardTests : JournalTest
 
     private static SelectedSnapshot Stored(byte[] bytes) => new(new SnapshotMetadata("board", 7, DateTime.UnixEpoch), bytes);
 
-    private static IEnumerable<ListedMark> MarksIn(SaveSnapshot saved) => ((MarkList)StoredForm.Read(saved.Snapshot)).Marks;
+    private static IEnumerable<ListedMark> MarksIn(SaveSnapshot saved) => ((MarkList)StorageEnvelope.Read(saved.Snapshot)).Marks;
 
-    private IActorRef Board(TimeSpan patience) => Sys.ActorOf(MarkBoard.Props("board", _store.Ref, patience));
+    private IActorRef Board(TimeSpan patience) => Sys.ActorOf(SharedHighWaterMarkStore.Props("board", _store.Ref, patience));
 
     private IActorRef Loaded(SelectedSnapshot? found, long expected = -1)
     {

@@ -27,12 +27,12 @@ public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
     {
         var vigil = Begin(Patient);
         vigil.Tell(new Leads("bank", 7), TestActor);
-        vigil.Tell(new KeepVigil("bank", 7, Own), TestActor);
-        vigil.Tell(new KeepVigil("shop", 3, Own), TestActor);
+        vigil.Tell(new WatchQuiescedLeader("bank", 7, Own), TestActor);
+        vigil.Tell(new WatchQuiescedLeader("shop", 3, Own), TestActor);
 
         // It never led that one; the other one it does.
         Assert.Equal(3, ExpectMsg<LeaderIsGone>().Term);
-        vigil.Tell(new EndVigil("shop"), TestActor);
+        vigil.Tell(new UnwatchQuiescedLeader("shop"), TestActor);
         vigil.Tell(new LeadsNoMore("bank"), TestActor);
         Assert.Equal(7, FishForMessage<LeaderIsGone>(gone => gone.Term != 3).Term);
     }
@@ -42,7 +42,7 @@ public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
     public void To_lead_in_another_term_is_not_to_lead_in_this_one()
     {
         var vigil = Begin(Patient);
-        vigil.Tell(new KeepVigil("bank", 7, Own), TestActor);
+        vigil.Tell(new WatchQuiescedLeader("bank", 7, Own), TestActor);
         vigil.Tell(new Leads("bank", 8), TestActor);
 
         Assert.Equal(7, ExpectMsg<LeaderIsGone>().Term);
@@ -51,7 +51,7 @@ public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void A_node_that_does_not_answer_is_held_for_lost()
     {
-        Begin(Quick).Tell(new KeepVigil("bank", 7, Address.Parse("akka://elsewhere")), TestActor);
+        Begin(Quick).Tell(new WatchQuiescedLeader("bank", 7, Address.Parse("akka://elsewhere")), TestActor);
 
         Assert.Equal(7, ExpectMsg<LeaderIsGone>().Term);
     }
@@ -62,15 +62,15 @@ public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
         var vigil = Begin(Patient);
         vigil.Tell(new Leads("bank", 7), TestActor);
 
-        vigil.Tell(new Pulse(12, []), TestActor);
+        vigil.Tell(new LivenessProbe(12, []), TestActor);
         Assert.Equal(0, ExpectMsg<PulseAnswer>().List);
-        vigil.Tell(new Pulse(12, [new Led("bank", 7), new Led("shop", 1)]), TestActor);
+        vigil.Tell(new LivenessProbe(12, [new GroupTerm("bank", 7), new GroupTerm("shop", 1)]), TestActor);
         Assert.Equal(["shop"], ExpectMsg<PulseAnswer>().Gone);
-        vigil.Tell(new Pulse(12, []), TestActor);
+        vigil.Tell(new LivenessProbe(12, []), TestActor);
         Assert.Equal((12, 1), ExpectMsg<PulseAnswer>() is var answer ? (answer.List, answer.Gone.Count) : default);
-        vigil.Tell(new Pulse(13, []), TestActor);
+        vigil.Tell(new LivenessProbe(13, []), TestActor);
         Assert.Equal(0, ExpectMsg<PulseAnswer>().List);
     }
 
-    private IActorRef Begin(SmrSettings settings) => ((ExtendedActorSystem)Sys).SystemActorOf(VigilActor.Props(settings), GroupPaths.Vigil);
+    private IActorRef Begin(SmrSettings settings) => ((ExtendedActorSystem)Sys).SystemActorOf(NodeLivenessActor.Props(settings), GroupPaths.Vigil);
 }

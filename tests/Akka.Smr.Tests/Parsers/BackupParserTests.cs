@@ -20,9 +20,9 @@ public sealed class BackupParserTests
         let last = new LogIndex(snapshot.Id.Index.Value + entries.Length)
         select new Backup(new BackupHeader(snapshot with { Length = state.Length }, last, times[0], times[1]), state, entries);
 
-    private static readonly Gen<BackupPlace> Places = Gen.Select(
+    private static readonly Gen<BackupCursor> Places = Gen.Select(
         CoreValues.Snapshots, CoreValues.EntryIds, Gen.Int, Natural,
-        static (snapshot, last, piece, entry) => new BackupPlace(snapshot, last, piece, new LogIndex(entry)));
+        static (snapshot, last, piece, entry) => new BackupCursor(snapshot, last, piece, new LogIndex(entry)));
 
     private static readonly Gen<RestorePart> Parts =
         Gen.Select(Natural, Natural, Gen.Bool, Bytes, static (offset, at, isLast, bytes) => new RestorePart(offset, at, isLast, bytes));
@@ -51,17 +51,17 @@ public sealed class BackupParserTests
         static bytes =>
         {
             var last = BackupHeader.Read(bytes, out _).Last.Value;
-            Assert.True(LostRange.BeginningBehind(last) > last);
+            Assert.True(RestoreIndexGap.BeginningBehind(last) > last);
         },
         weight: 5);
 
     [Fact]
     public void Backup_place_round_trips() =>
-        ForAll(Places, static place => Structure.AssertEqual(place, BackupPlace.TryDecode(place.Encode())));
+        ForAll(Places, static place => Structure.AssertEqual(place, BackupCursor.TryDecode(place.Encode())));
 
     [Fact]
     public void Damaged_backup_place_never_throws() =>
-        NeverThrows(Places.Select(static place => place.Encode()), static bytes => BackupPlace.TryDecode(bytes));
+        NeverThrows(Places.Select(static place => place.Encode()), static bytes => BackupCursor.TryDecode(bytes));
 
     [Fact]
     public void Restore_part_round_trips() => ForAll(Parts, static part =>

@@ -15,8 +15,8 @@ namespace Akka.Smr.Tests.Parsers;
 /// <summary>Property tests of the payloads of log entries.</summary>
 public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
 {
-    private static readonly Gen<CallAnswer> Answers = Gen.Select(
-        Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) => new CallAnswer(new Origin(index, ordinal), command));
+    private static readonly Gen<EffectResult> Answers = Gen.Select(
+        Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) => new EffectResult(new WorkId(index, ordinal), command));
 
     private static readonly Gen<DateTime> Times =
         Gen.Select(Gen.DateTime, Gen.Bool, static (time, isUtc) =>
@@ -25,7 +25,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
     // Byte arrays have a serializer that accepts any input, so every failure is the payload format's own.
     private static readonly Gen<object> Messages = Gen.OneOf<object>(
         Bytes.Select(static object (bytes) => bytes),
-        Gen.Select(Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedOrder(action, name, sequence)),
+        Gen.Select(Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedCommand(action, name, sequence)),
         Gen.Select(Bytes, Text, static object (bytes, reason) => new EffectGivenUp(bytes, reason)));
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Call_answer_round_trips() => ForAll(Answers, static answer =>
     {
-        Assert.True(CallAnswer.TryDecode(CallAnswer.Encode(answer.Call, answer.Command.Span), out var read));
+        Assert.True(EffectResult.TryDecode(EffectResult.Encode(answer.Call, answer.Command.Span), out var read));
         Structure.AssertEqual(answer, read);
     });
 
@@ -60,7 +60,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Damaged_fixed_size_payloads_never_throw() => NeverThrows(Bytes, static bytes =>
     {
-        Assert.Equal(bytes.Length > CallAnswer.HeaderBytes, CallAnswer.TryDecode(bytes, out _));
+        Assert.Equal(bytes.Length > EffectResult.HeaderBytes, EffectResult.TryDecode(bytes, out _));
         Assert.Equal(bytes.Length == sizeof(long), SessionClosing.TryDecode(bytes, out _));
         Assert.True(!VersionChange.TryDecode(bytes, out var version) || version > 0);
     });
@@ -81,5 +81,5 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
 
     private byte[] Encode(object message) => message is EffectGivenUp givenUp
         ? GivenUpCodec.Complete(GivenUpCodec.Write(givenUp.Reason, 1000), Encode(givenUp.Message)).ToArray()
-        : UserPayload.Encode(Sys.Serialization, message, PayloadUse.Request, PayloadForm.Second);
+        : UserPayload.Encode(Sys.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 }

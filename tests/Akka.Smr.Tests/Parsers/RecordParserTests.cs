@@ -50,25 +50,25 @@ public sealed class RecordParserTests
 
     [Fact]
     public void Journal_record_round_trips() => ForAll(
-        Records, static record => Structure.AssertEqual(record, ((JournalRecord)StoredForm.Read(JournalRecord.ToStore(record))).Read()));
+        Records, static record => Structure.AssertEqual(record, ((JournalRecord)StorageEnvelope.Read(JournalRecord.ToStore(record))).Read()));
 
     [Fact]
     public void Stored_form_round_trips() =>
-        ForAll(Stored, static message => Structure.AssertEqual(message, StoredForm.Read(StoredForm.Write(message))));
+        ForAll(Stored, static message => Structure.AssertEqual(message, StorageEnvelope.Read(StorageEnvelope.Write(message))));
 
     [Fact]
     public void Damaged_stored_form_is_read_or_refused() => ToleratesDamage<SerializationException>(
-        Stored.Select(StoredForm.Write), static bytes => (StoredForm.Read(bytes) as JournalRecord)?.Read());
+        Stored.Select(StorageEnvelope.Write), static bytes => (StorageEnvelope.Read(bytes) as JournalRecord)?.Read());
 
     [Fact]
     public void Damaged_journal_record_is_refused() => DetectsDamage(
         Records.Select(JournalRecord.ToStore),
-        static bytes => _ = (StoredForm.Read(bytes) as JournalRecord ?? throw new SerializationException("It has another form.")).Read(),
+        static bytes => _ = (StorageEnvelope.Read(bytes) as JournalRecord ?? throw new SerializationException("It has another form.")).Read(),
         static failure => failure is SerializationException);
 
     [Fact]
     public void Malformed_record_with_a_matching_checksum_is_read_or_refused() => ToleratesDamage<SerializationException>(
-        Stored.Where(static message => message is SealedMessage).Select(static message => BodyOf((SealedMessage)message)),
+        Stored.Where(static message => message is ChecksummedPayload).Select(static message => BodyOf((ChecksummedPayload)message)),
         static body =>
         {
             var writer = new ProtoWriter(body.Length + 16);
@@ -81,7 +81,7 @@ public sealed class RecordParserTests
                 Assert.True(failure is null or SerializationException, $"{failure}"));
         });
 
-    private static byte[] BodyOf(SealedMessage message)
+    private static byte[] BodyOf(ChecksummedPayload message)
     {
         var reader = new ProtoReader(message.Bytes);
         reader.Next();

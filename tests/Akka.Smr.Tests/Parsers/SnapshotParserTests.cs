@@ -22,21 +22,21 @@ public sealed class SnapshotParserTests
         {
             HasAgenda = hasAgenda,
             MachineVersion = version,
-            Lost = new LostRange(lost[0], lost[1]),
+            Lost = new RestoreIndexGap(lost[0], lost[1]),
         });
 
     private static readonly Gen<Outcome> Outcomes =
         Gen.Select(Gen.Enum<ReplyKind>(), CoreValues.EntryIds, Bytes, static (kind, at, payload) => new Outcome(kind, at, payload));
 
-    private static readonly Gen<(bool IsResting, PendingTimer[] Timers, OpenCall[] Calls)> Agendas =
+    private static readonly Gen<(bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls)> Agendas =
         from isResting in Gen.Bool
         from timers in Gen.Select(Text, Gen.Long, Natural, Natural, Bytes).Array[0, 3]
         from calls in Gen.Select(Natural, Bytes).Array[0, 3]
         select (
             isResting,
             timers.Select(static (t, i) =>
-                new PendingTimer(t.Item1 + i, t.Item2, t.Item3, new Origin(t.Item4, i), t.Item5)).Order().ToArray(),
-            calls.Select(static (c, i) => new OpenCall(new Origin(c.Item1, i), c.Item2)).OrderBy(static call => call.Origin).ToArray());
+                new PendingTimer(t.Item1 + i, t.Item2, t.Item3, new WorkId(t.Item4, i), t.Item5)).Order().ToArray(),
+            calls.Select(static (c, i) => new PendingEffect(new WorkId(c.Item1, i), c.Item2)).OrderBy(static call => call.Origin).ToArray());
 
     private static readonly Gen<(byte[] Payload, long Time)[]> Events = Gen.Select(Bytes, Gen.Long).Array[0, 4];
 
@@ -128,19 +128,19 @@ public sealed class SnapshotParserTests
         return reader.IsEnded ? [.. frames] : throw new InvalidDataException("The end mark is missing.");
     }
 
-    private static byte[] Write((bool IsResting, PendingTimer[] Timers, OpenCall[] Calls) agenda)
+    private static byte[] Write((bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls) agenda)
     {
-        var (book, bytes) = (new TimerBook(), new ArrayBufferWriter<byte>());
+        var (book, bytes) = (new TimerQueue(), new ArrayBufferWriter<byte>());
         foreach (var timer in agenda.Timers)
             book.Put(timer);
-        AgendaCodec.Write(agenda.IsResting, book, agenda.Calls, bytes);
+        ScheduledWorkCodec.Write(agenda.IsResting, book, agenda.Calls, bytes);
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static (bool, PendingTimer[], OpenCall[]) ReadAgenda(byte[] bytes)
+    private static (bool, PendingTimer[], PendingEffect[]) ReadAgenda(byte[] bytes)
     {
-        var (book, calls) = (new TimerBook(), new SortedDictionary<Origin, OpenCall>());
-        return (AgendaCodec.Read(bytes, book, calls), [.. book.ByDue], [.. calls.Values]);
+        var (book, calls) = (new TimerQueue(), new SortedDictionary<WorkId, PendingEffect>());
+        return (ScheduledWorkCodec.Read(bytes, book, calls), [.. book.ByDue], [.. calls.Values]);
     }
 
     private static byte[] Write((byte[] Payload, long Time)[] events) => [.. events.SelectMany(static one =>
@@ -153,9 +153,9 @@ public sealed class SnapshotParserTests
     private static byte[] Write(FeedState feed)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        AgendaCodec.WriteFeed(bytes, feed);
+        ScheduledWorkCodec.WriteFeed(bytes, feed);
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static FeedState? ReadFeed(ReadOnlyMemory<byte> bytes) => AgendaCodec.ReadFeed(ref bytes);
+    private static FeedState? ReadFeed(ReadOnlyMemory<byte> bytes) => ScheduledWorkCodec.ReadFeed(ref bytes);
 }

@@ -18,7 +18,7 @@ public sealed class AddressBookTests : Akka.TestKit.Xunit2.TestKit
     private static readonly Identity NewAnn = Ann with { Storage = new StorageId(2) };
     private static readonly Identity Bob = new(MemberNames.IdOf("bob"), new StorageId(3));
 
-    private readonly AddressBook _book;
+    private readonly PeerDirectory _book;
 
     public AddressBookTests()
         : base("""
@@ -27,14 +27,14 @@ public sealed class AddressBookTests : Akka.TestKit.Xunit2.TestKit
             """)
     {
         var system = (ExtendedActorSystem)Sys;
-        _book = new AddressBook(system, new GroupSettings { Name = "bank", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
+        _book = new PeerDirectory(system, new GroupSettings { Name = "bank", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
     }
 
     [Fact]
     public void A_place_is_kept_once_however_many_sources_and_groups_name_it()
     {
         var listed = _book.ReplicaOf(Ann)!;
-        var other = new AddressBook((ExtendedActorSystem)Sys, new GroupSettings { Name = "shop", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
+        var other = new PeerDirectory((ExtendedActorSystem)Sys, new GroupSettings { Name = "shop", NodeName = "carl", Members = [new MemberAddress("ann", Here)] });
 
         Learn((Ann, "ann", Here));
         Hear(Ann, Here);

@@ -123,9 +123,9 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = BeginReadyLeader();
         var asker = Tell(replica, new ChangeMembership(step, "n3", N3.Place));
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N3.Tell(new Introduction(Name, N3.Member with { Kind = kind }, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member with { Kind = kind }, MayFound: false, Group: default));
 
         Assert.Contains(words, Answer(asker).Error, StringComparison.Ordinal);
         Assert.Equal(1, Status(replica).LastLogIndex);
@@ -187,10 +187,10 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = BeginReadyLeader();
         Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place));
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N3.Tell(new Introduction(Name, N3.Member, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, Group: default));
 
         Until(replica, status => status.LastLogIndex == 2);
     }
@@ -203,10 +203,10 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = BeginReadyLeader();
         var asker = Tell(replica, new ChangeMembership(MembershipStep.AddLearner, "n3", N3.Place));
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
         var theirs = new GroupId(new Guid(id), epoch);
 
-        N3.Tell(new Introduction(Name, N3.Member, MayFound: false, theirs));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, theirs));
 
         var answer = Answer(asker);
         Assert.Equal((false, false, false), (answer.Succeeded, answer.IsUnknown, answer.TryAgain));
@@ -219,7 +219,7 @@ public sealed class AdministrationTests : PeeredTest
     public void Who_leads_a_group_of_its_own_says_so_when_it_is_asked_who_it_is()
     {
         var replica = BeginAlone();
-        var introduction = Ask<Introduction>(replica, new WhoAreYou(Name));
+        var introduction = Ask<BootstrapHello>(replica, new GetIdentity(Name));
         Assert.NotEqual(Guid.Empty, introduction.Group.Id);
         Assert.False(introduction.MayFound);
     }
@@ -254,7 +254,7 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = BeginReadyLeader();
         var asker = Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place));
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
         N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
@@ -263,7 +263,7 @@ public sealed class AdministrationTests : PeeredTest
         Assert.Equal(("Leadership was lost before the change began: it was not made.", N2.Place), (answer.Error, answer.Leader));
 
         // Whoever comes too late changes nothing, and nobody is told twice.
-        N3.Tell(new Introduction(Name, N3.Member, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, Group: default));
         Assert.Equal(1, Status(replica).LastLogIndex);
         Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place))).TryAgain);
         Assert.False(asker.HasMessages);

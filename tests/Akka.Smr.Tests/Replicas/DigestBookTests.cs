@@ -9,7 +9,7 @@ namespace Akka.Smr.Tests.Replicas;
 [Hazard(59)]
 public class DigestBookTests
 {
-    private readonly DigestBook _book = new();
+    private readonly DivergenceDetector _book = new();
 
     [Fact]
     public void Equal_digests_name_nobody()

@@ -11,7 +11,7 @@ public class EncountersTests
     private static readonly Address Here = new("akka.tcp", "s", "here", 1);
     private static readonly Address There = new("akka.tcp", "s", "there", 1);
 
-    private readonly Encounters _encounters = new(TimeSpan.FromSeconds(1), Minute);
+    private readonly DuplicateGroupProbeSchedule _encounters = new(TimeSpan.FromSeconds(1), Minute);
 
     [Fact]
     public void Who_comes_is_asked_at_once_and_then_after_pauses_that_double_up_to_the_longest()
@@ -67,6 +67,6 @@ public class EncountersTests
     public void No_more_nodes_are_asked_than_can_be_kept_in_mind()
     {
         _encounters.Know(Enumerable.Range(1, 10_000).Select(port => new Address("akka.tcp", "s", "here", port)), TimeSpan.Zero);
-        Assert.Equal(Encounters.MaxNodes, _encounters.TakeDue(TimeSpan.Zero).Count);
+        Assert.Equal(DuplicateGroupProbeSchedule.MaxNodes, _encounters.TakeDue(TimeSpan.Zero).Count);
     }
 }

@@ -103,7 +103,7 @@ public class FoundingConversationTests
     [Fact]
     public void A_group_of_one_founds_itself_at_once()
     {
-        var alone = new FoundingConversation(
+        var alone = new BootstrapProtocol(
             new GroupSettings { Name = "g", NodeName = "n1", Members = [new MemberAddress("n1", "akka.tcp://s@h:1")] },
             MemberCalled("n1", 1));
 
@@ -114,7 +114,7 @@ public class FoundingConversationTests
     [Fact]
     public void Who_is_not_on_the_list_may_not_found()
     {
-        var stranger = new FoundingConversation(
+        var stranger = new BootstrapProtocol(
             new GroupSettings { Name = "g", NodeName = "n9", Members = Members() },
             MemberCalled("n9", 9));
 
@@ -128,7 +128,7 @@ public class FoundingConversationTests
     public void By_expectation_the_oldest_nodes_of_the_cluster_found_wherever_they_say_they_are()
     {
         var settings = new GroupSettings { Name = "g", NodeName = "", BootstrapExpect = 3 };
-        var all = Names.Select((name, i) => new FoundingConversation(settings with { NodeName = name }, MemberCalled(name, i + 1))).ToList();
+        var all = Names.Select((name, i) => new BootstrapProtocol(settings with { NodeName = name }, MemberCalled(name, i + 1))).ToList();
         Assert.All(all, conversation => Assert.Null(conversation.TryFound(() => SomeGuid)));
         foreach (var conversation in all)
         {
@@ -139,7 +139,7 @@ public class FoundingConversationTests
         Assert.Single(all, conversation => conversation.TryFound(() => SomeGuid) is not null);
     }
 
-    private static FoundingConversation Conversation(string name, long storage, BootstrapMode bootstrap = BootstrapMode.New) =>
+    private static BootstrapProtocol Conversation(string name, long storage, BootstrapMode bootstrap = BootstrapMode.New) =>
         new(new GroupSettings { Name = "g", NodeName = name, Members = Members(), Bootstrap = bootstrap }, MemberCalled(name, storage));
 
     private static List<MemberAddress> Members() => Names.Select(name => new MemberAddress(name, AddressOf(name))).ToList();

@@ -35,7 +35,7 @@ public sealed class FoundingTests : PeeredTest
             AwaitAssert(() =>
             {
                 Introduce(replica, peer);
-                peer.Probe.FishForMessage(message => message is GroupFounded, TimeSpan.FromMilliseconds(300));
+                peer.Probe.FishForMessage(message => message is BootstrapCompleted, TimeSpan.FromMilliseconds(300));
             });
         }
     }
@@ -47,7 +47,7 @@ public sealed class FoundingTests : PeeredTest
         for (var i = 0; i < 2; i++)
         {
             foreach (var peer in Peers)
-                Assert.True(peer.Expect<Introduction>().MayFound);
+                Assert.True(peer.Expect<BootstrapHello>().MayFound);
         }
 
         Assert.Equal("Founding", Status(replica).Role);
@@ -81,7 +81,7 @@ public sealed class FoundingTests : PeeredTest
 
         replica = Begin(Founding);
         Until(replica, status => status.Role is "Founding" or "Follower");
-        N2.Skip<Introduction>();
+        N2.Skip<BootstrapHello>();
         Introduce(replica, N2);
         Introduce(replica, N3);
         Until(replica, status => status.Role == "Follower");
@@ -100,13 +100,13 @@ public sealed class FoundingTests : PeeredTest
         var replica = Begin(Settings);
         foreach (var peer in Peers)
             peer.Meet(Address.Parse(OwnAddress), GroupId);
-        var introduction = N2.Expect<Introduction>();
+        var introduction = N2.Expect<BootstrapHello>();
         N2.Tell(new GroupExists(Name, GroupId, LogIndex.Zero));
         Assert.Equal(ReplicaFault.NotAMember, Event<SmrReplicaFaulted>().Kind);
         foreach (var peer in Peers)
         {
             peer.Replica = introduction.Self.Identity;
-            peer.Skip<Introduction>();
+            peer.Skip<BootstrapHello>();
         }
 
         // The group believes in the disk that was lost, and asks it for a vote.
@@ -158,16 +158,16 @@ public sealed class FoundingTests : PeeredTest
     private void Introduce(IActorRef replica, Peer peer)
     {
         peer.MeetInPlace(replica);
-        peer.Tell(new Introduction(Name, peer.Member, MayFound: true, Group: default));
+        peer.Tell(new BootstrapHello(Name, peer.Member, MayFound: true, Group: default));
     }
 
     private Raft.Snapshots.SnapshotMeta Founded(IActorRef replica)
     {
-        GroupFounded? founded = null;
+        BootstrapCompleted? founded = null;
         AwaitAssert(() =>
         {
             Introduce(replica, N2);
-            founded = (GroupFounded)N2.Probe.FishForMessage(message => message is GroupFounded, TimeSpan.FromMilliseconds(200));
+            founded = (BootstrapCompleted)N2.Probe.FishForMessage(message => message is BootstrapCompleted, TimeSpan.FromMilliseconds(200));
         });
         return founded!.Founding;
     }

@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.Replicas;
 [Hazard(73)]
 public sealed class FreshnessTests
 {
-    private readonly Freshness _freshness = new();
+    private readonly StalenessTracker _freshness = new();
 
     [Fact]
     public void Nothing_is_known_until_a_question_of_its_own_is_answered_and_applied()

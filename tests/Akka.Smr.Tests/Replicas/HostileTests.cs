@@ -168,11 +168,11 @@ public sealed class HostileTests : PeeredTest
     public void Messages_of_another_groups_name_are_not_answered_or_believed()
     {
         var replica = BeginFollower();
-        N3.Tell(new Introduction("other", N3.Member, MayFound: true, Group: default));
-        N3.Tell(new GroupFounded("other", FoundingWith(N3.Member with { Identity = Stranger }, OtherGroup)));
-        N3.Tell(new GroupFounded(Name, FoundingWith(N3.Member with { Identity = Stranger }, OtherGroup)));
+        N3.Tell(new BootstrapHello("other", N3.Member, MayFound: true, Group: default));
+        N3.Tell(new BootstrapCompleted("other", FoundingWith(N3.Member with { Identity = Stranger }, OtherGroup)));
+        N3.Tell(new BootstrapCompleted(Name, FoundingWith(N3.Member with { Identity = Stranger }, OtherGroup)));
         N3.Tell(new GroupExists(Name, OtherGroup, LogIndex.Zero));
-        N3.Tell(new WhoAreYou("other"));
+        N3.Tell(new GetIdentity("other"));
         N3.Tell(new DescribeGroup("other"));
         Assert.Equal(("Follower", 3), (N3.ExpectSilence().Role, Status(replica).Members.Count));
     }

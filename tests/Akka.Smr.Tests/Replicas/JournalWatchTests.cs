@@ -7,7 +7,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// <summary>A journal that does not answer is noticed, told once, and given up in the end.</summary>
 public class JournalWatchTests
 {
-    private readonly JournalWatch _watch = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
+    private readonly JournalStallDetector _watch = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     [Fact]
     [Hazard(48)]
@@ -15,10 +15,10 @@ public class JournalWatchTests
     {
         _watch.Started(3, TimeSpan.FromSeconds(100));
 
-        Assert.Equal(JournalWatch.Verdict.Fine, Look(100.9));
-        Assert.Equal(JournalWatch.Verdict.Stalled, Look(101));
-        Assert.Equal(JournalWatch.Verdict.Fine, Look(105));
-        Assert.Equal(JournalWatch.Verdict.GivenUp, Look(110));
+        Assert.Equal(JournalStallDetector.Verdict.Fine, Look(100.9));
+        Assert.Equal(JournalStallDetector.Verdict.Stalled, Look(101));
+        Assert.Equal(JournalStallDetector.Verdict.Fine, Look(105));
+        Assert.Equal(JournalStallDetector.Verdict.GivenUp, Look(110));
         Assert.Equal(3, _watch.InFlight);
     }
 
@@ -30,7 +30,7 @@ public class JournalWatchTests
 
         Assert.True(_watch.Finished());
         Assert.False(_watch.IsStalled);
-        Assert.Equal(JournalWatch.Verdict.Fine, Look(200));
+        Assert.Equal(JournalStallDetector.Verdict.Fine, Look(200));
     }
 
     [Fact]
@@ -40,5 +40,5 @@ public class JournalWatchTests
         Assert.False(_watch.Finished());
     }
 
-    private JournalWatch.Verdict Look(double seconds) => _watch.Look(TimeSpan.FromSeconds(seconds));
+    private JournalStallDetector.Verdict Look(double seconds) => _watch.Look(TimeSpan.FromSeconds(seconds));
 }

@@ -21,8 +21,8 @@ public sealed class MembershipTests : PeeredTest
         var replica = Begin(Settings);
         foreach (var peer in Peers)
             peer.Meet(Address.Parse(OwnAddress), GroupId);
-        N2.Replica = N2.Expect<Introduction>().Self.Identity;
-        N2.Skip<Introduction>();
+        N2.Replica = N2.Expect<BootstrapHello>().Self.Identity;
+        N2.Skip<BootstrapHello>();
         N2.Tell(new GroupExists(Name, GroupId, LogIndex.Zero));
         Until(replica, status => status.FaultKind == ReplicaFault.NotAMember);
         N2.Beat(3, round: 1);
@@ -82,7 +82,7 @@ public sealed class MembershipTests : PeeredTest
         ExpectTold(3);
         N3.Say(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
         ExpectTold(3);
-        N3.Tell(new Introduction(Name, N3.Member, MayFound: false, GroupId));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, GroupId));
         ExpectTold(3);
 
         void ExpectTold(long at) =>
@@ -121,10 +121,10 @@ public sealed class MembershipTests : PeeredTest
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, N2.Replica, MemberRole.Learner));
         Until(replica, status => status.CommitIndex == 1);
 
-        var asked = (Introduction)N3.Probe.FishForMessage(message => message is Introduction { MayFound: false }, TimeSpan.FromSeconds(20));
+        var asked = (BootstrapHello)N3.Probe.FishForMessage(message => message is BootstrapHello { MayFound: false }, TimeSpan.FromSeconds(20));
         Assert.Equal((N2.Replica, GroupId), (asked.Self.Identity, asked.Group));
         Assert.True(Status(replica).IsHealthy);
-        N3.Probe.FishForMessage(message => message is Introduction, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is BootstrapHello, TimeSpan.FromSeconds(20));
 
         N3.Tell(Removed(9));
         ExpectRemoved();

@@ -60,17 +60,17 @@ public sealed class MovedMembersTests : PeeredTest
         var replica = Begin(settings);
         foreach (var peer in Peers)
             peer.Meet(Address.Parse(OwnAddress), GroupId);
-        var introduction = N3.Expect<Introduction>();
+        var introduction = N3.Expect<BootstrapHello>();
         foreach (var peer in Peers)
         {
             peer.Replica = introduction.Self.Identity;
-            peer.Skip<Introduction>();
+            peer.Skip<BootstrapHello>();
             peer.Skip<Heartbeat>();
         }
 
         var founding = FoundingWith(introduction.Self);
         var moved = N2.Member with { Address = MemberNames.Line("n2", Nowhere) };
-        N3.Tell(new GroupFounded(Name, founding with
+        N3.Tell(new BootstrapCompleted(Name, founding with
         {
             Configuration = Raft.Membership.Configuration.Create([.. founding.Configuration.Members.ToArray().Where(member => member.Id != moved.Id), moved]),
         }));

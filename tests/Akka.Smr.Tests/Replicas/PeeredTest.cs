@@ -60,13 +60,13 @@ public abstract class PeeredTest : ReplicaTest
         var replica = Begin(settings ?? Settings);
         foreach (var peer in Peers)
             peer.Meet(Address.Parse(OwnAddress), GroupId);
-        var introduction = N2.Expect<Introduction>();
+        var introduction = N2.Expect<BootstrapHello>();
         foreach (var peer in Peers)
             peer.Replica = introduction.Self.Identity;
-        N2.Tell(new GroupFounded(Name, FoundingWith(introduction.Self)));
+        N2.Tell(new BootstrapCompleted(Name, FoundingWith(introduction.Self)));
         Until(replica, status => status.Role == "Follower");
         foreach (var peer in Peers)
-            peer.Skip<Introduction>();
+            peer.Skip<BootstrapHello>();
         return replica;
     }
 

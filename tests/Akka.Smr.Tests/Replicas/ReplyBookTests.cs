@@ -15,7 +15,7 @@ public sealed class ReplyBookTests : Akka.TestKit.Xunit2.TestKit
     public void Each_proxy_gets_its_own_answers_once()
     {
         var (one, other) = (CreateTestProbe(), CreateTestProbe());
-        var book = new ReplyBook(1000, new Post());
+        var book = new ReplyBatcher(1000, new MessageBatcher());
         book.Add(one.Ref, Answer(1, 10));
         book.Add(other.Ref, Answer(2, 10));
         book.Add(one.Ref, Answer(3, 10));
@@ -33,7 +33,7 @@ public sealed class ReplyBookTests : Akka.TestKit.Xunit2.TestKit
     public void A_batch_is_cut_before_it_exceeds_its_bound_and_a_large_answer_goes_alone()
     {
         var proxy = CreateTestProbe();
-        var book = new ReplyBook(1000, new Post());
+        var book = new ReplyBatcher(1000, new MessageBatcher());
         foreach (var (id, bytes) in new[] { (1, 400), (2, 400), (3, 400), (4, 5000), (5, 1) })
             book.Add(proxy.Ref, Answer(id, bytes));
 

@@ -63,7 +63,7 @@ public sealed class ResidentsTests : PeeredTest
         EndAsResident(BeginAlone());
 
         N2.MeetInPlace(Begin(settings));
-        var introduction = N2.Expect<Introduction>();
+        var introduction = N2.Expect<BootstrapHello>();
         Assert.False(introduction.MayFound);
         N2.Tell(new GroupExists(Name, GroupId, LogIndex.Zero));
 
@@ -76,7 +76,7 @@ public sealed class ResidentsTests : PeeredTest
     public void Whoever_missed_the_end_of_a_founding_in_a_shared_storage_is_told_of_it()
     {
         AllowError("under the name \"n2\"");
-        Register("n2").Tell(MoveIn.Instance, TestActor);
+        Register("n2").Tell(RegisterStorageOwner.Instance, TestActor);
         AwaitAssert(() => Assert.Equal(["n2"], Find("n1")), Patience);
 
         var replica = BeginFounded();
@@ -89,7 +89,7 @@ public sealed class ResidentsTests : PeeredTest
     public void Members_that_share_a_storage_have_an_entry_each()
     {
         foreach (var name in new[] { "n1", "n2", "n3", "n2" })
-            Register(name).Tell(MoveIn.Instance, TestActor);
+            Register(name).Tell(RegisterStorageOwner.Instance, TestActor);
 
         AwaitAssert(() => Assert.Equal(["n1", "n2", "n3"], Find("n4").Order()), Patience);
         Assert.Empty(Find("n1", "another"));
@@ -100,7 +100,7 @@ public sealed class ResidentsTests : PeeredTest
     {
         var register = Watch(Register("n2"));
 
-        register.Tell(MoveIn.Instance, TestActor);
+        register.Tell(RegisterStorageOwner.Instance, TestActor);
 
         ExpectTerminated(register, Patience);
         Assert.Equal(["n2"], Find("n1"));
@@ -117,12 +117,12 @@ public sealed class ResidentsTests : PeeredTest
     [Fact]
     public void An_entry_of_a_later_version_is_an_entry_all_the_same()
     {
-        var entry = ResidentEntry.Of("n1");
-        Assert.Equal("n1", ResidentEntry.Read(entry));
+        var entry = StorageOwnerEntry.Of("n1");
+        Assert.Equal("n1", StorageOwnerEntry.Read(entry));
         Assert.Equal("smr-name\u0001n1"u8.ToArray(), entry);
         entry[8]++;
-        Assert.Null(ResidentEntry.Read(entry));
-        Assert.Null(ResidentEntry.Read(new object()));
+        Assert.Null(StorageOwnerEntry.Read(entry));
+        Assert.Null(StorageOwnerEntry.Read(new object()));
     }
 
     /// <summary>The replica ends once its name is in the register, which it does not wait for.</summary>
@@ -134,7 +134,7 @@ public sealed class ResidentsTests : PeeredTest
 
     private GroupSettings Renamed => Alone with { NodeName = "n9", Members = [new("n9", OwnAddress)] };
 
-    private IActorRef Register(string name, string group = Name) => Sys.ActorOf(ResidentsActor.Props(Alone with { Name = group, NodeName = name }));
+    private IActorRef Register(string name, string group = Name) => Sys.ActorOf(StorageOwnerRegistry.Props(Alone with { Name = group, NodeName = name }));
 
     private IReadOnlyList<string?> Find(string name, string group = Name) => Ask<ResidentsFound>(Register(name, group), FindResidents.Instance).Names;
 }

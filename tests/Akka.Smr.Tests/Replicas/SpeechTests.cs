@@ -111,22 +111,22 @@ public sealed class SpeechTests : PeeredTest
         foreach (var peer in Peers)
         {
             peer.Meet(Address.Parse(OwnAddress), GroupId);
-            peer.Skip<Introduction>();
-            peer.Tell(new Introduction(Name, peer.Member, MayFound: true, Group: default));
+            peer.Skip<BootstrapHello>();
+            peer.Tell(new BootstrapHello(Name, peer.Member, MayFound: true, Group: default));
         }
 
         writes.ExpectMsg<JournalReached>(TimeSpan.FromSeconds(20));
         foreach (var peer in Peers)
         {
-            peer.Tell(new Introduction(Name, peer.Member, MayFound: true, Group: default));
+            peer.Tell(new BootstrapHello(Name, peer.Member, MayFound: true, Group: default));
             peer.ExpectSilence();
         }
 
         ReleaseWrites();
         AwaitAssert(() =>
         {
-            N2.Tell(new Introduction(Name, N2.Member, MayFound: true, Group: default));
-            Assert.Equal(3, N2.Probe.ExpectMsg<GroupFounded>(TimeSpan.FromMilliseconds(200)).Founding.Configuration.Members.Length);
+            N2.Tell(new BootstrapHello(Name, N2.Member, MayFound: true, Group: default));
+            Assert.Equal(3, N2.Probe.ExpectMsg<BootstrapCompleted>(TimeSpan.FromMilliseconds(200)).Founding.Configuration.Members.Length);
         });
     }
 

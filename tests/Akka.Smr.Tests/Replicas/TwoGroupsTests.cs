@@ -31,9 +31,9 @@ public sealed class TwoGroupsTests : PeeredTest
         ExpectError("two groups were founded under the name bank");
         var replica = BeginMember();
 
-        var question = N3.Expect<WhichGroup>();
+        var question = N3.Expect<GetGroupId>();
         Assert.Equal((Name, GroupId, "n1"), (question.GroupName, question.Group, question.Member));
-        N3.Tell(new ThisGroup(Name, OtherGroup, "n3"));
+        N3.Tell(new GroupIdResponse(Name, OtherGroup, "n3"));
 
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.TwoGroups, fault.Kind);
@@ -48,12 +48,12 @@ public sealed class TwoGroupsTests : PeeredTest
     {
         ExpectError("two groups were founded under the name bank");
         var replica = BeginMember();
-        N3.Skip<WhichGroup>();
+        N3.Skip<GetGroupId>();
 
         for (var i = 0; i < 2; i++)
         {
-            N3.Tell(new WhichGroup(Name, OtherGroup, "n3"));
-            Assert.Equal((GroupId, "n1"), Told(N3.Expect<ThisGroup>()));
+            N3.Tell(new GetGroupId(Name, OtherGroup, "n3"));
+            Assert.Equal((GroupId, "n1"), Told(N3.Expect<GroupIdResponse>()));
             Until(replica, seen => seen.Role == "Stopped");
         }
 
@@ -66,12 +66,12 @@ public sealed class TwoGroupsTests : PeeredTest
         var replica = BeginMember();
         foreach (var group in new[] { default, GroupId, GroupId with { Epoch = 7 } })
         {
-            N3.Expect<WhichGroup>();
-            N3.Tell(new ThisGroup(Name, group, "n3"));
+            N3.Expect<GetGroupId>();
+            N3.Tell(new GroupIdResponse(Name, group, "n3"));
         }
 
-        N3.Expect<WhichGroup>();
-        N3.Skip<WhichGroup>();
+        N3.Expect<GetGroupId>();
+        N3.Skip<GetGroupId>();
         Assert.True(N3.ExpectSilence().IsHealthy);
         Assert.True(Status(replica).IsHealthy);
     }
@@ -81,11 +81,11 @@ public sealed class TwoGroupsTests : PeeredTest
     public void Who_is_no_node_of_the_cluster_is_answered_and_not_believed()
     {
         var replica = BeginMember(N2);
-        N3.Tell(new WhichGroup("other", OtherGroup, "n3"));
-        N3.Tell(new WhichGroup(Name, OtherGroup, "n3"));
-        Assert.Equal((GroupId, "n1"), Told(N3.Expect<ThisGroup>()));
-        N3.Tell(new ThisGroup(Name, OtherGroup, "n3"));
-        N2.Tell(new ThisGroup(Name, OtherGroup, "no name = at all"));
+        N3.Tell(new GetGroupId("other", OtherGroup, "n3"));
+        N3.Tell(new GetGroupId(Name, OtherGroup, "n3"));
+        Assert.Equal((GroupId, "n1"), Told(N3.Expect<GroupIdResponse>()));
+        N3.Tell(new GroupIdResponse(Name, OtherGroup, "n3"));
+        N2.Tell(new GroupIdResponse(Name, OtherGroup, "no name = at all"));
 
         Assert.True(N3.ExpectSilence().IsHealthy);
         Assert.True(Status(replica).IsHealthy);
@@ -95,7 +95,7 @@ public sealed class TwoGroupsTests : PeeredTest
     public void Members_are_not_asked_and_a_node_is_no_more_that_has_become_one()
     {
         BeginMember();
-        N3.Expect<WhichGroup>();
+        N3.Expect<GetGroupId>();
 
         N2.Skip<Raft.Messages.AppendResponse>();
         N2.Append(1, Raft.Log.EntryId.Zero, 1, Configuration(Raft.Membership.Configuration.Create([OwnLine, N2.Member, N3.Member])));
@@ -115,13 +115,13 @@ public sealed class TwoGroupsTests : PeeredTest
         var replica = Begin(ByCluster);
         Meet(replica);
         Introduction();
-        N3.Tell(new WhichGroup(Name, OtherGroup, "n3"));
-        Assert.Equal((default, "n1"), Told(N3.Expect<ThisGroup>()));
+        N3.Tell(new GetGroupId(Name, OtherGroup, "n3"));
+        Assert.Equal((default, "n1"), Told(N3.Expect<GroupIdResponse>()));
 
         N2.Tell(new GroupExists(Name, GroupId, Raft.Log.LogIndex.Zero));
         Until(replica, status => status.FaultKind == ReplicaFault.NotAMember);
-        N3.Tell(new WhichGroup(Name, OtherGroup, "n3"));
-        Assert.Equal((default, "n1"), Told(N3.Expect<ThisGroup>()));
+        N3.Tell(new GetGroupId(Name, OtherGroup, "n3"));
+        Assert.Equal((default, "n1"), Told(N3.Expect<GroupIdResponse>()));
         Assert.Equal("Follower", N3.ExpectSilence().Role);
     }
 
@@ -129,15 +129,15 @@ public sealed class TwoGroupsTests : PeeredTest
     public void A_group_with_a_list_asks_nobody_and_answers()
     {
         var replica = BeginFounded();
-        N3.Tell(new WhichGroup(Name, OtherGroup, "n3"));
-        Assert.Equal((GroupId, "n1"), Told(N3.Expect<ThisGroup>()));
+        N3.Tell(new GetGroupId(Name, OtherGroup, "n3"));
+        Assert.Equal((GroupId, "n1"), Told(N3.Expect<GroupIdResponse>()));
         Assert.True(N3.ExpectSilence().IsHealthy);
         Assert.True(Status(replica).IsHealthy);
     }
 
     private Member OwnLine { get; set; } = new(Identity.None, MemberRole.Voter);
 
-    private static (GroupId Group, string Member) Told(ThisGroup answer)
+    private static (GroupId Group, string Member) Told(GroupIdResponse answer)
     {
         Assert.Equal(Name, answer.GroupName);
         return (answer.Group, answer.Member);
@@ -153,7 +153,7 @@ public sealed class TwoGroupsTests : PeeredTest
         Meet(replica, up);
         OwnLine = Introduction().Self;
         var founding = Raft.Membership.Configuration.Create([OwnLine, N2.Member]);
-        N2.Tell(new GroupFounded(Name, Raft.Snapshots.SnapshotMeta.Founding(GroupId, founding)));
+        N2.Tell(new BootstrapCompleted(Name, Raft.Snapshots.SnapshotMeta.Founding(GroupId, founding)));
         Until(replica, status => status.Role == "Follower");
         N2.Beat(1, round: 1);
         N2.ExpectBody<Raft.Messages.HeartbeatResponse>();
@@ -170,10 +170,10 @@ public sealed class TwoGroupsTests : PeeredTest
             peer.Meet(Address.Parse(OwnAddress), GroupId);
     }
 
-    private Introduction Introduction()
+    private BootstrapHello Introduction()
     {
-        var introduction = N2.Expect<Introduction>();
-        N2.Skip<Introduction>();
+        var introduction = N2.Expect<BootstrapHello>();
+        N2.Skip<BootstrapHello>();
         foreach (var peer in Peers)
             peer.Replica = introduction.Self.Identity;
         return introduction;

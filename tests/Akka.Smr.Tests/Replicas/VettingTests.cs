@@ -48,7 +48,7 @@ public sealed class VettingTests : PeeredTest
         Assert.Equal(1, Status(replica).LastLogIndex);
 
         // Who objects is asked again, since its node may be of another version by now.
-        var again = default(TryCommand);
+        var again = default(CheckCommandSupport);
         AwaitCondition(() => Execute(replica, new Pay(1)).IsPremature && (again = AskedSince(N3)) is not null, TimeSpan.FromSeconds(20));
         Answer(again!, N3);
         N3.ExpectAnswer();
@@ -91,9 +91,9 @@ public sealed class VettingTests : PeeredTest
         var (replica, _) = BeginLeaderOver(n2: 5, n3: 5);
         var asker = CreateTestProbe();
         replica.Tell(new ChangeMembership(MembershipStep.AddLearner, "n3", N3.Place), asker.Ref);
-        N3.Probe.FishForMessage(message => message is WhoAreYou, TimeSpan.FromSeconds(20));
+        N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N3.Tell(new Introduction(Name, N3.Member, false, GroupId) { SupportedVersion = 4 });
+        N3.Tell(new BootstrapHello(Name, N3.Member, false, GroupId) { SupportedVersion = 4 });
 
         var error = asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Error;
         Assert.Contains("can't read this group's log", error, StringComparison.Ordinal);
@@ -161,7 +161,7 @@ public sealed class VettingTests : PeeredTest
         Assert.NotEmpty(Tried(new byte[] { 9, 9 }).Objection);
         Assert.Equal(new Total(0), Value<Total>(Read(replica, new GetTotal(), ReadConsistency.Local)));
 
-        N2.Tell(new TryCommand(default, 7, Command(new Pay(1)).Payload));
+        N2.Tell(new CheckCommandSupport(default, 7, Command(new Pay(1)).Payload));
         N2.ExpectSilence();
     }
 
@@ -179,10 +179,10 @@ public sealed class VettingTests : PeeredTest
         Assert.Equal(RefusalReason.Halted, Read(replica, new GetTotal()).Reason);
     }
 
-    private CommandTried Tried(ReadOnlyMemory<byte> command)
+    private CommandSupportResponse Tried(ReadOnlyMemory<byte> command)
     {
-        N2.Tell(new TryCommand(GroupId, 7, command));
-        var tried = N2.Expect<CommandTried>();
+        N2.Tell(new CheckCommandSupport(GroupId, 7, command));
+        var tried = N2.Expect<CommandSupportResponse>();
         Assert.Equal((GroupId, N2.Replica, 7), (tried.Group, tried.From, tried.Number));
         return tried;
     }
@@ -210,22 +210,22 @@ public sealed class VettingTests : PeeredTest
         return (replica, session);
     }
 
-    private static TryCommand Question(Peer peer) => (TryCommand)peer.Probe.FishForMessage(message => message is TryCommand, TimeSpan.FromSeconds(20));
+    private static CheckCommandSupport Question(Peer peer) => (CheckCommandSupport)peer.Probe.FishForMessage(message => message is CheckCommandSupport, TimeSpan.FromSeconds(20));
 
     /// <summary>A question that has come already, or null.</summary>
-    private static TryCommand? AskedSince(Peer peer)
+    private static CheckCommandSupport? AskedSince(Peer peer)
     {
         while (peer.Probe.HasMessages)
         {
-            if (peer.Probe.ReceiveOne(TimeSpan.Zero) is TryCommand question)
+            if (peer.Probe.ReceiveOne(TimeSpan.Zero) is CheckCommandSupport question)
                 return question;
         }
 
         return null;
     }
 
-    private static void Answer(TryCommand question, Peer peer, string objection = "") =>
-        peer.Tell(new CommandTried(question.Group, peer.Member.Identity, question.Number, objection));
+    private static void Answer(CheckCommandSupport question, Peer peer, string objection = "") =>
+        peer.Tell(new CommandSupportResponse(question.Group, peer.Member.Identity, question.Number, objection));
 
     /// <summary>The first append to n2 that ends at an index.</summary>
     private AppendEntries Appended(long last) => N2.FishBody<AppendEntries>(append => !append.Entries.IsEmpty && append.Entries.Span[^1].Index.Value == last);

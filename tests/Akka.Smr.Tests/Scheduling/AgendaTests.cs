@@ -70,7 +70,7 @@ public sealed class AgendaTests : MachineTest
         Assert.Null(applied.Agenda);
         Assert.NotEqual(before.Chain, hotel.Digest().Chain);
         hotel.Tell(DescribeAgenda.Instance);
-        Assert.Empty(hotel.Probe.ExpectMsg<AgendaNews>().Opened);
+        Assert.Empty(hotel.Probe.ExpectMsg<ScheduledWorkChanged>().Opened);
         Do(hotel, 10 * Second, AtOnce);
         Assert.Equal(["a booked", "a expired at 11"], DiaryOf(hotel));
     }
@@ -91,7 +91,7 @@ public sealed class AgendaTests : MachineTest
         Do(hotel, 10 * Second, AtOnce);
         Assert.Equal([.. expected, "a expired at 21"], DiaryOf(hotel));
         hotel.Tell(DescribeAgenda.Instance);
-        Assert.Single(hotel.Probe.ExpectMsg<AgendaNews>().Opened);
+        Assert.Single(hotel.Probe.ExpectMsg<ScheduledWorkChanged>().Opened);
     }
 
     [Fact]
@@ -110,10 +110,10 @@ public sealed class AgendaTests : MachineTest
     {
         var hotel = Open();
         var asked = Assert.Single(News(hotel, Script.Command(new Charge("a", 3))).Opened);
-        Assert.Equal(new Origin(Script.Last, 1), asked.Origin);
+        Assert.Equal(new WorkId(Script.Last, 1), asked.Origin);
 
         var news = News(hotel, Answer(asked.Origin, new Charged("a", 3)));
-        Do(hotel, (asked.Origin, (object)new Charged("a", 4)), (new Origin(77, 1), (object)new Charged("b", 5)));
+        Do(hotel, (asked.Origin, (object)new Charged("a", 4)), (new WorkId(77, 1), (object)new Charged("b", 5)));
 
         Assert.Equal([asked.Origin], news.Closed);
         Assert.Equal(["a to be charged", "a paid 3"], DiaryOf(hotel));
@@ -133,7 +133,7 @@ public sealed class AgendaTests : MachineTest
         other.Restore(Script.All[^1].Id, pieces);
 
         other.Tell(DescribeAgenda.Instance);
-        var agenda = other.Probe.ExpectMsg<AgendaNews>();
+        var agenda = other.Probe.ExpectMsg<ScheduledWorkChanged>();
         Assert.Equal((2, 1), (agenda.Due.Length, agenda.Opened.Count));
         var entries = new[] { Pass(10 * Second), Pass(), Answer(agenda.Opened[0].Origin, new Charged("a", 1)) };
         Do(hotel, entries);
@@ -197,7 +197,7 @@ public sealed class AgendaTests : MachineTest
             hotel.Apply(step switch
             {
                 TimeSpan time => Pass(time),
-                (Origin call, object answer) => Answer(call, answer),
+                (WorkId call, object answer) => Answer(call, answer),
                 Entry entry => entry,
                 _ => Script.Command(step),
             });
@@ -211,9 +211,9 @@ public sealed class AgendaTests : MachineTest
         return Script.Write(EntryKind.TimeDue, []);
     }
 
-    private Entry Answer(Origin call, object command) => Script.Write(EntryKind.EffectAnswer, CallAnswer.Encode(call, Encode(command)));
+    private Entry Answer(WorkId call, object command) => Script.Write(EntryKind.EffectAnswer, EffectResult.Encode(call, Encode(command)));
 
-    private static AgendaNews News(Replica hotel, Entry entry)
+    private static ScheduledWorkChanged News(Replica hotel, Entry entry)
     {
         hotel.Tell(new ApplyEntries(new[] { entry }, WantReplies: false));
         return hotel.Probe.ExpectMsg<EntriesApplied>().Agenda!;

@@ -99,7 +99,7 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
         for (var i = 0; i < 3; i++)
         {
             var request = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
-            Assert.True(CallAnswer.TryDecode(request.Payload, out var answer));
+            Assert.True(EffectResult.TryDecode(request.Payload, out var answer));
             Assert.IsType<EffectGivenUp>(Read(answer));
             Reply(request, ReplyKind.Invalid);
         }
@@ -124,14 +124,14 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
     {
         _options = _options with { MaxAttempts = 1 };
         var charge = new Charge(new string('x', letters), 1);
-        var call = new OpenCall(new Origin(7, 1), UserPayload.Encode(Sys.Serialization, charge));
+        var call = new PendingEffect(new WorkId(7, 1), UserPayload.Encode(Sys.Serialization, charge));
         Lead(call);
         _work.ExpectMsg<EffectCall>();
 
         _work.LastSender.Tell(new Status.Failure(new TimeoutException(new string('ü', reasonLetters))));
 
         var answer = Proposed();
-        Assert.InRange(CallAnswer.HeaderBytes + answer.Command.Length, 0, MostBytes);
+        Assert.InRange(EffectResult.HeaderBytes + answer.Command.Length, 0, MostBytes);
         Assert.Equal(
             new EffectGivenUp(charge, new string('ü', Math.Min(reasonLetters, 992))), UserPayload.Decode(Sys.Serialization, GivenUpCodec.Complete(answer.Command, call.Message)));
     }
@@ -160,8 +160,8 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
         var calls = Lead(Call(7, 1));
         _work.ExpectMsg<EffectCall>();
         var late = _work.LastSender;
-        calls.Tell(LetCallsGo.Instance, _replica);
-        calls.Tell(new TakeCallsOver("group-0", [Call(8, 1)]), _replica);
+        calls.Tell(StopEffects.Instance, _replica);
+        calls.Tell(new StartEffects("group-0", [Call(8, 1)]), _replica);
         Assert.Equal("group-0-8-1", _work.ExpectMsg<EffectCall>().Key);
 
         late.Tell(new Charged("late", 1));
@@ -171,26 +171,26 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
         Assert.False(_replica.HasMessages);
     }
 
-    private IActorRef Lead(params OpenCall[] open)
+    private IActorRef Lead(params PendingEffect[] open)
     {
         var probe = _work.Ref;
         var settings = new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MostBytes } };
-        var calls = Sys.ActorOf(CallsActor.Props(settings, Props.Create(() => new Hand(probe))));
-        calls.Tell(new TakeCallsOver("group-0", open), _replica);
+        var calls = Sys.ActorOf(EffectExecutor.Props(settings, Props.Create(() => new Hand(probe))));
+        calls.Tell(new StartEffects("group-0", open), _replica);
         return calls;
     }
 
-    private OpenCall Call(long index, int ordinal) => new(new Origin(index, ordinal), UserPayload.Encode(Sys.Serialization, new Charge("a", 1)));
+    private PendingEffect Call(long index, int ordinal) => new(new WorkId(index, ordinal), UserPayload.Encode(Sys.Serialization, new Charge("a", 1)));
 
-    private CallAnswer Proposed()
+    private EffectResult Proposed()
     {
         var request = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
         Assert.Equal(EntryKind.EffectAnswer, request.Kind);
-        Assert.True(CallAnswer.TryDecode(request.Payload, out var answer));
+        Assert.True(EffectResult.TryDecode(request.Payload, out var answer));
         return answer;
     }
 
-    private object? Read(in CallAnswer answer) => UserPayload.Decode(Sys.Serialization, answer.Command);
+    private object? Read(in EffectResult answer) => UserPayload.Decode(Sys.Serialization, answer.Command);
 
     private void Reply(in Request request, ReplyKind kind) =>
         _replica.LastSender.Tell(new ReplyBatch([new Reply(request.Id, kind, EntryId.Zero, RefusalReason.None, default)], null, null, TimeSpan.Zero), _replica);

@@ -15,7 +15,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     akka.smr.allowed-payload-types = ["{{typeof(Listed).FullName}}", "Akka.Smr.Tests.Agendas.*"]
     """)
 {
-    private static readonly PayloadForm[] Forms = [PayloadForm.First, PayloadForm.Second];
+    private static readonly PayloadFormatVersion[] Forms = [PayloadFormatVersion.First, PayloadFormatVersion.Second];
 
     public interface IShape
     {
@@ -53,7 +53,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     [Fact]
     public void Committed_commands_are_not_restricted()
     {
-        var (reader, payload) = (Reader(), Encode(new Wrapper(new Unlisted()), PayloadForm.Second));
+        var (reader, payload) = (Reader(), Encode(new Wrapper(new Unlisted()), PayloadFormatVersion.Second));
         Assert.Null(reader.ReadFromClient(payload, isQuery: false, out _, out _));
 
         Assert.NotNull(reader.ReadVetted(payload, out _));
@@ -97,7 +97,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
         Assert.Throws<ConfigurationException>(() => SmrSettings.Create($"akka.smr.allowed-payload-types = [\"{name}\"]")).Message,
         StringComparison.Ordinal);
 
-    private byte[] Encode(object request, PayloadForm form) => UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
+    private byte[] Encode(object request, PayloadFormatVersion form) => UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
 
     private string? Objection(byte[] payload) =>
         Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid) is null ? invalid : null;
@@ -108,7 +108,7 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
         handlers.Add(new Handler<Wrapper>(_ => null, isQuery: false));
         handlers.Add(new Handler<IShape>(_ => null, isQuery: false));
         handlers.Add(new Handler<IDisposable>(_ => null, isQuery: false));
-        return new CommandReader(handlers, Sys.Serialization, new OneSidedFailure(GetType().Assembly));
+        return new CommandReader(handlers, Sys.Serialization, new NonDeterministicFailure(GetType().Assembly));
     }
 
     public sealed record Wrapper(object Content);

@@ -49,7 +49,7 @@ public sealed class FormsTests : Akka.TestKit.Xunit2.TestKit
         var records = Samples.All.OfType<JournalRecord>().ToList();
 
         Assert.NotEmpty(records);
-        Assert.All(records, record => Assert.Equal(StoredForm.Write(record), JournalRecord.ToStore(record.Read())));
+        Assert.All(records, record => Assert.Equal(StorageEnvelope.Write(record), JournalRecord.ToStore(record.Read())));
     }
 
     private string Line(string manifest, object message) => $"{manifest} {Convert.ToHexString(_serializer.ToBinary(message))}";

@@ -35,7 +35,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
 
             foreach (var guest in new[] { living, ended, asking, theirs, Sys.DeadLetters, ActorRefs.Nobody, null })
             {
-                var sent = UserPayload.Encode(Sys.Serialization, new Join(guest), PayloadUse.Request, (PayloadForm)form);
+                var sent = UserPayload.Encode(Sys.Serialization, new Join(guest), PayloadUse.Request, (PayloadFormatVersion)form);
                 var here = Again(Sys, sent, form);
                 var there = Again(other, sent, form);
                 Assert.Equal(Convert.ToHexString(here), Convert.ToHexString(there));
@@ -57,7 +57,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
         try
         {
             var guest = Sys.ActorOf(Props.Create<Guest>(), "guest");
-            var sent = UserPayload.Encode(Sys.Serialization, guest.Path, PayloadUse.Request, PayloadForm.Second);
+            var sent = UserPayload.Encode(Sys.Serialization, guest.Path, PayloadUse.Request, PayloadFormatVersion.Second);
             var there = Assert.IsAssignableFrom<ActorPath>(UserPayload.Decode(other.Serialization, sent));
             Assert.Equal(guest.Path.ToSerializationFormatWithAddress(((ExtendedActorSystem)Sys).Provider.DefaultAddress), there.ToSerializationFormat());
         }
@@ -68,7 +68,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
     }
 
     private static byte[] Again(ActorSystem system, byte[] payload, byte form) =>
-        UserPayload.Encode(system.Serialization, UserPayload.Decode(system.Serialization, payload), PayloadUse.Reply, (PayloadForm)form);
+        UserPayload.Encode(system.Serialization, UserPayload.Decode(system.Serialization, payload), PayloadUse.Reply, (PayloadFormatVersion)form);
 
     public sealed record Join(IActorRef? Who);
 

@@ -102,11 +102,11 @@ public sealed class PayloadTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel 
         var bytes = UserPayload.Encode(Sys.Serialization, order);
         var json = Sys.Serialization.FindSerializerFor(order);
         Assert.Equal([1, 1, 0, 0, 0, 0, 0, .. json.ToBinary(order)], bytes);
-        Assert.Equal(bytes, UserPayload.Encode(Sys.Serialization, order, PayloadUse.Request, PayloadForm.First));
-        Assert.Equal((PayloadForm.First, PayloadForm.Second), (UserPayload.FormOf(bytes), UserPayload.FormOf(Encode(order))));
+        Assert.Equal(bytes, UserPayload.Encode(Sys.Serialization, order, PayloadUse.Request, PayloadFormatVersion.First));
+        Assert.Equal((PayloadFormatVersion.First, PayloadFormatVersion.Second), (UserPayload.FormOf(bytes), UserPayload.FormOf(Encode(order))));
     }
 
-    private byte[] Encode(object? value, PayloadUse use = PayloadUse.State) => UserPayload.Encode(Sys.Serialization, value, use, PayloadForm.Second);
+    private byte[] Encode(object? value, PayloadUse use = PayloadUse.State) => UserPayload.Encode(Sys.Serialization, value, use, PayloadFormatVersion.Second);
 
     private object? Back(object value, PayloadUse use = PayloadUse.State)
     {

@@ -22,8 +22,8 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
         byte[] boxed = [];
         In("Europe/Berlin", () =>
         {
-            bytes = Encode(new Booking("Kitchen", Local), PayloadUse.Request, (PayloadForm)form);
-            boxed = Encode(new Visit(Local), PayloadUse.Request, (PayloadForm)form);
+            bytes = Encode(new Booking("Kitchen", Local), PayloadUse.Request, (PayloadFormatVersion)form);
+            boxed = Encode(new Visit(Local), PayloadUse.Request, (PayloadFormatVersion)form);
         });
         foreach (var zone in new[] { "Europe/Berlin", "America/New_York", "UTC" })
         {
@@ -43,7 +43,7 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
     {
         var sent = new Times(Noon, DateTime.SpecifyKind(Noon, DateTimeKind.Utc), new DateTimeOffset(Noon, TimeSpan.FromHours(-3)), TimeOnly.FromDateTime(Noon), DateOnly.FromDateTime(Noon));
         byte[] bytes = [];
-        In("Europe/Berlin", () => bytes = Encode(sent, PayloadUse.Request, (PayloadForm)form));
+        In("Europe/Berlin", () => bytes = Encode(sent, PayloadUse.Request, (PayloadFormatVersion)form));
         In("America/New_York", () =>
         {
             var read = Assert.IsType<Times>(UserPayload.Decode(Sys.Serialization, bytes));
@@ -67,7 +67,7 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
 
     private static DateTime Local => DateTime.SpecifyKind(Noon, DateTimeKind.Local);
 
-    private byte[] Encode(object message, PayloadUse use, PayloadForm form = PayloadForm.Second) => UserPayload.Encode(Sys.Serialization, message, use, form);
+    private byte[] Encode(object message, PayloadUse use, PayloadFormatVersion form = PayloadFormatVersion.Second) => UserPayload.Encode(Sys.Serialization, message, use, form);
 
     private static void In(string zone, Action act)
     {

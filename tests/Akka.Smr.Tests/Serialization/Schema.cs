@@ -14,8 +14,8 @@ internal static class Schema
     {
         var name = message switch
         {
-            SealedMessage => nameof(Proto.Sealed),
-            GetStatus or GetDigest or DemandSnapshot or ReleaseAgenda => nameof(Empty),
+            ChecksummedPayload => nameof(Proto.Sealed),
+            GetStatus or GetDigest or DemandSnapshot or ResumeScheduledWork => nameof(Empty),
             Envelope => nameof(Proto.Envelope),
             _ => message.GetType().Name,
         };

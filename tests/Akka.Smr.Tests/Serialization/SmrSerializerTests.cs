@@ -80,7 +80,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     {
         // Of every wire type, with numbers that nobody uses.
         byte[] newer = [0xF8, 0x3F, 0x96, 0x01, 0xF9, 0x3F, 1, 2, 3, 4, 5, 6, 7, 8, 0xFA, 0x3F, 3, 9, 9, 9, 0xFD, 0x3F, 1, 2, 3, 4];
-        foreach (var message in Samples.All.Where(message => message is not SealedMessage))
+        foreach (var message in Samples.All.Where(message => message is not ChecksummedPayload))
         {
             byte[] bytes = [.. _serializer.ToBinary(message), .. newer];
             Assert.Equal(Structure.Of(message), Structure.Of(_serializer.FromBinary(bytes, _serializer.Manifest(message))));

@@ -15,7 +15,7 @@ public class MemoryShareTests
     [InlineData(1 * MiB, 1, 1)]
     public void The_bounds_follow_the_memory(long available, long log, long part)
     {
-        var share = new MemoryShare(available);
+        var share = new MemoryDefaults(available);
         Assert.Equal((log * MiB, part * MiB), (share.LogBytes, share.PartBytes));
     }
 
@@ -23,9 +23,9 @@ public class MemoryShareTests
     public void What_exceeds_the_memory_is_warned_of_with_the_keys_that_would_help()
     {
         var settings = new GroupSettings { Name = "g" };
-        Assert.Null(new MemoryShare(768 * MiB).ComplaintAbout(settings));
+        Assert.Null(new MemoryDefaults(768 * MiB).ComplaintAbout(settings));
 
-        var complaint = new MemoryShare(767 * MiB).ComplaintAbout(settings);
+        var complaint = new MemoryDefaults(767 * MiB).ComplaintAbout(settings);
 
         Assert.Contains("akka.smr.groups.g: raft.max-log-bytes = 268435456", complaint, StringComparison.Ordinal);
         Assert.Contains("max-pending-bytes", complaint, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public class MemoryShareTests
     [Fact]
     public void A_container_of_256_MiB_needs_no_warning()
     {
-        var share = new MemoryShare(192 * MiB);
+        var share = new MemoryDefaults(192 * MiB);
         var settings = new GroupSettings { Name = "g", MaxPendingBytes = share.PartBytes };
         Assert.Null(share.ComplaintAbout(settings with { Raft = settings.Raft with { MaxLogBytes = share.LogBytes } }));
     }

@@ -189,7 +189,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("akka.smr.form-cluster-after = 2 h", "form-cluster-after")]
     [InlineData("akka.smr.auto-start = perhaps", "auto-start")]
     public void The_nodes_own_keys_are_checked_too(string config, string key) =>
-        Assert.Contains($"akka.smr.{key}", Assert.Throws<ConfigurationException>(() => SmrRules.Check(SmrSettings.Create(config))).Message);
+        Assert.Contains($"akka.smr.{key}", Assert.Throws<ConfigurationException>(() => SmrSettingsValidator.Check(SmrSettings.Create(config))).Message);
 
     [Fact]
     public void Everything_that_is_wrong_is_said_at_once()
@@ -239,7 +239,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         Assert.Equal("n1", Complete("").NodeName);
         Assert.Equal($"127.0.0.1:{System.Provider.DefaultAddress.Port}", Complete("members = []").NodeName);
         var named = GroupSettings.Create("g", "akka.smr.node-name = n7");
-        Assert.Equal("n7", Placement.Complete(System, named, hostsReplica: true).NodeName);
+        Assert.Equal("n7", NodeSettingsResolver.Complete(System, named, hostsReplica: true).NodeName);
     }
 
     [Fact]
@@ -247,9 +247,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     public void A_gate_longer_than_the_election_timeout_is_warned_of()
     {
         var settings = Complete("");
-        Assert.Empty(SystemRules.Warnings("akka.remote.retry-gate-closed-for = 1 s", settings, isOnTheWire: true));
-        Assert.Contains("retry-gate-closed-for", Assert.Single(SystemRules.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 1 s", settings, isOnTheWire: true));
+        Assert.Contains("retry-gate-closed-for", Assert.Single(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: false));
     }
 
     [Fact]
@@ -257,9 +257,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     public void Writing_to_connections_that_others_have_opened_is_warned_of()
     {
         var settings = Complete("");
-        Assert.Empty(SystemRules.Warnings("akka.remote.use-passive-connections = off", settings, isOnTheWire: true));
-        Assert.Contains("use-passive-connections", Assert.Single(SystemRules.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = off", settings, isOnTheWire: true));
+        Assert.Contains("use-passive-connections", Assert.Single(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: false));
     }
 
     [Fact]
@@ -267,10 +267,10 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         const string remoting = "akka.remote { use-dispatcher = akka.remote.of-its-own, of-its-own ";
         var settings = Complete("");
-        Assert.Contains("akka.remote.of-its-own", Assert.Single(SystemRules.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: false));
-        Assert.Empty(SystemRules.Warnings(remoting + "{ type = ForkJoinDispatcher } }", settings, isOnTheWire: true));
-        Assert.Empty(SystemRules.Warnings(remoting + "{ executor = fork-join-executor } }", settings, isOnTheWire: true));
+        Assert.Contains("akka.remote.of-its-own", Assert.Single(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ type = ForkJoinDispatcher } }", settings, isOnTheWire: true));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = fork-join-executor } }", settings, isOnTheWire: true));
     }
 
     [Theory]
@@ -280,32 +280,32 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     public void Connections_that_are_dead_or_refused_for_long_are_warned_of(string key, string wrong, string right)
     {
         var settings = Complete("");
-        Assert.Contains(key, Assert.Single(SystemRules.Warnings($"{key} = {wrong}", settings, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings($"{key} = {wrong}", settings, isOnTheWire: false));
-        Assert.Empty(SystemRules.Warnings($"{key} = {right}", settings, isOnTheWire: true));
+        Assert.Contains(key, Assert.Single(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {right}", settings, isOnTheWire: true));
     }
 
     [Fact]
     public void In_a_cluster_connections_are_in_use_and_nobody_is_refused_for_silence()
     {
         const string ofCluster = "akka.remote.quarantine-after-silence = 2 d\nakka.actor.provider = ";
-        Assert.Empty(SystemRules.Warnings(ofCluster + "cluster", Complete(""), isOnTheWire: true));
-        Assert.Empty(SystemRules.Warnings(ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), isOnTheWire: true));
+        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "cluster", Complete(""), isOnTheWire: true));
+        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), isOnTheWire: true));
     }
 
     [Fact]
     public void What_works_badly_is_warned_of()
     {
         var settings = Complete("");
-        Assert.Contains("ask-timeout", Assert.Single(SystemRules.Warnings("akka.actor.ask-timeout = 4 s", settings, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings("akka.actor.ask-timeout = 5 s", settings, isOnTheWire: true));
+        Assert.Contains("ask-timeout", Assert.Single(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 4 s", settings, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 5 s", settings, isOnTheWire: true));
 
-        Assert.Contains("request-timeout", Assert.Single(SystemRules.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, isOnTheWire: true)));
+        Assert.Contains("request-timeout", Assert.Single(ActorSystemValidator.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, isOnTheWire: true)));
         var forgetful = settings with { Sessions = settings.Sessions with { ExpireAfter = TimeSpan.FromSeconds(39) } };
-        Assert.Contains("expire-after", Assert.Single(SystemRules.Warnings("", forgetful, isOnTheWire: true)));
+        Assert.Contains("expire-after", Assert.Single(ActorSystemValidator.Warnings("", forgetful, isOnTheWire: true)));
 
-        Assert.Contains("256 would be right", Assert.Single(SystemRules.Warnings("", settings with { ReplayRecords = 257 }, isOnTheWire: true)));
-        Assert.Empty(SystemRules.Warnings("", settings with { ReplayRecords = 256 }, isOnTheWire: true));
+        Assert.Contains("256 would be right", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, isOnTheWire: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 256 }, isOnTheWire: true));
     }
 
     private static Config InGroup(string section) => ConfigurationFactory.ParseString($"akka.smr.groups.g {{ {section} }}");
@@ -314,14 +314,14 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     {
         var members = section.Contains("members", StringComparison.Ordinal) ? "" : $"members = [\"{OwnMember}\"]\n";
         var node = section.Contains("OWN", StringComparison.Ordinal) ? "n1" : "";
-        return Placement.Complete(System, GroupSettings.Create("g", InGroup(members + section).WithFallback(Sys.Settings.Config)) with { NodeName = node }, hostsReplica: true);
+        return NodeSettingsResolver.Complete(System, GroupSettings.Create("g", InGroup(members + section).WithFallback(Sys.Settings.Config)) with { NodeName = node }, hostsReplica: true);
     }
 
     private void Check(string section)
     {
         var settings = Complete(section);
-        GroupRules.Check(settings);
-        SystemRules.Check(System, settings, hostsReplica: true);
+        GroupSettingsValidator.Check(settings);
+        ActorSystemValidator.Check(System, settings, hostsReplica: true);
     }
 
     private string Refused(string key, string section)

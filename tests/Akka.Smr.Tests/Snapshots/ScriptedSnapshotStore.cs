@@ -31,10 +31,10 @@ public sealed class ScriptedSnapshotStore : SnapshotStore
 
     /// <inheritdoc />
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) => _script.Run(
-        new StoreCall(StoreAct.Save, metadata.PersistenceId, metadata.SequenceNr, StoredForm.Read(snapshot)),
+        new StoreCall(StoreAct.Save, metadata.PersistenceId, metadata.SequenceNr, StorageEnvelope.Read(snapshot)),
         rows =>
         {
-            rows[(metadata.PersistenceId, metadata.SequenceNr)] = new SelectedSnapshot(metadata, StoredForm.Read(snapshot));
+            rows[(metadata.PersistenceId, metadata.SequenceNr)] = new SelectedSnapshot(metadata, StorageEnvelope.Read(snapshot));
             return 1;
         },
         0);

@@ -33,11 +33,11 @@ public sealed class SnapshotFormatTests : SnapshotTest
     [Hazard(61)]
     public void What_goes_to_the_store_needs_no_serializer_of_the_plugins()
     {
-        var bytes = StoredForm.Write(new SnapshotPiece(new byte[] { 1, 2, 3 }));
+        var bytes = StorageEnvelope.Write(new SnapshotPiece(new byte[] { 1, 2, 3 }));
         var serializer = Sys.Serialization.FindSerializerFor(bytes);
 
         Assert.IsType<Akka.Serialization.ByteArraySerializer>(serializer);
-        Assert.Equal([1, 2, 3], Assert.IsType<SnapshotPiece>(StoredForm.Read(serializer.ToBinary(bytes))).Bytes.ToArray());
+        Assert.Equal([1, 2, 3], Assert.IsType<SnapshotPiece>(StorageEnvelope.Read(serializer.ToBinary(bytes))).Bytes.ToArray());
     }
 
     [Fact]

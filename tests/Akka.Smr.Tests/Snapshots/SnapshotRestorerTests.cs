@@ -118,7 +118,7 @@ public sealed class SnapshotRestorerTests : MachineTest
         replica.Tell(new SnapshotUnreadable(at, new SnapshotReadFailure("piece 3 is missing", isDamage)));
         var cause = replica.ExpectFailed().Cause;
         Assert.Contains("piece 3 is missing", cause.Message, StringComparison.Ordinal);
-        Assert.Equal(isDamage, cause is SnapshotDamageException);
+        Assert.Equal(isDamage, cause is CorruptSnapshotException);
     }
 
     private void ExpectRefused(EntryId at, byte[] bytes)

@@ -109,7 +109,7 @@ internal sealed class StoreScript : IExtension
             return fault switch
             {
                 StoreFault.Fails => throw new IOException("the disk is full"),
-                StoreFault.Garbles => throw new InvalidOperationException("the row", new DamagedBytesException("the bytes are malformed")),
+                StoreFault.Garbles => throw new InvalidOperationException("the row", new CorruptBytesException("the bytes are malformed")),
                 StoreFault.FindsDamage => throw new InvalidDataException("the file is malformed"),
                 StoreFault.Loses => nothing,
                 _ => work(_rows),

@@ -53,7 +53,7 @@ public sealed class PayloadLimitTests : MachineTest
         Assert.Equal(ReplyKind.Done, Run(replica, Checked, new Produce("later"), isFirstForm: false).Kind);
 
         var due = Script.Write(EntryKind.TimeDue.Checked, []);
-        var answer = Script.Write(EntryKind.EffectAnswer.Checked, CallAnswer.Encode(new Origin(1, 2), Encode(new Produce("event"))));
+        var answer = Script.Write(EntryKind.EffectAnswer.Checked, EffectResult.Encode(new WorkId(1, 2), Encode(new Produce("event"))));
 
         Assert.Equal([ReplyKind.Failed, ReplyKind.Failed], replica.Apply(due, answer).Select(outcome => outcome.Kind));
     }
@@ -91,7 +91,7 @@ public sealed class PayloadLimitTests : MachineTest
         Exception? thrown = null;
         var thread = new Thread(
             () => thrown = Record.Exception(
-                () => UserPayload.Encode(Sys.Serialization, Chain(OverflowsTheStack), PayloadUse.Reply, PayloadForm.First,
+                () => UserPayload.Encode(Sys.Serialization, Chain(OverflowsTheStack), PayloadUse.Reply, PayloadFormatVersion.First,
                     limitDepth: false)),
             maxStackSize: 1024 * 1024);
         thread.Start();
@@ -106,7 +106,7 @@ public sealed class PayloadLimitTests : MachineTest
     [Hazard(83)]
     public void Depth_limit_is_the_same_for_writing_and_reading(bool isFirstForm, int limit)
     {
-        var form = isFirstForm ? PayloadForm.First : PayloadForm.Second;
+        var form = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second;
         Assert.All(Enum.GetValues<PayloadUse>(), use =>
         {
             Assert.IsType<Link>(UserPayload.Decode(Sys.Serialization, UserPayload.Encode(Sys.Serialization, Chain(limit), use, form)));
@@ -131,7 +131,7 @@ public sealed class PayloadLimitTests : MachineTest
         var at = Run(replica, Checked, new Produce("state", OverflowsTheStack), isFirstForm: false).At;
         var store = CreateTestProbe();
 
-        replica.Tell(new TakeSnapshot(MetaOf(at), store.Ref) { Form = isFirstForm ? PayloadForm.First : PayloadForm.Second });
+        replica.Tell(new TakeSnapshot(MetaOf(at), store.Ref) { Form = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second });
 
         object next;
         while ((next = store.ExpectMsg<object>()) is AppendSnapshot)
@@ -146,7 +146,7 @@ public sealed class PayloadLimitTests : MachineTest
     private Outcome Run(Replica replica, EntryKind kind, Produce command, bool isFirstForm)
     {
         var payload = UserPayload.Encode(
-            Sys.Serialization, command, PayloadUse.Request, isFirstForm ? PayloadForm.First : PayloadForm.Second);
+            Sys.Serialization, command, PayloadUse.Request, isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second);
         return Assert.Single(replica.Apply(Script.Write(kind, payload)));
     }
 

@@ -46,7 +46,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     public void What_people_ordinarily_write_can_be_saved(object state)
     {
         var parts = new StateCodec(Sys.Serialization, state.GetType());
-        foreach (var form in Enum.GetValues<PayloadForm>())
+        foreach (var form in Enum.GetValues<PayloadFormatVersion>())
             Assert.Equal(Shown(state), Shown(parts.Decode(parts.Encode(state, form))));
     }
 
@@ -99,7 +99,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
         var cause = next.ExpectFailed().Cause;
 
-        Assert.IsNotType<SnapshotDamageException>(cause);
+        Assert.IsNotType<CorruptSnapshotException>(cause);
         Assert.Contains(typeof(OneWay).ToString(), cause.Message, StringComparison.Ordinal);
         Assert.Contains("not damaged", cause.Message, StringComparison.Ordinal);
         Assert.Contains("akka.actor.serialization-settings.json.converters", cause.Message, StringComparison.Ordinal);

@@ -82,7 +82,7 @@ internal sealed class FaultySnapshotStore : SnapshotStore
     {
         try
         {
-            return StoredForm.Read(stored) is T;
+            return StorageEnvelope.Read(stored) is T;
         }
         catch (SerializationException)
         {

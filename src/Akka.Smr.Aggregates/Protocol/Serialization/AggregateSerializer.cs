@@ -54,7 +54,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateAnswer => Answer,
         AggregateEvent => Event,
         ShardPart => Part,
-        History => Past,
+        ImportEvents => Past,
         AdaptedHistory => AdaptedPast,
         GetEndedImport => EndedImportQuery,
         _ => throw Unknown(o),
@@ -67,11 +67,11 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return obj switch
             {
-                Carrier carrier => CarrierCodec.Write(carrier, system.Serialization),
+                AggregateEnvelope carrier => AggregateEnvelopeCodec.Write(carrier, system.Serialization),
                 AggregateEvent happened => EventCodec.Write(happened, system.Serialization),
                 ShardPart part => PartCodec.Write(part),
-                History history => HistoryCodec.Write(history, system.Serialization),
-                AdaptedHistory adapted => HistoryCodec.Write(adapted.History, system.Serialization),
+                ImportEvents history => ImportEventsCodec.Write(history, system.Serialization),
+                AdaptedHistory adapted => ImportEventsCodec.Write(adapted.History, system.Serialization),
                 GetEndedImport => [],
                 _ => throw Unknown(obj),
             };
@@ -89,11 +89,11 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or Query or Timer or Call or Answer => Read(new CarrierCodec(bytes, system.Serialization), manifest),
+                Command or Query or Timer or Call or Answer => Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
-                Past => HistoryCodec.Read(bytes, system.Serialization),
-                AdaptedPast => new AdaptedHistory(HistoryCodec.Read(bytes, system.Serialization)),
+                Past => ImportEventsCodec.Read(bytes, system.Serialization),
+                AdaptedPast => new AdaptedHistory(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
                 _ => throw new SerializationException($"No form of an aggregate's is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
             };
@@ -104,9 +104,9 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         }
     }
 
-    private static Carrier Read(in CarrierCodec read, string manifest)
+    private static AggregateEnvelope Read(in AggregateEnvelopeCodec read, string manifest)
     {
-        Carrier carrier = manifest switch
+        AggregateEnvelope carrier = manifest switch
         {
             Command => new AggregateCommand(read.Id, read.Message),
             Query => new AggregateQuery(read.Id, read.Message),

@@ -27,7 +27,7 @@ internal static class EventCodec
 
     public static byte[] Write(AggregateEvent happened, Akka.Serialization.Serialization serialization)
     {
-        var body = UserPayload.Encode(serialization, happened.Event, PayloadUse.Request, PayloadForm.Second);
+        var body = UserPayload.Encode(serialization, happened.Event, PayloadUse.Request, PayloadFormatVersion.Second);
         var writer = new ProtoWriter(ExpectedHead + body.Length);
         writer.String(1, happened.AggregateId);
         writer.Int64(2, happened.Sequence);

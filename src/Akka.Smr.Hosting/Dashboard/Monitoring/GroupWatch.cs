@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
 /// <summary>One group as a whole: what its members say of themselves, put together.</summary>
-internal sealed class GroupWatch(StartedGroup group, SmrClient client, Traffic traffic, EventLog events, TimeProvider time)
+internal sealed class GroupWatch(StartedGroup group, SmrClient client, GroupStatistics traffic, EventLog events, TimeProvider time)
 {
-    private readonly Correspondent _here = new(() => client.Status(), time);
-    private readonly ConcurrentDictionary<string, Correspondent> _members = new(StringComparer.Ordinal);
+    private readonly StatusPoller _here = new(() => client.Status(), time);
+    private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
 
     // The members are those of whoever knew the most; a node that was shut out long ago would show others that are gone.
     private volatile GroupStatus? _wisest;
@@ -52,8 +52,8 @@ internal sealed class GroupWatch(StartedGroup group, SmrClient client, Traffic t
             events.Of(group.Name));
     }
 
-    private Correspondent Of(GroupMember member) =>
-        _members.GetOrAdd(member.Address, static (_, asked) => new Correspondent(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
+    private StatusPoller Of(GroupMember member) =>
+        _members.GetOrAdd(member.Address, static (_, asked) => new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
 
     private MemberReport Report(GroupMember member, GroupStatus known, long commit)
     {

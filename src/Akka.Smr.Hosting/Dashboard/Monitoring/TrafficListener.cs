@@ -13,7 +13,7 @@ internal sealed class TrafficListener : IDisposable
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<(string Group, string Node), Traffic> _traffic = new();
+    private readonly ConcurrentDictionary<(string Group, string Node), GroupStatistics> _traffic = new();
     private readonly MeterListener _listener = new();
     private readonly ITimer _timer;
     private readonly TimeProvider _time;
@@ -32,7 +32,7 @@ internal sealed class TrafficListener : IDisposable
         _timer = time.CreateTimer(_ => _listener.RecordObservableInstruments(), null, Interval, Interval);
     }
 
-    public Traffic Of(string group, string node) => _traffic.GetOrAdd((group, node), static (_, time) => new Traffic(time), _time);
+    public GroupStatistics Of(string group, string node) => _traffic.GetOrAdd((group, node), static (_, time) => new GroupStatistics(time), _time);
 
     public void Dispose()
     {

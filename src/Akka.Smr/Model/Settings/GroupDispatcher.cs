@@ -8,5 +8,5 @@ internal static class GroupDispatcher
 {
     /// <summary>Runs the actor on the dispatcher of the group's replica and proxy.</summary>
     public static Props OnThreadsOf(this Props props, GroupSettings settings) =>
-        props.OnThreads(settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : GroupThreads.Replicas);
+        props.OnThreads(settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : SmrDispatchers.Replicas);
 }

@@ -9,7 +9,7 @@ internal static class KnownKeys
 {
     // Groups are judged one by one, what a dispatcher may have is for Akka to know, and users have names of their own.
     private static readonly string[] OpenSections =
-        ["akka.smr.groups", GroupThreads.Replicas, GroupThreads.StateMachines, "akka.smr.coordination.etcd.users"];
+        ["akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.coordination.etcd.users"];
 
     // Packages that are built upon this one judge their own sections, by the other method.
     private static readonly string[] SectionsOfOthers =

@@ -104,7 +104,7 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Place) : ISmrMessage;
 internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Next, string Address, long Index) : ISmrMessage;
 
 /// <summary>Asks the leader of a restored group to let timers, and calls to the outside, go on.</summary>
-internal sealed record ReleaseAgenda : ISmrMessage
+internal sealed record ResumeScheduledWork : ISmrMessage
 {
-    public static ReleaseAgenda Instance { get; } = new();
+    public static ResumeScheduledWork Instance { get; } = new();
 }

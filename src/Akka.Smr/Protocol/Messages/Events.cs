@@ -39,7 +39,7 @@ internal enum EventsAnswer : byte
 /// <param name="Kind">How.</param>
 /// <param name="First">The sequence of the first one.</param>
 /// <param name="Events">They, as <see cref="Records.EventBytes"/>.</param>
-internal sealed record EventsPage(long Id, EventsAnswer Kind, long First, ReadOnlyMemory<byte> Events) : INewsAnswer
+internal sealed record EventsPage(long Id, EventsAnswer Kind, long First, ReadOnlyMemory<byte> Events) : ILongPollResponse
 {
     public bool IsNotHere => Kind == EventsAnswer.NotHere;
 }

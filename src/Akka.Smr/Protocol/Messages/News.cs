@@ -1,7 +1,7 @@
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>What a replica says to a question that waits until there is something to tell.</summary>
-internal interface INewsAnswer : ISmrMessage
+internal interface ILongPollResponse : ISmrMessage
 {
     /// <summary>Whose question is answered.</summary>
     long Id { get; }
@@ -19,7 +19,7 @@ internal sealed record AwaitIndex(long Id, long After, TimeSpan Wait) : ISmrMess
 /// <summary>From a replica: queries that come from now on see everything up to here.</summary>
 /// <param name="Id">Whose question is answered.</param>
 /// <param name="Index">The index; the one that was asked about, or less, if nothing has come. Zero from a replica that can't say.</param>
-internal sealed record IndexKnown(long Id, long Index) : INewsAnswer
+internal sealed record IndexKnown(long Id, long Index) : ILongPollResponse
 {
     public bool IsNotHere => Index == 0;
 }

@@ -9,13 +9,13 @@ internal sealed record SendLetter(IActorRef To, object Message) : ILocalMessage;
 /// <summary>One of the plugin's actors directly below "system".</summary>
 /// <param name="Name">The last element of its path.</param>
 /// <param name="Uid">Its incarnation; zero for whichever has the name. What answers a proxy must never reach that of its node's next start.</param>
-internal readonly record struct Correspondent(string Name, long Uid)
+internal readonly record struct ActorEndpoint(string Name, long Uid)
 {
-    public static Correspondent Of(IActorRef actor) => new(actor.Path.Name, actor.Path.Uid);
+    public static ActorEndpoint Of(IActorRef actor) => new(actor.Path.Name, actor.Path.Uid);
 }
 
 /// <summary>A message as it would travel alone, and between whom.</summary>
-internal readonly record struct Letter(Correspondent To, Correspondent From, string Manifest, byte[] Message);
+internal readonly record struct BatchedMessage(ActorEndpoint To, ActorEndpoint From, string Manifest, byte[] Message);
 
 /// <summary>From post to post: letters of any groups, in the order in which they were sent.</summary>
-internal sealed record Packet(IReadOnlyList<Letter> Letters) : ISmrMessage;
+internal sealed record MessageBatch(IReadOnlyList<BatchedMessage> Letters) : ISmrMessage;

@@ -76,5 +76,5 @@ internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, 
     public string? Fault { get; init; }
 
     /// <inheritdoc cref="GroupDescription.Form" />
-    public PayloadForm Form { get; init; } = PayloadForm.First;
+    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
 }

@@ -52,7 +52,7 @@ internal sealed record GroupDescription(
     public string? Fault { get; init; }
 
     /// <summary>The newest form of users' objects that all members are known to read.</summary>
-    public PayloadForm Form { get; init; } = PayloadForm.First;
+    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
 
     /// <summary>The window of sessions on which the group has agreed; zero for the proxy's own setting.</summary>
     public int WindowCommands { get; init; }

@@ -9,20 +9,20 @@ namespace Akka.Smr.Protocol.Messages;
 /// <param name="Group">Whose members both are.</param>
 /// <param name="Number">The leader's own number for the question; the answer carries it.</param>
 /// <param name="Command">An encoded <see cref="Serialization.UserPayload"/>.</param>
-internal sealed record TryCommand(GroupId Group, long Number, ReadOnlyMemory<byte> Command) : ISmrMessage;
+internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyMemory<byte> Command) : ISmrMessage;
 
-/// <summary>The answer to a <see cref="TryCommand"/>.</summary>
+/// <summary>The answer to a <see cref="CheckCommandSupport"/>.</summary>
 /// <param name="Group">Whose members both are.</param>
 /// <param name="From">Who answers.</param>
 /// <param name="Number">Echoed.</param>
 /// <param name="Objection">Why it could not, in a sentence; empty if it could.</param>
-internal sealed record CommandTried(GroupId Group, Identity From, long Number, string Objection) : ISmrMessage;
+internal sealed record CommandSupportResponse(GroupId Group, Identity From, long Number, string Objection) : ISmrMessage;
 
 /// <summary>A leader asks a member which version of the state machine it can run.</summary>
 /// <param name="Group">Whose members both are.</param>
-internal sealed record WhichVersion(GroupId Group) : ISmrMessage;
+internal sealed record GetSupportedVersion(GroupId Group) : ISmrMessage;
 
-/// <summary>The answer to a <see cref="WhichVersion"/>.</summary>
+/// <summary>The answer to a <see cref="GetSupportedVersion"/>.</summary>
 /// <param name="Group">Whose members both are.</param>
 /// <param name="From">Who answers.</param>
 /// <param name="Newest">The newest version that it can run, and is allowed to.</param>

@@ -61,7 +61,7 @@ internal sealed record FeedState
     /// </summary>
     public FeedState BeginAnew() => IsUntouched
         ? this
-        : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, LostRange.BeginningBehind(Last) + 1, 0, 0, default) };
+        : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.BeginningBehind(Last) + 1, 0, 0, default) };
 
     /// <summary>The full chunk that has an event; null if none has.</summary>
     public FeedChunk? ChunkOf(long sequence)

@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>A record of this number was durable on this disk: kept apart from the records, it says when some are missing.</summary>
-internal sealed class HighWaterMark(ReadOnlyMemory<byte> bytes) : SealedMessage(bytes)
+internal sealed class HighWaterMark(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     public static HighWaterMark Of(StorageId storage, long number)
     {

@@ -7,14 +7,14 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>The journal's event: one of the core's records, and what says whose it is. See <see cref="StoredRecord"/>.</summary>
-internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : SealedMessage(bytes)
+internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     private const int OverheadBytes = 192;
 
     public static JournalRecord Of(StoredRecord stored) => new(Write(stored).ToArray());
 
-    /// <summary>Its <see cref="StoredForm"/>, without a copy on the way: under load a record is a large object to .NET.</summary>
-    public static byte[] ToStore(StoredRecord stored) => StoredForm.Write(Manifests.JournalRecord, Write(stored));
+    /// <summary>Its <see cref="StorageEnvelope"/>, without a copy on the way: under load a record is a large object to .NET.</summary>
+    public static byte[] ToStore(StoredRecord stored) => StorageEnvelope.Write(Manifests.JournalRecord, Write(stored));
 
     private static ProtoWriter Write(StoredRecord stored)
     {
@@ -39,7 +39,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : SealedMessage(
     }
 
     /// <summary>
-    /// Reads it. Throws <see cref="DamagedBytesException"/> for anything that was not written by <see cref="Of"/>, and another
+    /// Reads it. Throws <see cref="CorruptBytesException"/> for anything that was not written by <see cref="Of"/>, and another
     /// <see cref="System.Runtime.Serialization.SerializationException"/> for what a newer version of that has written.
     /// </summary>
     public StoredRecord Read()

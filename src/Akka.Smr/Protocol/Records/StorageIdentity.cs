@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>The first thing on a disk: its name, and whose it is.</summary>
-internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : SealedMessage(bytes)
+internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     public static StorageIdentity Of(string group, Identity self)
     {

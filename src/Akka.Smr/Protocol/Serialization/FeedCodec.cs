@@ -55,15 +55,15 @@ internal static class FeedCodec
         };
     }
 
-    public static byte[] Write(FeedOrder order) =>
+    public static byte[] Write(FeedCommand order) =>
         new Proto.FeedOrder { Action = (byte)order.Action, Subscription = order.Subscription, Sequence = order.Sequence }.ToByteArray();
 
-    public static FeedOrder ReadOrder(ReadOnlyMemory<byte> bytes)
+    public static FeedCommand ReadOrder(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.FeedOrder.Parser.Read(bytes);
         return message.Action == 0
             ? throw ProtoReader.Malformed("an order says nothing")
-            : new FeedOrder((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
+            : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
     }
 
     public static byte[] Write(ReadEvents request) => new Proto.ReadEvents

@@ -108,7 +108,7 @@ internal static class RequestCodec
         string? leaderName = null;
         var retryAfter = 0L;
         string? fault = null;
-        var form = PayloadForm.First;
+        var form = PayloadFormatVersion.First;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -138,9 +138,9 @@ internal static class RequestCodec
     }
 
     // Whoever says nothing means the first; and of what a newer version adds, this one writes its own newest.
-    public static uint NumberOf(PayloadForm form) => form == PayloadForm.First ? 0U : (byte)form;
+    public static uint NumberOf(PayloadFormatVersion form) => form == PayloadFormatVersion.First ? 0U : (byte)form;
 
-    public static PayloadForm FormOf(int number) => number >= (byte)PayloadForm.Second ? PayloadForm.Second : PayloadForm.First;
+    public static PayloadFormatVersion FormOf(int number) => number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
     private static int SizeOf(IReadOnlyList<Request> requests)
     {

@@ -11,7 +11,7 @@ namespace Akka.Smr.Serialization;
 
 /// <summary>
 /// Everything that the plugin sends, except users' objects, which it carries as bytes (see <see cref="UserPayload"/>), and what earlier
-/// versions have stored: today's goes to stores in a <see cref="StoredForm"/>.
+/// versions have stored: today's goes to stores in a <see cref="StorageEnvelope"/>.
 /// Commands, replies, entries and pieces of snapshots refer to the bytes that they were read from. It throws nothing but
 /// <see cref="SerializationException"/>: anything else would end the connection to the peer.
 /// </summary>
@@ -26,30 +26,30 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<SnapshotChunk>("SC1", SnapshotCodec.Write, b => SnapshotCodec.ReadChunk(b)),
         Row<SnapshotChunkReceived>("SR1", SnapshotCodec.Write, b => SnapshotCodec.ReadReceived(b)),
         Row<DigestReport>("DR1", SnapshotCodec.Write, b => SnapshotCodec.ReadDigest(b)),
-        Row<TryCommand>("VT1", VettingCodec.Write, b => VettingCodec.ReadTry(b)),
-        Row<CommandTried>("VA1", VettingCodec.Write, b => VettingCodec.ReadTried(b)),
-        Row<WhichVersion>("VQ1", VettingCodec.Write, b => VettingCodec.ReadWhichVersion(b)),
-        Row<VersionKnown>("VK1", VettingCodec.Write, b => VettingCodec.ReadVersionKnown(b)),
+        Row<CheckCommandSupport>("VT1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadTry(b)),
+        Row<CommandSupportResponse>("VA1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadTried(b)),
+        Row<GetSupportedVersion>("VQ1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadWhichVersion(b)),
+        Row<VersionKnown>("VK1", CompatibilityCheckCodec.Write, b => CompatibilityCheckCodec.ReadVersionKnown(b)),
 
-        Row<Packet>("P1", PacketCodec.Write, b => PacketCodec.Read(b)),
-        Row<Beats>("VB1", VigilCodec.Write, b => VigilCodec.ReadBeats(b)),
-        Row<Pulse>("VP1", VigilCodec.Write, b => VigilCodec.ReadPulse(b)),
-        Row<PulseAnswer>("VO1", VigilCodec.Write, b => VigilCodec.ReadAnswer(b)),
+        Row<MessageBatch>("P1", MessageBatchCodec.Write, b => MessageBatchCodec.Read(b)),
+        Row<HeartbeatBatch>("VB1", LivenessCodec.Write, b => LivenessCodec.ReadBeats(b)),
+        Row<LivenessProbe>("VP1", LivenessCodec.Write, b => LivenessCodec.ReadPulse(b)),
+        Row<PulseAnswer>("VO1", LivenessCodec.Write, b => LivenessCodec.ReadAnswer(b)),
 
         Row<CommandBatch>("C1", RequestCodec.Write, b => RequestCodec.ReadCommands(b)),
         Row<QueryBatch>("Q1", RequestCodec.Write, b => RequestCodec.ReadQueries(b)),
-        Row<PastQuery>("QP1", PastCodec.Write, b => PastCodec.Read(b)),
+        Row<PastQuery>("QP1", HistoricalQueryCodec.Write, b => HistoricalQueryCodec.Read(b)),
         Row<ReplyBatch>("R1", RequestCodec.Write, b => RequestCodec.ReadReplies(b)),
         Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
         Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),
         Row<LeaderKnown>("LK1", DirectoryCodec.Write, b => DirectoryCodec.ReadLeaderKnown(b)),
 
-        Row<Introduction>("FI1", FoundingCodec.Write, b => FoundingCodec.ReadIntroduction(b)),
-        Row<GroupFounded>("FG1", FoundingCodec.Write, b => FoundingCodec.ReadFounded(b)),
-        Row<GroupExists>("FE1", FoundingCodec.Write, b => FoundingCodec.ReadExists(b)),
-        Row<WhoAreYou>("FW1", FoundingCodec.Write, b => FoundingCodec.ReadWhoAreYou(b)),
-        Row<WhichGroup>("FQ1", FoundingCodec.Write, b => FoundingCodec.ReadWhichGroup(b)),
-        Row<ThisGroup>("FT1", FoundingCodec.Write, b => FoundingCodec.ReadThisGroup(b)),
+        Row<BootstrapHello>("FI1", BootstrapCodec.Write, b => BootstrapCodec.ReadIntroduction(b)),
+        Row<BootstrapCompleted>("FG1", BootstrapCodec.Write, b => BootstrapCodec.ReadFounded(b)),
+        Row<GroupExists>("FE1", BootstrapCodec.Write, b => BootstrapCodec.ReadExists(b)),
+        Row<GetIdentity>("FW1", BootstrapCodec.Write, b => BootstrapCodec.ReadWhoAreYou(b)),
+        Row<GetGroupId>("FQ1", BootstrapCodec.Write, b => BootstrapCodec.ReadWhichGroup(b)),
+        Row<GroupIdResponse>("FT1", BootstrapCodec.Write, b => BootstrapCodec.ReadThisGroup(b)),
 
         Row<GetStatus>("AS1", _ => [], _ => GetStatus.Instance),
         Row<StatusReport>("AR1", AdministrationCodec.Write, b => AdministrationCodec.ReadStatus(b)),
@@ -65,7 +65,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<AdministrationDone>("AO1", AdministrationCodec.Write, b => AdministrationCodec.ReadDone(b)),
         Row<ReadBackup>("AB1", BackupCodec.Write, b => BackupCodec.ReadQuestion(b)),
         Row<BackupPart>("AP1", BackupCodec.Write, b => BackupCodec.ReadPart(b)),
-        Row<ReleaseAgenda>("AW1", _ => [], _ => ReleaseAgenda.Instance),
+        Row<ResumeScheduledWork>("AW1", _ => [], _ => ResumeScheduledWork.Instance),
 
         Row<ReadEvents>("ER1", FeedCodec.Write, b => FeedCodec.ReadRequest(b)),
         Row<EventsPage>("EP1", FeedCodec.Write, b => FeedCodec.ReadPage(b)),
@@ -75,7 +75,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<JournalRecord>(Manifests.JournalRecord, m => m.Bytes.ToArray(), b => new JournalRecord(b)),
         Row<StorageIdentity>(Manifests.StorageIdentity, m => m.Bytes.ToArray(), b => new StorageIdentity(b)),
         Row<HighWaterMark>(Manifests.HighWaterMark, m => m.Bytes.ToArray(), b => new HighWaterMark(b)),
-        Row<MarkList>(Manifests.MarkList, MarkCodec.Write, b => MarkCodec.Read(b)),
+        Row<MarkList>(Manifests.MarkList, HighWaterMarkCodec.Write, b => HighWaterMarkCodec.Read(b)),
 
         Row<SnapshotPiece>(Manifests.SnapshotPiece, StoredSnapshotCodec.Write,
             b => StoredSnapshotCodec.ReadFormatOne(b, StoredSnapshotCodec.ReadPiece)),

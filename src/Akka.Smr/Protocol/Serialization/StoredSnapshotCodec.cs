@@ -19,7 +19,7 @@ internal static class StoredSnapshotCodec
         }
         catch (SerializationException damage)
         {
-            throw new DamagedBytesException(damage.Message, damage);
+            throw new CorruptBytesException(damage.Message, damage);
         }
     }
 

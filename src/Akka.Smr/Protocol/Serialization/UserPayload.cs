@@ -14,7 +14,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and what the serializer made; all little-endian.</item>
 /// <item>2: <see cref="UserJson"/>, for what has no serializer of its own. What it can carry stands there.</item>
 /// <item>3: as 1, from one who would have written 2.</item>
-/// <item>4: a <see cref="FeedOrder"/>, which is no user's object. It is read whatever serializers the actor system knows.</item>
+/// <item>4: a <see cref="FeedCommand"/>, which is no user's object. It is read whatever serializers the actor system knows.</item>
 /// <item>5: that a call is given up, see <see cref="GivenUpCodec"/>.</item>
 /// </list>
 /// </summary>
@@ -41,7 +41,7 @@ internal static class UserPayload
 
     /// <summary>Makes the bytes of an object in the form that every version reads. What the serializer throws passes through.</summary>
     public static byte[] Encode(Akka.Serialization.Serialization serialization, object? message) =>
-        Encode(serialization, message, PayloadUse.State, PayloadForm.First);
+        Encode(serialization, message, PayloadUse.State, PayloadFormatVersion.First);
 
     /// <summary>
     /// Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.
@@ -49,7 +49,7 @@ internal static class UserPayload
     /// replicas must agree.
     /// </summary>
     public static byte[] Encode(
-        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadForm form, bool limitDepth = true) =>
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion form, bool limitDepth = true) =>
         message is null ? NullPayload : Encode(0, serialization, message, use, form, limitDepth);
 
     /// <summary>
@@ -57,15 +57,15 @@ internal static class UserPayload
     /// second is used from the start.
     /// </summary>
     public static byte[] EncodeBehind(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form)
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form)
     {
-        var readable = form == PayloadForm.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadForm.Second : form;
+        var readable = form == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadFormatVersion.Second : form;
         return Encode(room, serialization, message, use, readable, limitDepth: true);
     }
 
     /// <summary>The form in which a request came, and its reply is to go.</summary>
-    public static PayloadForm FormOf(ReadOnlyMemory<byte> payload) =>
-        payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder or GivenUpCodec.Mark, ..] ? PayloadForm.Second : PayloadForm.First;
+    public static PayloadFormatVersion FormOf(ReadOnlyMemory<byte> payload) =>
+        payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder or GivenUpCodec.Mark, ..] ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
     /// <summary>Form, serializer and manifest: what comes before the serializer's own bytes, or nothing for bytes of an unknown form.</summary>
     public static ReadOnlySpan<byte> HeadOf(ReadOnlySpan<byte> payload)
@@ -143,8 +143,8 @@ internal static class UserPayload
     }
 
     private static byte[] Encode(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form, bool limitDepth) =>
-        message is FeedOrder order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form, bool limitDepth) =>
+        message is FeedCommand order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
 
             // Refs are written with this node's address, whoever writes them, and whether their actors live or not.
             : Akka.Serialization.Serialization.WithTransport(
@@ -153,16 +153,16 @@ internal static class UserPayload
                 static to => Write(to.room, to.serialization, to.message, to.use, to.form, to.limitDepth));
 
     private static byte[] Write(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadForm form, bool limitDepth)
+        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form, bool limitDepth)
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
-        if (isDefault && form == PayloadForm.Second)
+        if (isDefault && form == PayloadFormatVersion.Second)
             return UserJson.Of(serialization).Write(message, use, OfJson, room);
 
         var body = !isDefault ? serializer.ToBinary(message)
             : use == PayloadUse.Request ? UserJson.Of(serialization).WriteInFirstForm(message, limitDepth)
-            : Encoding.UTF8.GetBytes(FirstForm.Serialize(message, ((NewtonSoftJsonSerializer)serializer).Settings, limitDepth));
+            : Encoding.UTF8.GetBytes(LegacyJsonWriter.Serialize(message, ((NewtonSoftJsonSerializer)serializer).Settings, limitDepth));
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)
@@ -170,7 +170,7 @@ internal static class UserPayload
 
         var whole = new byte[room + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(room);
-        bytes[0] = form == PayloadForm.Second ? OfSerializerInSecondForm : OfSerializer;
+        bytes[0] = form == PayloadFormatVersion.Second ? OfSerializerInSecondForm : OfSerializer;
         BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializer.Identifier);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
         Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);

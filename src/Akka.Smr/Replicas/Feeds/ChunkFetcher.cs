@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas.Feeds;
 /// Fetches a chunk that is missing here from whichever other replica has it, as any reader would, and believes nothing but the digest that the
 /// feed has of it.
 /// </summary>
-internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, SteadyTimers timers, Action<FilledChunk> fetched, Action<FeedChunk> nobodyHas)
+internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, ActorTimers timers, Action<FilledChunk> fetched, Action<FeedChunk> nobodyHas)
 {
     // Others may be starting, or be fetching it themselves.
     private const int RoundsBeforeComplaint = 5;
@@ -90,7 +90,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
         if (_replicas.HasCurrent)
             AskFromStart();
         else
-            context.Parent.Tell(WhoElse.Instance, _self);
+            context.Parent.Tell(GetPeerReplicas.Instance, _self);
     }
 
     private void AskNext()

@@ -25,7 +25,7 @@ internal sealed class FeedActor : UntypedActor
 
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly IActorRef _replica = Context.Parent;
     private readonly SnapshotStoreClient _store;
     private readonly ChunkStore _chunks;
@@ -71,7 +71,7 @@ internal sealed class FeedActor : UntypedActor
             case ServeEvents serve:
                 Serve(serve);
                 break;
-            case FeedNews news:
+            case FeedUpdated news:
                 Hear(news);
                 break;
             case SnapshotStoreCall.Answered answer:
@@ -104,7 +104,7 @@ internal sealed class FeedActor : UntypedActor
         }
     }
 
-    private void Hear(FeedNews news)
+    private void Hear(FeedUpdated news)
     {
         var isTrimmed = news.State.First != _state.First;
         _state = news.State;

@@ -20,9 +20,9 @@ internal sealed record StoreChunks(SnapshotMeta Snapshot) : ILocalMessage;
 internal sealed record ChunksStored(SnapshotMeta Snapshot, string? Failure) : ILocalMessage;
 
 /// <summary>From <see cref="FeedActor"/>: chunks are missing here, and who else may have them? Answered by <see cref="OtherReplicas"/>.</summary>
-internal sealed record WhoElse : ILocalMessage
+internal sealed record GetPeerReplicas : ILocalMessage
 {
-    public static WhoElse Instance { get; } = new();
+    public static GetPeerReplicas Instance { get; } = new();
 }
 
 /// <summary>From <see cref="FeedActor"/>: so many events are to be fetched from others.</summary>

@@ -14,9 +14,9 @@ namespace Akka.Smr.Replicas.Membership;
 /// Where a member is added, promoted and removed, and what the group has agreed on is changed: a leader makes of each the whole membership that is
 /// intended, and the core carries it out. Every change begins from what is intended already, so that none undoes another in passing.
 /// </summary>
-internal sealed class MemberChanges(IReplicaIncarnation life, Operators operators, Standing standing)
+internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests operators, MembershipStatus standing)
 {
-    private readonly ReplicaHost _host = life.Host;
+    private readonly ReplicaContext _host = life.Host;
     private readonly SortedDictionary<string, ReplicaSignals.StillAdding> _adding = new(StringComparer.Ordinal);
 
     // The leader's own change: it says where members are that have moved, or the limits of sessions.
@@ -49,7 +49,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
 
     public void Begin(ChangeLease change)
     {
-        if (change.Terms is { } terms && GroupRules.ComplaintAbout(terms, _host.Settings.Raft) is { } wrong)
+        if (change.Terms is { } terms && GroupSettingsValidator.ComplaintAbout(terms, _host.Settings.Raft) is { } wrong)
             Refuse(_host.Sender, $"A change of leases was refused: {wrong}.");
         else if (life.Core.Configuration is { } configuration)
             Intend(configuration.Intended with { Lease = change.Terms }, _host.Sender);
@@ -79,12 +79,12 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
             return;
         }
 
-        _host.Book.RefAt(adding.Address).Tell(new WhoAreYou(_host.Settings.Name), _host.Me);
+        _host.Book.RefAt(adding.Address).Tell(new GetIdentity(_host.Settings.Name), _host.Me);
         _host.Timers.StartSingleTimer(adding, adding, left < _host.Settings.IntroductionInterval ? left : _host.Settings.IntroductionInterval);
     }
 
     /// <summary>Somebody says who it is: perhaps whoever is to be added.</summary>
-    public void Hear(Introduction introduction)
+    public void Hear(BootstrapHello introduction)
     {
         var name = MemberNames.NameOf(introduction.Self);
         if (!_adding.Remove(name, out var adding))
@@ -196,7 +196,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
     private void Refuse(IActorRef asker, string why) => asker.Tell(new AdministrationDone(false, false, why, null), _host.Me);
 
     /// <summary>What a node is stands in its own settings, and what it can read in its version.</summary>
-    private string? WhatIsWrongWith(Introduction introduction, MembershipStep step)
+    private string? WhatIsWrongWith(BootstrapHello introduction, MembershipStep step)
     {
         var name = MemberNames.NameOf(introduction.Self);
         if (introduction.Self.IsWitness != (step == MembershipStep.AddWitness))
@@ -216,7 +216,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, Operators operator
 
     private string? WhatIsWrongWith(SessionOptions limits, SessionOptions? inForce)
     {
-        if (GroupRules.ComplaintAbout(limits) is { } complaint)
+        if (GroupSettingsValidator.ComplaintAbout(limits) is { } complaint)
             return complaint;
         if (limits.MaxNameBytes < inForce?.MaxNameBytes)
             return $"max-name-bytes can't fall below {inForce.MaxNameBytes}, for there may be sessions with such names.";

@@ -6,7 +6,7 @@ namespace Akka.Smr.StateMachines.Scheduling;
 /// <param name="IntervalTicks">From one time to the next; zero for a timer that goes off once.</param>
 /// <param name="Origin">Decides between timers that are due at the same time.</param>
 /// <param name="Command">What it runs, as bytes.</param>
-internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, Origin Origin, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
+internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Origin, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
 {
     public int CompareTo(PendingTimer? other) =>
         other is null ? 1 : DueTicks != other.DueTicks ? DueTicks.CompareTo(other.DueTicks) : Origin.CompareTo(other.Origin);

@@ -19,7 +19,7 @@ internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>
     {
         // It never leaves this node, so that other versions need not read it.
         var collected = new CheckpointCollector(at, most);
-        foreach (var part in declared.Take(part => codec.Encode(part, PayloadForm.Second)))
+        foreach (var part in declared.Take(part => codec.Encode(part, PayloadFormatVersion.Second)))
         {
             if (!collected.Add(part))
                 return null;

@@ -28,7 +28,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     public int MachineVersion { get; init; } = 1;
 
     /// <summary>The indexes that the group never has, since it was restored.</summary>
-    public LostRange Lost { get; init; }
+    public RestoreIndexGap Lost { get; init; }
 
     public byte[] Encode()
     {
@@ -68,7 +68,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         {
             HasAgenda = (rest[0] & AgendaFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
-            Lost = new LostRange(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
+            Lost = new RestoreIndexGap(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
         };
     }
 }

@@ -7,7 +7,7 @@ namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Restores the state from a snapshot, piece by piece as the store gives it.</summary>
 internal sealed class SnapshotRestorer(
-    SnapshotMeta snapshot, IActorRef store, VersionLine versions, GroupSettings settings)
+    SnapshotMeta snapshot, IActorRef store, StateMachineVersions versions, GroupSettings settings)
 {
     // The store's meta may not know the length yet; then only the format itself bounds a part.
     private readonly FrameReader _frames = new(snapshot.Length > 0 ? snapshot.Length : int.MaxValue);

@@ -21,7 +21,7 @@ internal sealed class SnapshotTaker
     private List<ReadOnlyMemory<byte>> _unread = [];
 
     public SnapshotTaker(
-        TakeSnapshot request, EntryRunner runner, VersionLine versions, GroupSettings settings, LostRange lost)
+        TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap lost)
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
         _codec = codec;

@@ -28,7 +28,7 @@ internal sealed class EraserActor : UntypedActor
     // Deleted at a time, so that the store is not held for long.
     private const int StepChunks = 256;
 
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly SnapshotStoreClient _store;
     private readonly IActorRef _journal;
@@ -50,7 +50,7 @@ internal sealed class EraserActor : UntypedActor
     /// <summary>Of a group that has run here with these settings, or might have.</summary>
     public static Props Props(ExtendedActorSystem system, GroupSettings asked)
     {
-        var settings = PluginInstances.Give(system, Model.Settings.Placement.Complete(system, asked, hostsReplica: false));
+        var settings = PluginInstances.Give(system, Model.Settings.NodeSettingsResolver.Complete(system, asked, hostsReplica: false));
         return Actor.Props.Create(() => new EraserActor(settings));
     }
 
@@ -104,8 +104,8 @@ internal sealed class EraserActor : UntypedActor
         if (_replayed is { } name)
         {
             var note = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(note, As<StorageIdentity>(StoredForm.Read(name.Payload)).Read().Self.Storage.Value);
-            yield return () => _store.Call(ResidentsActor.MovingIn(_settings, Context.System), Hear);
+            BinaryPrimitives.WriteInt64LittleEndian(note, As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage.Value);
+            yield return () => _store.Call(StorageOwnerRegistry.MovingIn(_settings, Context.System), Hear);
             yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), Hear);
             yield return ToJournal(new DeleteMessagesTo(identity, name.SequenceNr, Self));
         }

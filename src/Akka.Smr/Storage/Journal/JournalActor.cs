@@ -15,7 +15,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
 
-    protected override void PreStart() => _identity = Context.Watch(Context.ActorBeside(IdentityActor.Props(settings), "identity"));
+    protected override void PreStart() => _identity = Context.Watch(Context.ActorBeside(StorageIdActor.Props(settings), "identity"));
 
     // What failed must not go on with what it holds in memory (the disk may hold more, or less).
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);

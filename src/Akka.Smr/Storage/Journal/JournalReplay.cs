@@ -43,7 +43,7 @@ internal sealed class JournalReplay(Identity self)
 
     private bool IsCut => First > 1;
 
-    /// <summary>Takes the next record. Throws <see cref="JournalDamageException"/> if it can't be that.</summary>
+    /// <summary>Takes the next record. Throws <see cref="CorruptJournalException"/> if it can't be that.</summary>
     public void Add(StoredRecord stored)
     {
         Check(stored);
@@ -69,12 +69,12 @@ internal sealed class JournalReplay(Identity self)
         if (Records == 0)
             return null;
         if (First > NeededFrom)
-            throw new JournalDamageException(_gap ?? $"The journal begins with record {First}, but records from {NeededFrom} on were never deleted: the first ones are missing.");
+            throw new CorruptJournalException(_gap ?? $"The journal begins with record {First}, but records from {NeededFrom} on were never deleted: the first ones are missing.");
         if (!IsCut)
             return _whole;
 
         if (_newest is null)
-            throw new JournalDamageException($"The journal begins with record {First} and points to no snapshot: the record that did is missing.");
+            throw new CorruptJournalException($"The journal begins with record {First} and points to no snapshot: the record that did is missing.");
         var state = RecoveredState.Founded(_newest);
         foreach (var record in _held)
             Replay(state, record);
@@ -89,7 +89,7 @@ internal sealed class JournalReplay(Identity self)
     {
         _gap = $"Record {record.Number} follows record {Last}: records in between are missing.";
         if (life <= Life)
-            throw new JournalDamageException(_gap);
+            throw new CorruptJournalException(_gap);
         Records = 0;
         _held.Clear();
         _newest = null;
@@ -99,15 +99,15 @@ internal sealed class JournalReplay(Identity self)
     {
         var number = stored.Record.Number;
         if (number <= 0)
-            throw new JournalDamageException("A record has no number.");
+            throw new CorruptJournalException("A record has no number.");
         if (Records > 0 && number <= Last)
-            throw new JournalDamageException($"Record {number} follows record {Last}: two have written here.");
+            throw new CorruptJournalException($"Record {number} follows record {Last}: two have written here.");
         if (stored.Self != self)
-            throw new JournalDamageException($"Record {number} was written by {stored.Self}, and this is {self}: the journal was copied from elsewhere.");
+            throw new CorruptJournalException($"Record {number} was written by {stored.Self}, and this is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group)
-            throw new JournalDamageException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
+            throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Life < Life)
-            throw new JournalDamageException($"Record {number} was written in life {stored.Life} after records of life {Life}: two have written here.");
+            throw new CorruptJournalException($"Record {number} was written in life {stored.Life} after records of life {Life}: two have written here.");
     }
 
     private void Hold(StorageRecord record)
@@ -142,7 +142,7 @@ internal sealed class JournalReplay(Identity self)
         }
         catch (InvalidDataException damage)
         {
-            throw new JournalDamageException(damage.Message);
+            throw new CorruptJournalException(damage.Message);
         }
     }
 }

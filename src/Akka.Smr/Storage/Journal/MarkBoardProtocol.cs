@@ -2,7 +2,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>To the <see cref="MarkBoard"/>: what does it have under a mark's id? Answered by <see cref="BoardRead"/> or <see cref="BoardFailed"/>.</summary>
+/// <summary>To the <see cref="SharedHighWaterMarkStore"/>: what does it have under a mark's id? Answered by <see cref="BoardRead"/> or <see cref="BoardFailed"/>.</summary>
 internal sealed record ReadBoard(string Id) : ILocalMessage;
 
 /// <summary>The number of the last record that is known to have been acknowledged; -1 for none.</summary>
@@ -16,4 +16,4 @@ internal sealed record BoardFailed(ILocalMessage Verdict) : ILocalMessage;
 internal sealed record NoteMark(string Id, long Number) : ILocalMessage;
 
 /// <summary>To the board: the group's own mark says so much.</summary>
-internal sealed record MarkStands(string Id, long Number) : ILocalMessage;
+internal sealed record HighWaterMarkSaved(string Id, long Number) : ILocalMessage;

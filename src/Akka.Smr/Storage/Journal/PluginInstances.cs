@@ -17,7 +17,7 @@ internal static class PluginInstances
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
     private const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
-    private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";
+    private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.BlockingExecutorConfigurator, Akka.Persistence.Log";
 
     /// <summary>The same settings with the instances' ids. Throws <see cref="ConfigurationException"/> if they are not fit for a replica.</summary>
     public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
@@ -26,7 +26,7 @@ internal static class PluginInstances
         var own = Declare(system, settings);
         JournalGuard.Check(system.Settings.Config, own);
         JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
-        StoredBytes.Check(system, own.JournalPluginId);
+        JournalRoundTripCheck.Check(system, own.JournalPluginId);
         return own;
     }
 
@@ -59,7 +59,7 @@ internal static class PluginInstances
             && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
             && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") == EmbeddedExecutor;
         return isAsShipped
-            ? ConfigurationFactory.ParseString($"{id}.plugin-dispatcher = \"{LongTurns.On(system, GroupThreads.Replicas)}\"").WithFallback(journal)
+            ? ConfigurationFactory.ParseString($"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
             : journal;
     }
 

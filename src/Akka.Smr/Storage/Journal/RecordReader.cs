@@ -9,7 +9,7 @@ namespace Akka.Smr.Storage.Journal;
 /// Akka's own the journal pushes them all, as fast as it can, and however many there are they wait in memory.
 /// </summary>
 internal sealed class RecordReader(
-    string id, GroupSettings settings, IActorContext context, SteadyTimers timers, IActorRef journal, Action<IPersistentRepresentation> take, Action<Exception?> done)
+    string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal, Action<IPersistentRepresentation> take, Action<Exception?> done)
 {
     // How long the journal may take is said in its own configuration, for recoveries of Akka's.
     private readonly TimeSpan _patience = context.System.Settings.Config.GetTimeSpan(

@@ -16,12 +16,12 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class RecordsActor : UntypedPersistentActor
 {
-    private readonly SteadyTimers _timers = new(Context);
+    private readonly ActorTimers _timers = new(Context);
     private readonly GroupSettings _settings;
     private readonly Identity _self;
     private readonly IActorRef _replica;
     private readonly RetainedRecords _retained = new();
-    private readonly MarkKeeper _mark;
+    private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
     private readonly long _grownStep;
 
@@ -52,8 +52,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
         PersistenceId = JournalIds.Records(settings, self.Storage);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        var board = MarkBoards.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
-        _mark = new MarkKeeper(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, board, settings.JournalWriteTimeout);
+        var board = SharedHighWaterMarkStores.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
+        _mark = new HighWaterMarkWriter(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, board, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, Take, Taken);
     }
 
@@ -114,7 +114,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 Compare(result.Snapshot);
                 break;
             case LoadSnapshotFailed failed:
-                End(JournalVerdict.Of(failed.Cause, PersistenceId));
+                End(RecoveryFailureClassifier.Of(failed.Cause, PersistenceId));
                 break;
             default:
                 if (TryRead(message))
@@ -129,7 +129,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
     }
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(JournalVerdict.Of(reason, PersistenceId));
+    protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
         Context.Parent.Tell(new JournalFailed($"Record {_writing?.Record.Number} could not be written, or may yet be: {cause.Message}"));
@@ -145,9 +145,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
         {
             return _reader.TryTake(message);
         }
-        catch (Exception failure) when (failure is JournalDamageException or SerializationException)
+        catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            End(JournalVerdict.Of(failure, PersistenceId));
+            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return true;
         }
     }
@@ -163,12 +163,12 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         try
         {
-            var record = StoredForm.Read(payload) as JournalRecord ?? throw new JournalDamageException($"What follows record {last} is no record.");
+            var record = StorageEnvelope.Read(payload) as JournalRecord ?? throw new CorruptJournalException($"What follows record {last} is no record.");
             return record.Read();
         }
-        catch (DamagedBytesException damage)
+        catch (CorruptBytesException damage)
         {
-            throw new JournalDamageException($"The record after record {last} can't be read: {damage.Message}");
+            throw new CorruptJournalException($"The record after record {last} can't be read: {damage.Message}");
         }
     }
 
@@ -177,7 +177,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (failure is not null)
         {
-            End(JournalVerdict.Of(failure, PersistenceId));
+            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return;
         }
 
@@ -195,17 +195,17 @@ internal sealed class RecordsActor : UntypedPersistentActor
         {
             _mark.Loaded(found);
             if (_mark.Acknowledged > _last)
-                throw new JournalDamageException($"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last {_mark.Acknowledged - _last} or more are missing.");
+                throw new CorruptJournalException($"It ends with record {_last}, and record {_mark.Acknowledged} had been acknowledged: the last {_mark.Acknowledged - _last} or more are missing.");
         }
-        catch (Exception failure) when (failure is JournalDamageException or SerializationException)
+        catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            End(JournalVerdict.Of(failure, PersistenceId));
+            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return;
         }
 
         if (_mark.Saved < 0 && _last > 0)
         {
-            End(JournalVerdict.Unmarked(_self.Storage, _last));
+            End(RecoveryFailureClassifier.Unmarked(_self.Storage, _last));
             return;
         }
 

@@ -9,9 +9,9 @@ internal sealed record FindResidents : ILocalMessage
 }
 
 /// <summary>To the register: this node's member has records in this storage now. Not answered.</summary>
-internal sealed record MoveIn : ILocalMessage
+internal sealed record RegisterStorageOwner : ILocalMessage
 {
-    public static MoveIn Instance { get; } = new();
+    public static RegisterStorageOwner Instance { get; } = new();
 }
 
 /// <summary>From the register: these members, by name; null for a name that this version can't read. No more of them than an operator wants to read.</summary>

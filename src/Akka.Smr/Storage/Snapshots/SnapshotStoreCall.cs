@@ -86,7 +86,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     {
         try
         {
-            End(new StoreOutcome(StoredForm.Read(selected.Snapshot), selected.Metadata.SequenceNr, null));
+            End(new StoreOutcome(StorageEnvelope.Read(selected.Snapshot), selected.Metadata.SequenceNr, null));
         }
         catch (SerializationException failure)
         {
@@ -100,8 +100,8 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         var cause = failure;
         while (cause is not (null or SerializationException or InvalidDataException))
             cause = cause.InnerException;
-        var isDamage = cause is DamagedBytesException or InvalidDataException;
-        Fail(cause is null || isDamage ? (cause ?? failure).Message : StoredForm.Unreadable("What is stored", cause), isDamage);
+        var isDamage = cause is CorruptBytesException or InvalidDataException;
+        Fail(cause is null || isDamage ? (cause ?? failure).Message : StorageEnvelope.Unreadable("What is stored", cause), isDamage);
     }
 
     private void End(StoreOutcome outcome)

@@ -33,7 +33,7 @@ internal sealed class SnapshotStoreClient
 
     /// <summary>Stores something under a number, in place of what was there.</summary>
     public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
-        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StoredForm.Write(record)), done);
+        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StorageEnvelope.Write(record)), done);
 
     /// <summary>Finds what is under exactly this number.</summary>
     public void Load(string persistenceId, long number, Action<StoreOutcome> done) => Call(

@@ -7,10 +7,10 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// An entry of a dictionary, as <c>[key, value]</c>. As members of an object keys would be strings, and one that a user chose could pass
 /// for the name of a type.
 /// </summary>
-internal sealed class PairConverter<TKey, TValue>(OpenValue open) : JsonConverter
+internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open) : JsonConverter
 {
-    private static readonly bool IsKeyOpen = OpenValue.Is(typeof(TKey));
-    private static readonly bool IsValueOpen = OpenValue.Is(typeof(TValue));
+    private static readonly bool IsKeyOpen = PolymorphicValueConverter.Is(typeof(TKey));
+    private static readonly bool IsValueOpen = PolymorphicValueConverter.Is(typeof(TValue));
 
     public override bool CanConvert(Type objectType) => objectType == typeof(KeyValuePair<TKey, TValue>);
 
@@ -37,7 +37,7 @@ internal sealed class PairConverter<TKey, TValue>(OpenValue open) : JsonConverte
     private static void Write<T>(JsonWriter writer, T part, bool isOpen, JsonSerializer serializer)
     {
         if (isOpen || part is string or null)
-            OpenValue.Write(writer, part, serializer);
+            PolymorphicValueConverter.Write(writer, part, serializer);
         else
             serializer.Serialize(writer, part, typeof(T));
     }

@@ -7,12 +7,12 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>What Akka.NET sends by a surrogate, refs of actors above all.</summary>
 internal sealed class SurrogateConverter(ExtendedActorSystem system) : JsonConverter
 {
-    private readonly OpenValue _surrogates = new(system);
+    private readonly PolymorphicValueConverter _surrogates = new(system);
 
     public override bool CanConvert(Type objectType) => typeof(ISurrogated).IsAssignableFrom(objectType);
 
     public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
-        OpenValue.Write(writer, ((ISurrogated)value!).ToSurrogate(system), serializer);
+        PolymorphicValueConverter.Write(writer, ((ISurrogated)value!).ToSurrogate(system), serializer);
 
     public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
         _surrogates.Read(reader, serializer);

@@ -11,7 +11,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="isGraph">Whether an object that is met twice is written once, and is one object again.</param>
 internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph) : DefaultContractResolver
 {
-    private readonly OpenValue _open = new(system);
+    private readonly PolymorphicValueConverter _open = new(system);
     private readonly SurrogateConverter _surrogates = new(system);
 
     protected override JsonContract CreateContract(Type objectType)
@@ -25,7 +25,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
     protected override JsonArrayContract CreateArrayContract(Type objectType)
     {
         var contract = base.CreateArrayContract(objectType);
-        if (contract.CollectionItemType is { } item && OpenValue.Is(item))
+        if (contract.CollectionItemType is { } item && PolymorphicValueConverter.Is(item))
             contract.ItemConverter = _open;
         if (CollectionTypes.MakerOf(objectType) is { } make)
         {
@@ -57,7 +57,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
         var property = base.CreateProperty(member, memberSerialization);
-        if (OpenValue.Is(property.PropertyType!))
+        if (PolymorphicValueConverter.Is(property.PropertyType!))
             property.Converter ??= _open;
         if (property.Writable)
             return property;
@@ -85,7 +85,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
                 return converter;
         }
 
-        if (ExactText.For(objectType) is { } exact)
+        if (LosslessScalarConverter.For(objectType) is { } exact)
             return exact;
         if (_surrogates.CanConvert(objectType))
             return _surrogates;

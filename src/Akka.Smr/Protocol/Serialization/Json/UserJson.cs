@@ -44,10 +44,10 @@ internal sealed class UserJson
     [ThreadStatic]
     private static StringBuilder? _spare;
 
-    private readonly FirstForm _first;
+    private readonly LegacyJsonWriter _first;
     private readonly NewtonSoftJsonSerializer _restrictedAkka;
     private readonly IReadOnlyList<string>? _allowedNames;
-    private readonly OpenValue _root;
+    private readonly PolymorphicValueConverter _root;
     private readonly JsonSerializer _trees;
     private readonly JsonSerializerSettings _graphs;
 
@@ -56,8 +56,8 @@ internal sealed class UserJson
         // Made as the actor system makes its own, so that what users have set for it holds here.
         var akka = CreateAkkaSerializer(system);
         var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
-        _first = new FirstForm(akka.Settings);
-        _root = new OpenValue(system);
+        _first = new LegacyJsonWriter(akka.Settings);
+        _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
 
@@ -155,7 +155,7 @@ internal sealed class UserJson
         try
         {
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
-                OpenValue.Write(writer, value, serializer);
+                PolymorphicValueConverter.Write(writer, value, serializer);
             return Bytes(text, first, room);
         }
         finally

@@ -1,0 +1,27 @@
+using Akka.Configuration;
+using Akka.Dispatch;
+
+namespace Akka.Persistence.Log.Storage;
+
+/// <summary>
+/// The one thread of a dispatcher, which sleeps when there is nothing to do. Akka's own dedicated threads look for work fifty times before
+/// they sleep, and so does .NET's pool: for an actor that has a message now and then, that costs more than its work.
+/// </summary>
+internal sealed class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+{
+    /// <summary>Called by Akka, for each dispatcher that names this type as its executor.</summary>
+    public override ExecutorService Produce(string id) => new Executor(id);
+
+    private sealed class Executor(string id) : ExecutorService(id)
+    {
+        private readonly StorageThread<IRunnable> _thread = new(id, static waiting => waiting.ForEach(static run => run.Run()), static () => { });
+
+        public override void Execute(IRunnable run)
+        {
+            if (!_thread.Post(run))
+                throw new RejectedExecutionException($"{Id} is shut down.");
+        }
+
+        public override void Shutdown() => _thread.End(TimeSpan.Zero);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Akka.Smr.Protocol.Records;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>
+/// Makes one order of the feeds of all shards. Events stay in the feed where they were written, so those of an aggregate that has moved stand in several: a feed
+/// stops at an event until the others have come as far as it says. It names only what was written before it, so no two wait for each other.
+/// </summary>
+/// <param name="after">For each shard, the last event that the reader has had.</param>
+/// <param name="isWanted">Which events are told. The others keep their order all the same, so that what has passed is a place where any reader may go on.</param>
+/// <param name="timestamps">See <see cref="RegionEvent.PlaceTimestamps"/>.</param>
+internal sealed class FeedMerger(
+    IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted, IReadOnlyDictionary<int, long>? timestamps = null)
+{
+    private readonly ImmutableSortedDictionary<int, long>.Builder _passed = after.ToImmutableSortedDictionary().ToBuilder();
+    private readonly ImmutableSortedDictionary<int, long>.Builder _timestamps =
+        timestamps?.ToImmutableSortedDictionary().ToBuilder() ?? ImmutableSortedDictionary.CreateBuilder<int, long>();
+
+    private readonly List<FeedPage> _stopped = [];
+
+    /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>Takes a shard's next page, when the one before has passed. Returns what may be told now, of any shard.</summary>
+    public List<RegionEvent> Add(FeedPage page)
+    {
+        _stopped.Add(page);
+        var told = new List<RegionEvent>();
+        for (var hasMoved = true; hasMoved;)
+        {
+            hasMoved = false;
+            foreach (var stopped in _stopped)
+            {
+                var before = stopped.Events.Count;
+                Pass(stopped, told);
+                hasMoved |= stopped.Events.Count < before;
+            }
+
+            _stopped.RemoveAll(static stopped => stopped.Events.Count == 0);
+        }
+
+        return told;
+    }
+
+    private void Pass(FeedPage page, List<RegionEvent> told)
+    {
+        while (page.Events.TryPeek(out var next))
+        {
+            var (shard, entry) = next;
+            var happened = (AggregateEvent?)entry.Event;
+            foreach (var place in happened?.Follows ?? [])
+            {
+                if (_passed.GetValueOrDefault(place.Shard) < place.Offset)
+                    return;
+            }
+
+            page.Events.Dequeue();
+            if (entry.Failure is not null)
+            {
+                Failure ??= entry.Failure;
+                return;
+            }
+
+            // A skipped event advances the position too: events in other shards may be waiting for it.
+            (_passed[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
+            if (happened is not null && new RegionEvent(shard, entry.Sequence, happened) is var read && isWanted(read))
+                told.Add(read with { Places = _passed.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() });
+        }
+
+        page.Passed.TrySetResult(page);
+    }
+}
+
+/// <summary>Events that follow each other in one shard's feed.</summary>
+internal sealed class FeedPage
+{
+    public Queue<(int Shard, FeedEntry Entry)> Events { get; } = new();
+
+    /// <summary>Ends with the page, which is empty by then, when all were told. Nothing more is taken from the shard until then, so a feed that is stopped costs a page.</summary>
+    public TaskCompletionSource<FeedPage> Passed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public FeedPage With(int shard, FeedEntry next)
+    {
+        Events.Enqueue((shard, next));
+        return this;
+    }
+}

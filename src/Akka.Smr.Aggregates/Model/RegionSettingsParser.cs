@@ -1,0 +1,99 @@
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Akka.Smr.Model.Settings;
+
+namespace Akka.Smr.Aggregates.Model;
+
+/// <summary>What stands in HOCON about one region, key by key.</summary>
+internal static class RegionSettingsParser
+{
+    private const string Defaults = "akka.smr.region";
+
+    // A region knows by itself who its groups' members are, and how they begin.
+    private static readonly string[] NotForGroups =
+        ["members", "bootstrap", "bootstrap-expect", "role", "restore-from", "restore-at", "state-machine"];
+
+    /// <summary>Reads <c>akka.smr.regions.NAME</c> over <c>akka.smr.region</c>.</summary>
+    public static RegionSettings Read(string name, Config config)
+    {
+        RegionSettingsValidator.CheckName(name);
+        var whole = ByteOrderMark.Over(ByteOrderMark.Over(config, RegionSettings.Reference), SmrSettings.Reference);
+        CheckKeys(whole);
+
+        // A section of the user's own lies over the defaults for all regions; without one there are only these.
+        var path = $"akka.smr.regions.\"{name}\"";
+        var defaults = whole.GetConfig(Defaults);
+        var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
+        var where = $"akka.smr.regions.{name}";
+        var reader = new SettingsReader(section, where);
+        var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group");
+        return new RegionSettings
+        {
+            Name = name,
+            Members = reader.Members("members"),
+            ExpectNodes = reader.Count("expect-nodes"),
+            Role = reader.Text("role"),
+            Zone = reader.Text("zone"),
+            ZoneRole = reader.Text("zone-role"),
+            Shards = reader.Count("shards"),
+            Replicas = reader.Count("replicas"),
+            MovesAtOnce = reader.Count("moves-at-once"),
+            BeaconInterval = reader.Time("beacon-interval"),
+            AwayAfter = reader.Time("away-after"),
+            ReplaceAfter = reader.Time("replace-after"),
+            EraseAfter = reader.Time("erase-after"),
+            AwakeAggregates = reader.Count("awake-aggregates"),
+            Growth = Growth(reader.Section("growth")),
+            Group = RegionRetention.UnlessSet(OfRegion(GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group)), section),
+        };
+    }
+
+    private static GrowthSettings Growth(SettingsReader reader) => new()
+    {
+        WeighInterval = reader.Time("weigh-interval"),
+        SplitAboveBytes = reader.LongBytes("split-above-bytes"),
+        SplitAboveCommands = reader.Count("split-above-commands"),
+        MergeAfter = reader.Time("merge-after"),
+        MinShards = reader.Count("min-shards"),
+        MaxShards = reader.Count("max-shards"),
+    };
+
+    /// <summary>Without what all groups may have from akka.smr.group and those of a region can't.</summary>
+    private static GroupSettings OfRegion(GroupSettings group) => group with
+    {
+        Members = [],
+        Bootstrap = BootstrapMode.New,
+        BootstrapExpect = 0,
+        Role = "",
+        StateMachine = "",
+        RestoreFrom = "",
+        RestoreAt = 0,
+        Effects = group.Effects with { Actor = "" },
+    };
+
+    private static void CheckKeys(Config whole)
+    {
+        var known = RegionSettings.Reference.GetValue(Defaults);
+        var groups = SmrSettings.Reference.GetValue("akka.smr.group");
+        CheckKeys(whole.GetValue(Defaults), known, groups, Defaults);
+        var regions = whole.GetValue("akka.smr.regions");
+        if (!regions.IsObject())
+            throw new ConfigurationException("akka.smr.regions must be a section, as in: akka.smr.regions { }.");
+        foreach (var (name, region) in regions.GetObject().Items)
+            CheckKeys(region, known, groups, $"akka.smr.regions.{name}");
+    }
+
+    private static void CheckKeys(HoconValue written, HoconValue known, HoconValue knownOfGroups, string path)
+    {
+        KnownKeys.Check(written, known, path, except: "group");
+        if (written.GetChildObject("group") is not { } group)
+            return;
+        foreach (var key in NotForGroups)
+        {
+            if (group.IsObject() && group.GetObject().Items.ContainsKey(key))
+                throw new ConfigurationException($"{path}.group.{key} is no setting: a region knows by itself who is in its groups, and how they begin.");
+        }
+
+        KnownKeys.Check(group, knownOfGroups, $"{path}.group");
+    }
+}

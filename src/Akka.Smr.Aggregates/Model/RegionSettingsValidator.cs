@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Model.Settings;
+
+namespace Akka.Smr.Aggregates.Model;
+
+/// <summary>What a region's settings must obey.</summary>
+internal static class RegionSettingsValidator
+{
+    private const int MaxNameLength = 48;
+    private const int MaxNodes = 1000;
+
+    /// <summary>Throws <see cref="ConfigurationException"/> if this can't be a region's name.</summary>
+    public static void CheckName(string name)
+    {
+        var isName = name is { Length: > 0 and <= MaxNameLength } && char.IsAsciiLetterOrDigit(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+        if (!isName)
+            throw new ConfigurationException($"\"{name}\" can't be a region's name: 1 to {MaxNameLength} letters, digits, '-' and '_', the first a letter or a digit.");
+    }
+
+    /// <summary>Throws <see cref="ConfigurationException"/> that names every key that is wrong.</summary>
+    /// <param name="settings">Complete.</param>
+    /// <param name="isInCluster">Whether the actor system takes part in a cluster.</param>
+    public static void Check(RegionSettings settings, bool isInCluster)
+    {
+        CheckName(settings.Name);
+        var path = $"akka.smr.regions.{settings.Name}";
+        var complaints = new ValidationErrors(path);
+        complaints.Require(settings.Members.Count <= MaxNodes, "members", settings.Members.Count, $"a region is founded by at most {MaxNodes} nodes; more can come later");
+        complaints.Require(
+            settings.Members.Select(static member => member.Name).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count, "members",
+            string.Join(", ", settings.Members.Select(static member => member.Name)), "each node has a name of its own");
+        complaints.Require(
+            settings.Members.All(static member => !member.IsWitness && member.Priority == 0 && Address.TryParse(member.Address, out _)), "members",
+            string.Join(", ", settings.Members.Select(static member => member.Address)), "each is a node's name and address, and nothing else: no witness, and no priority");
+        complaints.Between("expect-nodes", settings.ExpectNodes, 0, MaxNodes);
+        complaints.Require(
+            settings.Members.Count > 0 || settings.ExpectNodes > 0, "members", "[]",
+            "a region needs nodes: list them, as in [\"n1=akka.tcp://shop@10.0.0.1:4051\"], or set expect-nodes");
+        complaints.Require(settings.Members.Count == 0 || settings.ExpectNodes == 0, "expect-nodes", settings.ExpectNodes, "there is a list of members already: set one of the two");
+        complaints.Require(settings.ExpectNodes == 0 || isInCluster, "expect-nodes", settings.ExpectNodes, "it counts nodes of the cluster: set akka.actor.provider = cluster, or list the members");
+        complaints.Require(settings.Role.Length == 0 || isInCluster, "role", settings.Role, "only nodes of a cluster have roles: set akka.actor.provider = cluster, or leave it out");
+        complaints.Between("shards", settings.Shards, 1, Slices.Count);
+        complaints.Between("replicas", settings.Replicas, 1, Raft.Membership.Configuration.MaxVoters);
+        complaints.Between("moves-at-once", settings.MovesAtOnce, 1, 64);
+        complaints.Between("beacon-interval", settings.BeaconInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(60));
+        complaints.Between("away-after", settings.AwayAfter, 3 * settings.BeaconInterval, TimeSpan.FromHours(1));
+        complaints.Require(
+            settings.ReplaceAfter > settings.AwayAfter && settings.ReplaceAfter <= TimeSpan.FromDays(30), "replace-after", settings.ReplaceAfter,
+            $"it must exceed away-after, {ValidationErrors.Show(settings.AwayAfter)}, and be at most 30 d");
+        complaints.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
+        complaints.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
+        complaints.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
+        complaints.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
+        complaints.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);
+        complaints.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
+        complaints.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
+        complaints.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
+        complaints.Throw();
+        GroupSettingsValidator.Check(settings.Group, $"{path}.group");
+    }
+}

@@ -1,0 +1,118 @@
+using System.Buffers.Binary;
+using System.Runtime.Serialization;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+
+namespace Akka.Smr.Aggregates.Protocol.Serialization;
+
+/// <summary>
+/// Carriers of all kinds as protocol buffers:
+/// <code>
+/// message Carrier {
+///   string id = 1;
+///   bytes message = 2;      // a UserPayload
+///   string key = 3;         // of a timer, and of a call that was first made by another shard
+///   bool is_periodic = 4;
+///   uint64 born = 5;        // of a call and its answer
+/// }
+/// </code>
+/// </summary>
+internal readonly struct AggregateEnvelopeCodec
+{
+    private const int ExpectedHead = 64;
+
+    /// <summary>Reads one.</summary>
+    public AggregateEnvelopeCodec(byte[] bytes, Akka.Serialization.Serialization serialization)
+    {
+        var reader = new ProtoReader(bytes);
+        while (reader.Next())
+        {
+            switch (reader.Field)
+            {
+                case 1:
+                    Id = reader.String();
+                    break;
+                case 2:
+                    Payload = reader.Bytes();
+                    break;
+                case 3:
+                    Key = reader.String();
+                    break;
+                case 4:
+                    IsPeriodic = reader.Bool();
+                    break;
+                case 5:
+                    Born = reader.Count();
+                    break;
+            }
+        }
+
+        if (Id.Length == 0)
+            throw ProtoReader.Malformed("an aggregate has no id");
+        Message = UserPayload.Decode(serialization, Payload) ?? throw ProtoReader.Malformed("a message is missing");
+    }
+
+    public string Id { get; } = "";
+
+    public object Message { get; }
+
+    public ReadOnlyMemory<byte> Payload { get; }
+
+    public string Key { get; } = "";
+
+    public bool IsPeriodic { get; }
+
+    public long Born { get; }
+
+    public static byte[] Write(AggregateEnvelope carrier, Akka.Serialization.Serialization serialization)
+    {
+        var message = UserPayload.Encode(serialization, carrier.Message, PayloadUse.Request, PayloadFormatVersion.Second);
+        var writer = new ProtoWriter(ExpectedHead + message.Length);
+        writer.String(1, carrier.Id);
+        writer.Bytes(2, message);
+        if (carrier is AggregateTimer timer)
+        {
+            writer.String(3, timer.Key);
+            writer.Bool(4, timer.IsPeriodic);
+        }
+
+        writer.String(3, (carrier as AggregateCall)?.Key);
+        writer.Int64(5, (carrier as AggregateCall)?.Born ?? (carrier as AggregateAnswer)?.Born ?? 0);
+        return writer.ToArray();
+    }
+
+    /// <summary>The slice of the aggregate that a <see cref="UserPayload"/> is for, without reading what it carries; null if it is no carrier.</summary>
+    public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
+
+    /// <summary>The payload of a call with a key in it: the one that it has, or else this.</summary>
+    public static byte[] KeepKey(ReadOnlyMemory<byte> payload, string key)
+    {
+        var writer = new ProtoWriter(ExpectedHead);
+        if (Find(payload, 3).IsEmpty)
+            writer.String(3, key);
+        return [.. payload.Span, .. writer.ToArray()];
+    }
+
+    private static ReadOnlyMemory<byte> Find(ReadOnlyMemory<byte> payload, int field)
+    {
+        var head = UserPayload.HeadOf(payload.Span);
+        if (head.Length <= sizeof(int) || BinaryPrimitives.ReadInt32LittleEndian(head[1..]) != AggregateSerializer.Id)
+            return default;
+        try
+        {
+            for (var reader = new ProtoReader(payload[head.Length..]); reader.Next();)
+            {
+                if (reader.Field == field)
+                    return reader.Bytes();
+            }
+        }
+        catch (SerializationException)
+        {
+            // Whoever reads the whole says what is wrong with it.
+        }
+
+        return default;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Protocol;
+
+/// <summary>
+/// All that goes from one shard to another in a leg. It stands in the taker's log, as protocol buffers:
+/// <code>
+/// message Cargo {
+///   uint64 version = 1;       // of the aggregates' class
+///   bytes leg = 2;            // JSON
+///   ShardPart aggregates = 3;
+///   bytes sessions = 4;       // an export of the session table
+/// }
+/// </code>
+/// </summary>
+internal sealed record TransferPayload(int Version, TransferBatch Leg, ShardPart Aggregates, ReadOnlyMemory<byte> Sessions)
+{
+    public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
+
+    /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
+    public static TransferPayload Read(byte[] bytes)
+    {
+        var (version, leg, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
+        var reader = new ProtoReader(bytes);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                version = reader.Small(int.MaxValue);
+            else if (reader.Field == 2)
+                leg = ReadLeg(reader.Bytes().Span);
+            else if (reader.Field == 3)
+                aggregates = PartCodec.Read(reader.Bytes());
+            else if (reader.Field == 4)
+                sessions = reader.Bytes();
+        }
+
+        return new TransferPayload(version, leg ?? throw ProtoReader.Malformed("a cargo is of no leg"), aggregates, sessions);
+    }
+
+    public byte[] Write()
+    {
+        var (leg, aggregates) = (JsonSerializer.SerializeToUtf8Bytes(Leg), PartCodec.Write(Aggregates));
+        var writer = new ProtoWriter(32 + leg.Length + aggregates.Length + Sessions.Length);
+        writer.Int64(1, Version);
+        writer.Bytes(2, leg);
+        writer.Bytes(3, aggregates);
+        writer.Bytes(4, Sessions.Span);
+        return writer.ToArray();
+    }
+
+    private static TransferBatch? ReadLeg(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<TransferBatch>(json);
+        }
+        catch (JsonException malformed)
+        {
+            throw ProtoReader.Malformed(malformed.Message.TrimEnd('.'));
+        }
+    }
+}

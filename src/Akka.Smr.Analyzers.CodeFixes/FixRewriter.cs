@@ -1,0 +1,75 @@
+using Akka.Smr.Analyzers.Detectors;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Simplification;
+
+namespace Akka.Smr.Analyzers.CodeFixes;
+
+/// <summary>Changes a marked expression as its fix says.</summary>
+internal static class FixRewriter
+{
+    /// <summary>What the fix is for. Of a call, the name alone is marked.</summary>
+    public static ExpressionSyntax WholeOf(ExpressionSyntax marked, Fix fix)
+    {
+        if (marked.Parent is ParenthesizedExpressionSyntax around && fix.Text[0] == '(')
+            return around;
+        if (marked.Parent is MemberAccessExpressionSyntax access && access.Name == marked)
+            marked = access;
+        else if (marked.Parent is MemberBindingExpressionSyntax binding && binding.Name == marked)
+            marked = binding;
+        return marked.Parent is InvocationExpressionSyntax call && call.Expression == marked ? call : marked;
+    }
+
+    /// <summary>What takes the expression's place, or null if it is not of the form that the fix expects.</summary>
+    public static ExpressionSyntax? Of(ExpressionSyntax old, Fix fix)
+    {
+        var changed = fix.Kind switch
+        {
+            FixKind.Replace => Parse(fix.Text),
+            FixKind.Argument => WithArgument(old, fix),
+            FixKind.Rename => Renamed(old, fix.Text),
+            FixKind.Wrap => Parse(fix.Text) is InvocationExpressionSyntax call
+                ? call.AddArgumentListArguments(SyntaxFactory.Argument(old.WithoutTrivia()).WithLeadingTrivia(SyntaxFactory.Space))
+                : null,
+            _ => null,
+        };
+        return changed?.WithTriviaFrom(old);
+    }
+
+    /// <summary>Names are given in full, and become as short as the file allows.</summary>
+    private static ExpressionSyntax Parse(string code)
+    {
+        var parsed = SyntaxFactory.ParseExpression(code);
+        var full = parsed.DescendantNodesAndSelf().OfType<MemberAccessExpressionSyntax>().Where(name => name.ToString().StartsWith("System.", StringComparison.Ordinal));
+        return parsed.ReplaceNodes(full, (_, name) => name.WithAdditionalAnnotations(Simplifier.Annotation));
+    }
+
+    private static ExpressionSyntax? WithArgument(ExpressionSyntax old, Fix fix) => old switch
+    {
+        InvocationExpressionSyntax call => call.WithArgumentList(Insert(call.ArgumentList, fix)),
+        BaseObjectCreationExpressionSyntax creation => creation.WithArgumentList(Insert(creation.ArgumentList, fix)),
+        _ => null,
+    };
+
+    private static ArgumentListSyntax Insert(ArgumentListSyntax? list, Fix fix)
+    {
+        list ??= SyntaxFactory.ArgumentList();
+        var arguments = list.Arguments.ToList();
+        arguments.Insert(fix.At < 0 || fix.At > arguments.Count ? arguments.Count : fix.At, SyntaxFactory.Argument(Parse(fix.Text)));
+        var commas = Enumerable.Repeat(SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), arguments.Count - 1);
+        return list.WithArguments(SyntaxFactory.SeparatedList(arguments, commas));
+    }
+
+    private static ExpressionSyntax? Renamed(ExpressionSyntax old, string name)
+    {
+        var called = old is InvocationExpressionSyntax call ? call.Expression : old;
+        SimpleNameSyntax? last = called switch
+        {
+            MemberAccessExpressionSyntax access => access.Name,
+            MemberBindingExpressionSyntax binding => binding.Name,
+            _ => null,
+        };
+        return last is null ? null : old.ReplaceNode(last, SyntaxFactory.IdentifierName(name));
+    }
+}

@@ -1,0 +1,96 @@
+using Akka.Smr.Analyzers.Detectors;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Akka.Smr.Analyzers.CallGraph;
+
+/// <summary>
+/// Goes from the constructors of all state machines of a project to the handlers that they declare, and from these to whatever they
+/// call in the project. Nothing else is bound, so the cost is that of the state machines, however large the project is.
+/// </summary>
+internal sealed class CallGraphWalker
+{
+    /// <summary>What several of them run is reported for the first. An upgrade must not be told to use <c>Apply</c>.</summary>
+    private static readonly HandlerKinds[] HandlersInOrder = [HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot];
+
+    private readonly Code _code;
+    private readonly Implementations _implementations;
+    private readonly Dictionary<ISymbol, Function> _functions = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<HandlerKinds, HashSet<ISymbol>> _visited = [];
+    private readonly List<Step> _handlers = [];
+    private readonly Report _report;
+
+    private CallGraphWalker(Code code)
+    {
+        _code = code;
+        _implementations = new Implementations(code);
+        _report = new Report(new AggregateStates(_implementations.Types));
+    }
+
+    /// <summary>All that is to be said of a project, by file.</summary>
+    public static ILookup<SyntaxTree, Diagnostic> Through(Code code)
+    {
+        var walk = new CallGraphWalker(code);
+        var constructors = walk._implementations.Types.Where(Report.IsReplicated).SelectMany(machine => machine.InstanceConstructors);
+        var made = walk.Visit(constructors.Select(constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.Spell()))));
+        foreach (var role in HandlersInOrder)
+            walk.Tell(walk.Visit(walk._handlers.Where(handler => handler.Role == role)));
+        walk.Tell(made);
+        return walk._report.ByFile();
+    }
+
+    private void Tell(List<Step> steps)
+    {
+        foreach (var step in steps)
+        {
+            foreach (var mark in _functions[step.Symbol].Marks)
+                _report.Add(mark, step);
+        }
+    }
+
+    private List<Step> Visit(IEnumerable<Step> first)
+    {
+        var visited = new List<Step>();
+        var rest = new Queue<Step>(first);
+        while (rest.Count > 0)
+        {
+            var step = rest.Dequeue();
+            if (!_visited.TryGetValue(step.Role, out var known))
+                _visited.Add(step.Role, known = new HashSet<ISymbol>(SymbolEqualityComparer.Default));
+            if (!known.Add(step.Symbol))
+                continue;
+            if (!_functions.TryGetValue(step.Symbol, out var function))
+                _functions.Add(step.Symbol, function = step.Lambda is { } lambda ? Function.Of(lambda, _code) : Function.Of(step.Symbol, _code));
+            visited.Add(step);
+            foreach (var call in function.Calls)
+            {
+                if (Next(step, call) is { } next)
+                    rest.Enqueue(next);
+            }
+        }
+
+        return visited;
+    }
+
+    /// <summary>Where a call leads, or null if that is for later, or not known.</summary>
+    private Step? Next(Step step, Call call)
+    {
+        var target = call.Target is IMethodSymbol method ? _implementations.Of(method) : call.Target.OriginalDefinition;
+
+        // Hash codes are marked where they are asked for.
+        if (target is null or { Name: "GetHashCode" })
+            return null;
+        var lambda = call.At as IAnonymousFunctionOperation;
+        if (step.Role == HandlerKinds.Construction && call.At is IAnonymousFunctionOperation or IMethodReferenceOperation && Declaration.Around(call.At) is { } declaration)
+        {
+            if (declaration.Message is { } message)
+                _code.AddMessage(message);
+            _handlers.Add(new Step(target, declaration.Role, new CallPath(null, declaration.Name)) { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
+            return null;
+        }
+
+        // A static field is made once in each process, whoever asks for it first.
+        var role = target is IMethodSymbol ? step.Role : HandlerKinds.Construction;
+        return new Step(target, role, lambda is null ? step.Way.To(target.Spell()) : step.Way) { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.At) };
+    }
+}

@@ -1,0 +1,28 @@
+using Akka.Smr.Analyzers.Rules;
+using Microsoft.CodeAnalysis;
+
+namespace Akka.Smr.Analyzers.Detectors;
+
+/// <summary>Knows the calls that only tell somebody something. What they are told may differ from replica to replica.</summary>
+internal static class HarmlessSinks
+{
+    private static readonly HashSet<string> Listeners = new(StringComparer.Ordinal)
+    {
+        "Akka.Event.ILoggingAdapter", "Microsoft.Extensions.Logging.ILogger", "Microsoft.Extensions.Logging.ILogger`1", "Serilog.ILogger", "Serilog.Log", "NLog.Logger",
+        "System.Console", "System.IO.TextWriter", "System.Diagnostics.Debug", "System.Diagnostics.Trace", "System.Diagnostics.Activity",
+        "System.Diagnostics.Metrics.Counter`1", "System.Diagnostics.Metrics.Histogram`1", "System.Diagnostics.Metrics.UpDownCounter`1",
+    };
+
+    /// <summary>Whether the arguments of this call end in a log, a measurement, or the reason of a refusal.</summary>
+    public static bool By(IMethodSymbol method)
+    {
+        method = method.ReducedFrom ?? method;
+        if (method.MethodKind == MethodKind.Constructor)
+            return method.ContainingType.IsOrDerivesFrom("System.Exception");
+        if (method is { Name: "Fail", ContainingType.Name: "StateMachineBase" } or { Name: "Refuse", ContainingType.Name: "Aggregate" })
+            return true;
+        return Listens(method.ContainingType) || (method.IsStatic && method.Parameters.Any(parameter => Listens(parameter.Type)));
+    }
+
+    private static bool Listens(ITypeSymbol? type) => type is INamedTypeSymbol named && Listeners.Contains(ApiTable.FullNameOf(named.OriginalDefinition));
+}

@@ -1,0 +1,108 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Smr.Coordination.Etcd.Errors;
+using Akka.Smr.Coordination.Etcd.Settings;
+using Grpc.Core;
+
+namespace Akka.Smr.Coordination.Etcd.Authentication;
+
+/// <summary>
+/// Who may come in. A token carries the user's name and its end, signed by a key that is made of the password: so every node with the same users takes
+/// it, and it ends with the password. Each use renews the token on the node that serves the request.
+/// </summary>
+internal sealed class Users : IDisposable
+{
+    // Makes each guess at a password cost something, also for whoever has seen a token.
+    private const int Rounds = 100_000;
+
+    private readonly Dictionary<string, byte[]> _keys;
+    private readonly TimeSpan _timeToLive;
+    private readonly Func<DateTimeOffset> _now;
+
+    // The renewed end of each token in use. Only tokens with a valid signature enter, at most one per user and second of login.
+    private readonly Dictionary<string, DateTimeOffset> _renewed = new(StringComparer.Ordinal);
+    private DateTimeOffset _nextSweep;
+
+    // Guesses take one core at most.
+    private readonly SemaphoreSlim _guessing = new(1);
+
+    private Users(EtcdSettings settings, Func<DateTimeOffset> now)
+    {
+        _keys = settings.Users.ToDictionary(static user => user.Key, static user => KeyOf(user.Key, user.Value), StringComparer.Ordinal);
+        (_timeToLive, _now) = (settings.TokenTimeToLive, now);
+    }
+
+    /// <summary>Those of the settings; null if there are none, and nobody is asked.</summary>
+    public static Users? Of(EtcdSettings settings, Func<DateTimeOffset> now) => settings.Users.Count > 0 ? new Users(settings, now) : null;
+
+    /// <summary>Gives a token for a password. Throws <see cref="RpcException"/> if it is another's.</summary>
+    public async Task<string> Authenticate(string name, string password, CancellationToken cancellationToken)
+    {
+        if (name.Length == 0)
+            throw new RpcException(EtcdError.UserEmpty);
+        await _guessing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            // One who does not exist takes as long.
+            var given = KeyOf(name, password);
+            if (!_keys.TryGetValue(name, out var key) || !CryptographicOperations.FixedTimeEquals(given, key))
+                throw new RpcException(EtcdError.AuthenticationFailed);
+            return TokenOf(name, _now() + _timeToLive, key);
+        }
+        finally
+        {
+            _guessing.Release();
+        }
+    }
+
+    /// <summary>Throws <see cref="RpcException"/> unless the token is one of a user, and its time is not over.</summary>
+    public void Admit(string? token)
+    {
+        if (string.IsNullOrEmpty(token))
+            throw new RpcException(EtcdError.UserEmpty);
+        var parts = token.Split('.');
+        if (parts.Length != 3 || !Base64Url.IsValid(parts[0]) || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var end)
+            || end > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
+            throw new RpcException(EtcdError.InvalidToken);
+        var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
+        if (!_keys.TryGetValue(name, out var key)
+            || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(end), key))))
+            throw new RpcException(EtcdError.InvalidToken);
+        if (!TryRenew(token, end))
+            throw new RpcException(EtcdError.InvalidToken);
+    }
+
+    public void Dispose() => _guessing.Dispose();
+
+    private bool TryRenew(string token, long signedEnd)
+    {
+        var now = _now();
+        lock (_renewed)
+        {
+            if (signedEnd < now.ToUnixTimeSeconds() && _renewed.GetValueOrDefault(token) < now)
+                return false;
+            _renewed[token] = now + _timeToLive;
+            if (now < _nextSweep)
+                return true;
+            _nextSweep = now + _timeToLive;
+            foreach (var (other, end) in _renewed)
+            {
+                if (end < now)
+                    _renewed.Remove(other);
+            }
+
+            return true;
+        }
+    }
+
+    private static string TokenOf(string name, DateTimeOffset end, byte[] key)
+    {
+        var claim = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{end.ToUnixTimeSeconds()}");
+        return $"{claim}.{Base64Url.EncodeToString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(claim)))}";
+    }
+
+    private static byte[] KeyOf(string name, string password) =>
+        Rfc2898DeriveBytes.Pbkdf2(password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Rounds, HashAlgorithmName.SHA256, 32);
+}

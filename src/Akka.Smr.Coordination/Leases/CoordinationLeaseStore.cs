@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Model;
+using Akka.Smr.Coordination.Sessions;
+
+namespace Akka.Smr.Coordination.Leases;
+
+/// <summary>Leases as keys of the coordination service: <c>akka.lease/NAME</c>, whose value is the owner, and which goes with the owner's session.</summary>
+internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
+{
+    /// <summary>What the names of all such keys begin with.</summary>
+    public const string Prefix = "akka.lease/";
+
+    private readonly Lock _loading = new();
+    private Task<Coordination>? _service;
+
+    public async Task<LeaseOwner?> Read(string lease, CancellationToken patience)
+    {
+        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        var entry = await service.Keys.Get(Prefix + lease, new ReadOptions { Consistency = ReadConsistency.Linearizable }, patience).ConfigureAwait(false);
+        return entry is null ? null : new LeaseOwner(entry.Text, entry.ModRevision);
+    }
+
+    public async Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken patience)
+    {
+        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        return new Life(await service.OpenSession(new SessionOptions { TimeToLive = timeToLive, LockDelay = timeToStop }, patience).ConfigureAwait(false));
+    }
+
+    public async Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken patience)
+    {
+        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        var key = Prefix + lease;
+        var claimed = await service.Keys.Transact(
+            [KeyCondition.ModifiedAt(key, readAt)], [KeyOperation.Put(key, owner, ((Life)session).Session)], cancellationToken: patience).ConfigureAwait(false);
+        return claimed.Succeeded ? claimed.Revision : null;
+    }
+
+    public async Task Overtaken(string lease, long token, CancellationToken patience)
+    {
+        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        var key = KeyBytes.Of(Prefix + lease);
+        await service.PatientKeys.WaitWhile(key, token, entry => entry.ModRevision == token, patience).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// The service, which the first call starts: beside whoever asks, as that may be an actor on which the start of the cluster waits. What could not be started is tried again.
+    /// </summary>
+    private Task<Coordination> Service()
+    {
+        lock (_loading)
+        {
+            if (_service is null or { IsFaulted: true })
+                _service = Task.Run(() => Coordination.Get(system));
+            return _service;
+        }
+    }
+
+    private sealed class Life(Session session) : ILeaseSession
+    {
+        public Session Session => session;
+
+        public bool IsAlive => session.IsAlive;
+
+        public CancellationToken Ended => session.Ended;
+
+        public Task Close() => session.DisposeAsync().AsTask();
+    }
+}

@@ -1,0 +1,29 @@
+namespace Akka.Smr.Coordination.Services;
+
+/// <summary>Puts instances into the order in which a node should call them.</summary>
+/// <param name="node">The node's address.</param>
+/// <param name="zone">The node's zone; empty for none.</param>
+internal sealed class LocalityOrder(string node, string zone)
+{
+    public IEnumerable<T> Order<T>(IEnumerable<T> found, Func<T, ServiceInstance> instanceOf) =>
+        found.OrderBy(one => Distance(instanceOf(one))).ThenBy(one => Lot(instanceOf(one).Id)).ThenBy(one => instanceOf(one).Id, StringComparer.Ordinal);
+
+    private int Distance(ServiceInstance instance) => instance switch
+    {
+        _ when instance.Node == node => 0,
+        _ when zone.Length > 0 && instance.Zone == zone => 1,
+        _ => 2,
+    };
+
+    // FNV-1a over both, with a last mixing, as similar ids would stand in the same order on all nodes.
+    private uint Lot(string id)
+    {
+        var hash = 2166136261u;
+        foreach (var letter in node)
+            hash = (hash ^ letter) * 16777619;
+        foreach (var letter in id)
+            hash = (hash ^ letter) * 16777619;
+        hash = (hash ^ (hash >> 16)) * 0x85ebca6b;
+        return hash ^ (hash >> 13);
+    }
+}

@@ -1,0 +1,87 @@
+using Akka.Smr.Coordination.Protos;
+using Google.Protobuf.Collections;
+
+namespace Akka.Smr.Coordination.Store;
+
+/// <summary>A part of a snapshot becomes state again. Changes are done once more, and find by it what was before them.</summary>
+internal sealed class SnapshotRestore(StoreState state)
+{
+    private KeyTree _keys = state.Keys;
+    private SessionTable _sessions = state.Sessions;
+    private History _history = state.History;
+    private CacheTable _caches = state.Caches;
+    private long _keyBytes = state.KeyBytes;
+
+    /// <summary>A session, without its keys.</summary>
+    public void Add(StoredSession session) =>
+        _sessions = _sessions.Set(new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
+
+    /// <summary>A span that a session has cached.</summary>
+    public void Add(StoredCache cache) => _caches = _caches.Take(cache.Session, KeyBounds.Of(cache.Span));
+
+    /// <summary>A span that is recalled.</summary>
+    public void Add(StoredRecall recall) => _caches = _caches.Recall(KeyBounds.Of(recall.Span), recall.Until);
+
+    /// <summary>The next keys as they were at the first revision that is left.</summary>
+    public void Add(RepeatedField<KeyValue> keys)
+    {
+        _keys = _keys.Append(keys);
+        foreach (var entry in keys)
+        {
+            _keyBytes += WriteBatch.SizeOf(entry);
+            _sessions = _sessions.Move(entry.Key, 0, entry.Lease);
+        }
+    }
+
+    /// <summary>What was changed next. It may belong to the revision with which the part before has ended.</summary>
+    public void Add(RepeatedField<Protos.Event> changes)
+    {
+        var together = new List<Protos.Event>();
+        foreach (var change in changes)
+        {
+            if (together.Count > 0 && together[0].Kv.ModRevision != change.Kv.ModRevision)
+                Close(together);
+            Redo(change);
+            together.Add(change);
+        }
+
+        if (together.Count > 0)
+            Close(together);
+    }
+
+    /// <summary>The state with all of it.</summary>
+    public StoreState Finish() =>
+        state with { Keys = _keys, KeyBytes = _keyBytes, Sessions = _sessions, Caches = _caches, History = _history };
+
+    private void Redo(Protos.Event change)
+    {
+        var before = _keys.Find(change.Kv.Key);
+        if (change.Kv.ModRevision == _history.First)
+        {
+            // The keys have it already.
+            change.Kv = before ?? change.Kv;
+            return;
+        }
+
+        change.PrevKv = before;
+        if (change.Type == Protos.Event.Types.EventType.Delete)
+        {
+            _keys = _keys.Remove(change.Kv.Key);
+        }
+        else
+        {
+            change.Kv.Key = before?.Key ?? change.Kv.Key;
+            _keys = before is null ? _keys.Set(change.Kv) : _keys.Replace(change.Kv);
+            _keyBytes += WriteBatch.SizeOf(change.Kv);
+        }
+
+        _keyBytes -= WriteBatch.SizeOf(before);
+        _sessions = _sessions.Move(change.Kv.Key, before?.Lease ?? 0, change.Kv.Lease);
+    }
+
+    private void Close(List<Protos.Event> together)
+    {
+        _history = together[0].Kv.ModRevision == _history.Last ? _history.AddToLast([.. together], _keys) : _history.Add([.. together], _keys);
+        together.Clear();
+    }
+}

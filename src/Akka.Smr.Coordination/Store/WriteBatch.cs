@@ -1,0 +1,98 @@
+using Akka.Smr.Coordination.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Coordination.Store;
+
+/// <summary>What one command makes of the state: changes of keys, all under one revision. Nothing of it comes to be before <see cref="Finish"/>.</summary>
+internal sealed class WriteBatch(StoreState state)
+{
+    private readonly List<Protos.Event> _changes = [];
+    private KeyTree _keys = state.Keys;
+    private SessionTable _sessions = state.Sessions;
+    private long _keyBytes = state.KeyBytes;
+
+    /// <summary>The state before.</summary>
+    public StoreState Before => state;
+
+    /// <summary>The keys with what was changed so far.</summary>
+    public KeyTree Keys => _keys;
+
+    /// <summary>Of the store, with what was changed so far.</summary>
+    public long Revision => _changes.Count == 0 ? state.Revision : state.Revision + 1;
+
+    /// <summary>Puts a value, and returns what the key holds.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="session">With which it goes, a living one; 0 for none.</param>
+    /// <param name="before">What it held.</param>
+    public KeyValue Put(ByteString key, ByteString value, long session, KeyValue? before)
+    {
+        var revision = state.Revision + 1;
+        var entry = new KeyValue
+        {
+            Key = before?.Key ?? key,
+            Value = value,
+            CreateRevision = before?.CreateRevision ?? revision,
+            ModRevision = revision,
+            Version = (before?.Version ?? 0) + 1,
+            Lease = session,
+        };
+        _keys = before is null ? _keys.Set(entry) : _keys.Replace(entry);
+        _keyBytes += SizeOf(entry) - SizeOf(before);
+        _sessions = _sessions.Move(entry.Key, before?.Lease ?? 0, session);
+        _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Put, Kv = entry, PrevKv = before });
+        return entry;
+    }
+
+    /// <summary>Deletes keys, and returns what they held, in their order.</summary>
+    public IReadOnlyList<KeyValue> Delete(in KeyBounds bounds)
+    {
+        IReadOnlyList<KeyValue> gone = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
+        foreach (var entry in gone)
+        {
+            _keys = _keys.Remove(entry.Key);
+            _keyBytes -= SizeOf(entry);
+            _sessions = _sessions.Move(entry.Key, entry.Lease, 0);
+            var grave = new KeyValue { Key = entry.Key, ModRevision = state.Revision + 1 };
+            _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Delete, Kv = grave, PrevKv = entry });
+        }
+
+        return gone;
+    }
+
+    /// <summary>A session is no more, and its keys with it.</summary>
+    public void End(StoreSession session)
+    {
+        _sessions = _sessions.Remove(session);
+        foreach (var key in session.Keys)
+            Delete(KeyBounds.One(key));
+    }
+
+    /// <summary>The state after, and the answer; or the state before, and an error, if somebody has cached what would change.</summary>
+    public (StoreState Next, object Reply) Finish(object reply, in CommandContext now)
+    {
+        if (_changes.Count == 0)
+            return (state with { Sessions = _sessions }, reply);
+        var caches = state.Caches;
+        if (!caches.IsEmpty)
+        {
+            if (CacheCommands.Check(state, _changes, now) is { } error)
+                return (state, error);
+            caches = caches.Written(_changes);
+        }
+
+        var next = state with
+        {
+            Revision = state.Revision + 1,
+            Keys = _keys,
+            KeyBytes = _keyBytes,
+            Sessions = _sessions,
+            Caches = caches,
+            History = state.History.Add([.. _changes], _keys),
+        };
+        return (next.Trim(), reply);
+    }
+
+    /// <summary>The bytes of a key and its value; 0 for none.</summary>
+    public static long SizeOf(KeyValue? entry) => entry is null ? 0 : entry.Key.Length + entry.Value.Length;
+}

@@ -1,0 +1,114 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Coordination.Keys;
+using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Watches;
+using Google.Protobuf;
+
+namespace Akka.Smr.Coordination.WaitQueues;
+
+/// <summary>The store's keys, for whoever would rather wait than hear of an election or a broken connection.</summary>
+internal sealed class RetryingKeyClient(Coordination coordination)
+{
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Reads keys.</summary>
+    public Task<KeyList> List(KeyRange range, ReadOptions? options, CancellationToken cancellationToken) =>
+        Insist(() => coordination.Keys.List(range, options, cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Ends after the first change behind a revision that counts. It may also end without one, where the history is gone: whoever waits looks again at
+    /// what there is.
+    /// </summary>
+    public async Task NextChange(KeyRange range, long afterRevision, Func<KeyChange, bool>? counts, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await foreach (var change in coordination.Keys.Watch(range, new WatchOptions { FromRevision = afterRevision + 1 }, cancellationToken).ConfigureAwait(false))
+            {
+                if (counts is null || counts(change))
+                    return;
+            }
+        }
+        catch (RevisionCompactedException)
+        {
+        }
+    }
+
+    /// <summary>Waits until a key is deleted or fails a condition. Retries transient failures and survives compaction.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="afterRevision">A revision at which the condition held.</param>
+    /// <param name="holds">The condition. It must not depend on the value.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task WaitWhile(ByteString key, long afterRevision, Func<KeyValue, bool> holds, CancellationToken cancellationToken)
+    {
+        for (; ; )
+        {
+            try
+            {
+                var watch = new Watch([new KeySpan { Key = key }], WithPrevious: false) { StartsAtPresent = true };
+                await foreach (var page in coordination.Changes.Read(watch, afterRevision, cancellationToken).ConfigureAwait(false))
+                {
+                    if (page.Events.Any(change => change.Type == Protos.Event.Types.EventType.Delete || !holds(change.Kv)))
+                        return;
+                }
+            }
+            catch (RevisionCompactedException)
+            {
+                var request = new RangeRequest { Key = key, KeysOnly = true };
+                var now = await Insist(
+                    () => coordination.Store.Query<RangeResponse>(request, cancellationToken: cancellationToken),
+                    cancellationToken).ConfigureAwait(false);
+                if (now.Kvs is not [var entry] || !holds(entry))
+                    return;
+                afterRevision = now.Header.Revision;
+            }
+        }
+    }
+
+    /// <summary>What is read now, and again after each change of a span. Whoever takes it slowly is not told every state.</summary>
+    public async IAsyncEnumerable<KeyList> Follow(
+        KeyRange range, Func<CancellationToken, Task<KeyList>> read, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (; ; )
+        {
+            var list = await Insist(() => read(cancellationToken), cancellationToken).ConfigureAwait(false);
+            yield return list;
+            await NextChange(range, list.Revision, null, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Does something that may be done again, until its outcome is known.</summary>
+    public async Task<T> Insist<T>(Func<Task<T>> action, CancellationToken cancellationToken)
+    {
+        for (; ; )
+        {
+            try
+            {
+                return await action().ConfigureAwait(false);
+            }
+            catch (Exception failure) when (IsPassing(failure))
+            {
+                await RestAfter(failure, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Rests before the next attempt, as long as the failure asks for. Throws <see cref="SmrUnknownOutcomeException"/> if the actor system ends.</summary>
+    public async Task RestAfter(Exception failure, CancellationToken cancellationToken)
+    {
+        // No timer goes off in a system that has ended.
+        var systemEnds = coordination.Store.Promise<bool>(cancellationToken);
+        var rest = coordination.Time.Delay(failure is SmrRejectedException { RetryAfter: var wait } && wait > Rest ? wait : Rest, CancellationToken.None);
+        if (await Task.WhenAny(systemEnds.Task, rest).ConfigureAwait(false) == rest)
+            systemEnds.Keep(true);
+        await systemEnds.Task.ConfigureAwait(false);
+    }
+
+    private static bool IsPassing(Exception failure) => failure switch
+    {
+        SmrUnknownOutcomeException unknown => unknown.Reason != UnknownReason.UnreadableReply,
+        SmrRejectedException rejected => rejected.Reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable
+            or SmrRejection.TooManySessions or SmrRejection.StateTooOld,
+        _ => false,
+    };
+}

@@ -1,0 +1,37 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Configuration;
+
+namespace Akka.Smr.Hosting.Startup;
+
+/// <summary>The port that Akka.Remote is going to take. Where another process has it, Akka says that an address is in use, and not which.</summary>
+internal static class PortCheck
+{
+    private const string Section = "akka.remote.dot-netty.tcp";
+
+    /// <summary>Throws <see cref="ConfigurationException"/> with what to do, if the port is taken. A host that only DNS knows is left to Akka.Remote.</summary>
+    /// <param name="config">What the application has set so far.</param>
+    public static void Check(Config config)
+    {
+        var port = config.GetInt($"{Section}.port");
+        if (port == 0 || AddressOf(config.GetString($"{Section}.hostname", "")) is not { } address)
+            return;
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(address, port));
+            socket.Listen();
+        }
+        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            throw new ConfigurationException($"Another process listens on {address}:{port}: end it, or give this node another port, as in WithRemoting(\"{address}\", {port + 1}), and in the list of members.", refused);
+        }
+    }
+
+    private static IPAddress? AddressOf(string? host) => host switch
+    {
+        null or "" => IPAddress.Any,
+        "localhost" => IPAddress.Loopback,
+        _ => IPAddress.TryParse(host, out var address) ? address : null,
+    };
+}

@@ -1,0 +1,77 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.TestKit.StateMachines;
+
+namespace Akka.Smr.TestKit.Clusters;
+
+/// <summary>
+/// Judges what readers were given: each event that one copy of the state machine has published alone, once, in its order, as it was. And every
+/// replica must have all that is kept, whatever has become of its disk.
+/// </summary>
+internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<byte[]> _published = alone.Published();
+
+    /// <summary>Throws for the first event that is missing, or is another one.</summary>
+    public void Judge()
+    {
+        if (_published.Count == 0)
+            return;
+        foreach (var reader in parts.Readers)
+            Judge(reader);
+        foreach (var member in parts.Group.Members)
+            JudgeReplica(member);
+    }
+
+    private void Judge(ClusterReader reader)
+    {
+        Await(() => reader.Last >= _published.Count, () => $"{reader.Name} has come to event {reader.Last} of {_published.Count}, and gets no further");
+        var last = 0L;
+        foreach (var (sequence, read) in reader.Read)
+        {
+            if (read is null ? sequence <= last : sequence != last + 1)
+                throw new SimulationException($"{reader.Name} was given event {sequence} behind {last}.");
+            if (read is not null)
+                Compare(reader.Name, sequence, read);
+            last = sequence;
+        }
+    }
+
+    private void JudgeReplica(string member)
+    {
+        var after = ReadEvents.FromFirstLeft;
+        while (after < _published.Count)
+        {
+            EventsPage? page = null;
+            Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () => $"{member} does not come to have the events behind {after}");
+            if (page!.Kind == EventsAnswer.Trimmed || page.Events.IsEmpty || (after != ReadEvents.FromFirstLeft && page.First != after + 1))
+                throw new SimulationException($"{member} was asked for the events behind {after}, and says {page.Kind} from {page.First} on.");
+            var rest = page.Events;
+            after = page.First - 1;
+            for (var before = rest; EventBytes.TryRead(ref rest, out _, out _); before = rest)
+                Compare(member, ++after, before.Span[..^rest.Length]);
+        }
+    }
+
+    private EventsPage Ask(string member, long after) =>
+        parts.World.RunUntil(parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.Patience);
+
+    private void Compare(string who, long sequence, ReadOnlySpan<byte> read)
+    {
+        if (sequence > _published.Count || !read.SequenceEqual(_published[(int)sequence - 1]))
+            throw new SimulationException($"{who} gives another event {sequence} than {alone.Name} has published alone. {parts.Hint}");
+    }
+
+    private void Await(Func<bool> condition, Func<string> otherwise)
+    {
+        for (var deadline = parts.World.Now + Patience; !condition(); parts.World.RunFor(Round))
+        {
+            if (parts.World.Now > deadline)
+                throw new SimulationException($"{otherwise()}.");
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.TestKit.Linearizability;
+using Akka.Smr.TestKit.StateMachines;
+using Position = Akka.Smr.StateMachines.Position;
+
+namespace Akka.Smr.TestKit.Clusters;
+
+/// <summary>
+/// Judges what clients were told. The order in which the replicas ran the commands is known, so that nothing has to be searched for: one
+/// copy does the same commands in that order, each of them once, and must say the same; and the order must keep to real time. A query has
+/// no place in the log. It must have been answered with what was true at some moment between its question and its answer.
+/// </summary>
+internal sealed class HistoryChecker
+{
+    private readonly ClusterParts _parts;
+    private readonly InMemoryStateMachine _alone;
+    private readonly Func<object, Answer>? _model;
+    private readonly Dictionary<(string, long), ClusterCall> _commands;
+    private readonly Dictionary<ClusterCall, long> _ranAt = [];
+    private readonly List<ClusterCall> _queries;
+    private readonly Queue<ClusterCall> _replies;
+
+    public HistoryChecker(ClusterParts parts, StateMachineModel? model)
+    {
+        (_parts, _alone, _model) = (parts, parts.Alone, model?.Begin());
+        _commands = parts.Clients.Calls.Where(static call => !call.IsQuery).ToDictionary(static call => call.Key);
+        _queries = [.. parts.Clients.Calls.Where(static call => call.IsQuery && call.Outcome == Outcome.Done)];
+        _replies = new Queue<ClusterCall>(_commands.Values.Where(static call => call.Outcome == Outcome.Done).OrderBy(static call => call.ReturnedAt));
+    }
+
+    private string Expected => _model is null ? $"one {_alone.Name} that does the same alone" : "the model";
+
+    /// <summary>Throws for the first answer that is wrong.</summary>
+    public void Judge()
+    {
+        var positions = new Queue<Position>(_parts.Witness.Queries);
+        ClusterCall? latest = null;
+        foreach (var run in _parts.Witness.Commands)
+        {
+            AnswerQueries(positions, run.Entry.Index.Value);
+            var call = run.Session.Length > 0 ? _commands.GetValueOrDefault((run.Session, run.Sequence)) : null;
+            if (call is not null)
+            {
+                AssertFirst(call, run.Entry.Index.Value);
+                AssertInTime(call, latest);
+                if (latest is null || call.InvokedAt > latest.InvokedAt)
+                    latest = call;
+            }
+
+            _alone.SwitchTo(run.Version);
+            var answer = _alone.Run(run.Entry, run.Body);
+            if (_model is not null && call is not null)
+                answer = _model(call.Message);
+            if (call?.Outcome == Outcome.Done && !Agree(call.Answer, answer))
+                throw new SimulationException($"{call.Message} was answered with {call.Answer}, and {Expected} answers {answer}.{Hint}");
+        }
+
+        AnswerQueries(positions, long.MaxValue);
+        if (_queries.Count > 0)
+            throw Unexplained(_queries[0]);
+        if (_commands.Values.FirstOrDefault(call => call.Outcome == Outcome.Done && !_ranAt.ContainsKey(call)) is { } lost)
+            throw new SimulationException($"{lost} was acknowledged and never done.");
+    }
+
+    private string Hint => _model is null ? $" {_parts.Hint}" : "";
+
+    private void AssertFirst(ClusterCall call, long index)
+    {
+        if (!_ranAt.TryAdd(call, index))
+            throw new SimulationException($"{call} was done twice: at index {_ranAt[call]} of the log, and at {index}.");
+        if (call.Outcome == Outcome.Refused)
+            throw new SimulationException($"{call} was refused as certainly not done, and was done at index {index}.");
+
+        // What was asked for only after a query had been answered can't have been done before it.
+        if (_queries.Find(query => query.ReturnedAt < call.InvokedAt) is { } late)
+            throw Unexplained(late);
+    }
+
+    private static void AssertInTime(ClusterCall call, ClusterCall? latest)
+    {
+        if (latest is not null && call.ReturnedAt < latest.InvokedAt)
+            throw new SimulationException($"{call} was answered before {latest} was asked for, and was done after it.");
+    }
+
+    /// <summary>Finds the queries that can have been answered before the next command: a replica stood here, and says what the client was told.</summary>
+    private void AnswerQueries(Queue<Position> positions, long next)
+    {
+        while (positions.TryPeek(out var position) && position.At.Index.Value < next)
+        {
+            positions.Dequeue();
+
+            // What was answered before a query was asked comes before it: commands, and other queries, which stand before it in the list.
+            var limit = FirstReplyToCome();
+            for (var i = 0; i < _queries.Count && _queries[i].InvokedAt < limit;)
+            {
+                if (IsAnsweredHere(_queries[i], position))
+                    _queries.RemoveAt(i);
+                else
+                    limit = Math.Min(limit, _queries[i++].ReturnedAt);
+            }
+        }
+    }
+
+    /// <summary>The earliest reply to a command that has not been run so far.</summary>
+    private long FirstReplyToCome()
+    {
+        while (_replies.TryPeek(out var call) && _ranAt.ContainsKey(call))
+            _replies.Dequeue();
+        return _replies.TryPeek(out var first) ? first.ReturnedAt : long.MaxValue;
+    }
+
+    private bool IsAnsweredHere(ClusterCall query, in Position position) =>
+        Agree(query.Answer, _model is not null ? _model(query.Message) : _alone.Ask(_alone.Encode(query.Message), position));
+
+    private SimulationException Unexplained(ClusterCall query) => new(
+        $"{query.Message} was answered with {query.Answer}, which was not so at any moment between question and answer, says {Expected}.{Hint}");
+
+    /// <summary>Equal, or equal as bytes: collections don't know their equals. What a failure says is not part of the promise.</summary>
+    private bool Agree(in Answer told, in Answer expected)
+    {
+        if (told.IsFailure || expected.IsFailure)
+            return told.IsFailure == expected.IsFailure;
+        return Equals(told.Value, expected.Value) || Bytes(told.Value).AsSpan().SequenceEqual(Bytes(expected.Value));
+    }
+
+    private byte[] Bytes(object? reply) => UserPayload.Encode(_alone.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
+}

@@ -1,0 +1,154 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>A query on a past state.</summary>
+/// <param name="Message">The user's object.</param>
+/// <param name="At">Which state.</param>
+/// <param name="Caller">Who waits.</param>
+internal sealed record PastRequest(object Message, StateAt At, RequestCompletion Caller) : ILocalMessage;
+
+/// <summary>
+/// Carries one query on a past state from replica to replica, this node's first, until one has answered it. Some may go back further than
+/// others; who is busy, or has not come so far yet, is asked again within <c>request-timeout</c>.
+/// </summary>
+internal sealed class HistoricalQueryCall : ReplicaCall
+{
+    private readonly PastRequest _request;
+    private readonly ReplicaRefs _replicas;
+    private readonly PayloadFormatVersion _form;
+    private readonly PendingRequest _pending;
+    private ReadOnlyMemory<byte> _query;
+    private long _attempt;
+    private bool _isWorthAnotherRound;
+    private long? _first;
+    private SmrRejection _reason = SmrRejection.Unavailable;
+    private string _fault = "";
+
+    public HistoricalQueryCall(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion form)
+        : base(request.Caller, settings, addresses)
+    {
+        (_request, _replicas, _form) = (request, replicas, form);
+        _pending = new PendingRequest(0, TimeSpan.MaxValue, null, MessageKind.Query, request.Caller) { Kind = RequestKind.Query };
+    }
+
+    /// <summary>The call of a request; the first of the addresses is asked first.</summary>
+    public static Props Props(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion form) =>
+        Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, form));
+
+    protected override void PreStart()
+    {
+        if (_request.At.Time > Context.System.Scheduler.Now)
+        {
+            Finish(Results.Rejected(SmrRejection.StateTooOld, $"There is no state yet of {_request.At.Time.Value.UtcDateTime:O}: it lies in the future."));
+            return;
+        }
+
+        try
+        {
+            _query = UserPayload.EncodeBehind(0, Context.System.Serialization, _request.Message, PayloadUse.Request, _form);
+        }
+        catch (Exception unfit)
+        {
+            Finish(Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {unfit.Message}"));
+            return;
+        }
+
+        StartDeadlines(PastQuery.Patience);
+        AskNext();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case ReplyBatch { Replies.Count: 0 }:
+                // It is being done, and may take a while.
+                Timers.Cancel(Next.Instance);
+                break;
+            case ReplyBatch batch when batch.Replies[0].Id == _attempt || batch.Replies[0].Kind is ReplyKind.Done or ReplyKind.Failed:
+                OnReply(batch.Replies[0], batch);
+                break;
+            case ReplyBatch:
+                // Somebody else was asked since, and this one does not help.
+                break;
+            case Next:
+                // After a pause nobody has been asked; else somebody was, and is silent.
+                _isWorthAnotherRound |= Cursor.HasCurrent && _first is null;
+                AskNext();
+                break;
+            case TimedOut:
+                GiveUp();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    protected override SmrResult<object?> Unanswered(string detail) => Results.Rejected(SmrRejection.Unavailable, detail);
+
+    private void OnReply(in Reply reply, ReplyBatch batch)
+    {
+        switch (reply.Kind)
+        {
+            case ReplyKind.PastGone:
+                _first = Math.Min(_first ?? long.MaxValue, reply.At.Index.Value);
+                break;
+            case ReplyKind.PastUnreadable:
+                _fault = System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
+                break;
+            case ReplyKind.TooOld:
+                _isWorthAnotherRound = true;
+                (_reason, _fault) = (SmrRejection.StateTooOld, $"The log is at {reply.At.Index}.");
+                break;
+            default:
+                if (RetryDecision.Judge(_pending, reply, batch, Decode, out var result) == NextStep.Finish)
+                {
+                    Finish(result);
+                    return;
+                }
+
+                _isWorthAnotherRound = true;
+                _fault = batch.Fault ?? _fault;
+                break;
+        }
+
+        AskNext();
+    }
+
+    private void AskNext()
+    {
+        if (!Cursor.MoveNext())
+        {
+            if (!_isWorthAnotherRound || RetryTimeLeft < Settings.RetryInterval)
+            {
+                GiveUp();
+                return;
+            }
+
+            _isWorthAnotherRound = false;
+            Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
+            return;
+        }
+
+        _replicas.At(Cursor.Current)?.Tell(new PastQuery(new Request(++_attempt, default(EntryKind), _query), _request.At), Self);
+        Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
+    }
+
+    private void GiveUp() => Finish(_first is { } first
+        ? Results.Rejected(SmrRejection.StateGone, $"No replica can go back to {_request.At}: index {first} is the first one that is left. See past-entries.") with { Index = first }
+        : Results.Rejected(_reason, $"No replica has answered on {_request.At}. {_fault}".TrimEnd()));
+
+    private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
+
+    private sealed record Next : ILocalMessage
+    {
+        public static Next Instance { get; } = new();
+    }
+}

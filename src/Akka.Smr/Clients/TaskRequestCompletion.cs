@@ -1,0 +1,49 @@
+namespace Akka.Smr.Clients;
+
+/// <summary>A task that waits. Whoever cancels it stops waiting; the request goes its way.</summary>
+internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations) : RequestCompletion
+{
+    private readonly TaskCompletionSource<SmrResult<T>> _completion = new(continuations);
+
+    // Set before the request is told to the proxy, read by whatever completes the task.
+    private CancellationTokenRegistration _cancellation;
+    private CancellationTokenRegistration _termination;
+
+    public Task<SmrResult<T>> Result => _completion.Task;
+
+    public override Type Expected => typeof(T);
+
+    /// <summary>The caller, or the end of the actor system, may end the waiting.</summary>
+    public void StopWaitingWith(CancellationToken cancellation, CancellationToken termination)
+    {
+        _cancellation = cancellation.Register(static caller => ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.Canceled, "The caller stopped waiting before the answer came."), this);
+        _termination = termination.Register(static caller => ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.TimedOut, "The actor system ended before the answer came."), this);
+    }
+
+    public override void Answer(in SmrResult<object?> result)
+    {
+        if (!_completion.TrySetResult(Typed(result)))
+            return;
+        _cancellation.Unregister();
+        _termination.Unregister();
+    }
+
+    private void Stop(UnknownReason reason, string detail) => Answer(Results.Unknown(reason, detail));
+
+    private static SmrResult<T> Typed(in SmrResult<object?> untyped)
+    {
+        var result = Results.OfType(untyped, typeof(T));
+        return new SmrResult<T>
+        {
+            Outcome = result.Outcome,
+            Value = result.Value is T value ? value : default!,
+            Index = result.Index,
+            Term = result.Term,
+            Rejection = result.Rejection,
+            Unknown = result.Unknown,
+            Detail = result.Detail,
+            Leader = result.Leader,
+            RetryAfter = result.RetryAfter,
+        };
+    }
+}

@@ -1,0 +1,19 @@
+namespace Akka.Smr.Model.Settings;
+
+/// <summary>What <see cref="SmrSettings"/> must obey.</summary>
+internal static class SmrSettingsValidator
+{
+    public static void Check(SmrSettings settings)
+    {
+        var complaints = new ValidationErrors("akka.smr");
+        complaints.Require(
+            settings.NodeName.Length == 0 || GroupSettingsValidator.IsMemberName(settings.NodeName), "node-name", settings.NodeName, GroupSettingsValidator.MemberNameRule);
+        complaints.Between("hand-over-timeout", settings.HandOverTimeout, TimeSpan.Zero, TimeSpan.FromSeconds(60));
+        complaints.Between("form-cluster-after", settings.FormClusterAfter, TimeSpan.Zero, TimeSpan.FromHours(1));
+        complaints.Between("pulse-interval", settings.PulseInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10));
+        complaints.Require(
+            settings.PulseTimeout >= 3 * settings.PulseInterval && settings.PulseTimeout <= TimeSpan.FromMinutes(1), "pulse-timeout", settings.PulseTimeout,
+            $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that a lost answer is no lost node, and at most 60 s");
+        complaints.Throw();
+    }
+}

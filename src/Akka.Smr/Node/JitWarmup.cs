@@ -1,0 +1,108 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Raft.Storage;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Node;
+
+/// <summary>
+/// Has .NET compile the way of a command while the first replica of a process reads its disk: three cores in memory elect a leader and commit one, through
+/// the bytes of wire and journal. So only what will run is compiled, and a follower has a leader's code before it needs it. It shares nothing with any group.
+/// </summary>
+internal sealed class JitWarmup
+{
+    private static int _hasBegun;
+
+    private readonly GroupId _group = new(Guid.AllBitsSet, 1);
+    private readonly Dictionary<Identity, RaftReplica> _cores = [];
+    private readonly Queue<(Identity To, Input Input)> _inputs = [];
+    private readonly DigestChain _chain = new();
+    private int _applied;
+
+    /// <summary>Runs it on a thread of its own, once in a process. With one core nothing is gained, and a simulation has no threads.</summary>
+    public static void Begin(ActorSystem system)
+    {
+        if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler || Interlocked.Exchange(ref _hasBegun, 1) == 1)
+            return;
+#pragma warning disable RS0030 // The threads of replicas are busy with recovery, and .NET's pool is the application's.
+        new Thread(TryRun) { IsBackground = true, Name = "smr-rehearsal" }.Start();
+#pragma warning restore RS0030
+
+        void TryRun()
+        {
+            try
+            {
+                new JitWarmup().Run();
+            }
+            catch (Exception failure)
+            {
+                system.Log.Warning(failure, "Akka.Smr could not compile its code ahead. The first command takes longer; nothing else follows from it.");
+            }
+        }
+    }
+
+    /// <summary>Returns on how many members the command was applied.</summary>
+    public int Run()
+    {
+        var options = new RaftOptions();
+        var members = new Member[3];
+        for (var i = 0; i < members.Length; i++)
+            members[i] = new Member(new Identity(new MemberId(i + 1), new StorageId(i + 1)), MemberRole.Voter);
+        var founding = SnapshotMeta.Founding(_group, Raft.Membership.Configuration.Create(members));
+        foreach (var member in members)
+        {
+            _cores.Add(member.Identity, new RaftReplica(member.Identity, _group, member.Kind, RecoveredState.Founded(founding), options));
+            Play(member.Identity, Input.Started(), TimeSpan.Zero);
+        }
+
+        var (first, later) = (members[0].Identity, options.ElectionTimeoutMax);
+        Play(first, Input.TimerFired(), later);
+        var request = RequestCodec.ReadCommands(RequestCodec.Write(new CommandBatch([new Request(1, EntryKind.Command, UserPayload.NullPayload)]))).Requests[0];
+        Play(first, Input.Proposed(new[] { new Proposal(request.Id, request.Kind, request.Payload) }), later);
+        _chain.Digest();
+        return _applied;
+    }
+
+    /// <summary>An input, and all that follows from it at once.</summary>
+    private void Play(Identity to, in Input input, TimeSpan now)
+    {
+        _inputs.Enqueue((to, input));
+        while (_inputs.TryDequeue(out var next))
+        {
+            foreach (ref readonly var effect in _cores[next.To].Step(next.Input, new Instant(now)))
+            {
+                if (effect.Kind == EffectKind.Send)
+                    _inputs.Enqueue((effect.Envelope.To, Input.Received(EnvelopeCodec.Read(EnvelopeCodec.Write(effect.Envelope)))));
+                else if (effect.Kind == EffectKind.Persist)
+                    _inputs.Enqueue((next.To, Persist(next.To, effect.Record)));
+                else if (effect.Kind == EffectKind.Apply)
+                    _inputs.Enqueue((next.To, Apply(effect.Entries.Span)));
+            }
+        }
+    }
+
+    private Input Persist(Identity self, StorageRecord record)
+    {
+        var bytes = JournalRecord.ToStore(new StoredRecord(_group, self, 1, 0, record.HardState ?? default, record));
+        return Input.Persisted(((JournalRecord)StorageEnvelope.Read(bytes)).Read().Record.Number);
+    }
+
+    private Input Apply(ReadOnlySpan<Entry> entries)
+    {
+        foreach (var entry in entries)
+        {
+            _chain.Append(entry, ReplyKind.Done, UserPayload.NullPayload);
+            _applied += entry.Kind == EntryKind.Command ? 1 : 0;
+        }
+
+        return Input.Applied(entries[^1].Index);
+    }
+}

@@ -1,0 +1,89 @@
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>What replicas say before they are a group.</summary>
+internal static class BootstrapCodec
+{
+    private const int AnyRole = (int)(MemberRole.Voter | MemberRole.OutgoingVoter);
+
+    public static byte[] Write(BootstrapHello introduction)
+    {
+        var self = introduction.Self;
+        return new Proto.Introduction
+        {
+            GroupName = introduction.GroupName,
+            Self = new Proto.Member
+            {
+                Identity = self.Identity.ToProto(),
+                Role = (uint)self.Role,
+                Kind = (uint)self.Kind,
+                Priority = self.Priority,
+                Address = self.Address,
+            },
+            MayFound = introduction.MayFound,
+            Group = introduction.Group == default ? null : introduction.Group.ToProto(),
+            SupportedVersion = (uint)introduction.SupportedVersion,
+        }.ToByteArray();
+    }
+
+    public static BootstrapHello ReadIntroduction(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.Introduction.Parser.Read(bytes);
+        var self = message.Self ?? throw ProtoReader.Malformed("an introduction names nobody");
+        var member = new Member(
+            self.Identity.ToCore(),
+            (MemberRole)Small(self.Role, AnyRole),
+            (MemberKind)Small(self.Kind, (int)MemberKind.Witness),
+            (byte)Small(self.Priority, Member.MaxPriority),
+            self.Address);
+        return new BootstrapHello(message.GroupName, member, message.MayFound, message.Group.ToCore())
+        {
+            SupportedVersion = Small(message.SupportedVersion, int.MaxValue),
+        };
+    }
+
+    public static byte[] Write(BootstrapCompleted news) =>
+        new Proto.GroupFounded { GroupName = news.GroupName, Founding = news.Founding.ToProto() }.ToByteArray();
+
+    public static BootstrapCompleted ReadFounded(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.GroupFounded.Parser.Read(bytes);
+        return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("a founding is missing"));
+    }
+
+    public static byte[] Write(GroupExists news) =>
+        new Proto.GroupExists { GroupName = news.GroupName, Group = news.Group.ToProto(), Without = news.Without.Value }.ToByteArray();
+
+    public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.GroupExists.Parser.Read(bytes);
+        return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)));
+    }
+
+    public static byte[] Write(GetIdentity question) => new Proto.WhoAreYou { GroupName = question.GroupName }.ToByteArray();
+
+    public static GetIdentity ReadWhoAreYou(ReadOnlyMemory<byte> bytes) => new(Proto.WhoAreYou.Parser.Read(bytes).GroupName);
+
+    public static byte[] Write(GetGroupId question) =>
+        new Proto.WhichGroup { GroupName = question.GroupName, Group = question.Group.ToProto(), Member = question.Member }.ToByteArray();
+
+    public static GetGroupId ReadWhichGroup(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.WhichGroup.Parser.Read(bytes);
+        return new GetGroupId(message.GroupName, message.Group.ToCore(), message.Member);
+    }
+
+    public static byte[] Write(GroupIdResponse answer) =>
+        new Proto.ThisGroup { GroupName = answer.GroupName, Group = answer.Group.ToProto(), Member = answer.Member }.ToByteArray();
+
+    public static GroupIdResponse ReadThisGroup(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.ThisGroup.Parser.Read(bytes);
+        return new GroupIdResponse(message.GroupName, message.Group.ToCore(), message.Member);
+    }
+}

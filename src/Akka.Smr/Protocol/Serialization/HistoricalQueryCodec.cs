@@ -1,0 +1,29 @@
+using Akka.Smr.Protocol.Messages;
+using Google.Protobuf;
+using static Akka.Smr.Protocol.Serialization.ProtoMessages;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>Queries on past states.</summary>
+internal static class HistoricalQueryCodec
+{
+    public static byte[] Write(PastQuery question)
+    {
+        var message = new Proto.PastQuery
+        {
+            Id = question.Request.Id,
+            Query = UnsafeByteOperations.UnsafeWrap(question.Request.Payload),
+            Index = (ulong)question.At.Index,
+        };
+        if (question.At.Time is { } time)
+            message.UtcTicks = time.UtcTicks;
+        return message.ToByteArray();
+    }
+
+    public static PastQuery Read(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.PastQuery.Parser.Read(bytes);
+        var at = message.HasUtcTicks ? new StateAt(new DateTimeOffset(message.UtcTicks, TimeSpan.Zero)) : new StateAt(Count(message.Index));
+        return new PastQuery(new Request(message.Id, default, message.Query.Memory), at);
+    }
+}

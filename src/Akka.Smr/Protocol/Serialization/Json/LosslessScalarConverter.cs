@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Numerics;
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Newtonsoft.Json;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// Values that JSON's numbers and Newtonsoft's dates would change: decimals keep their scale, dates their kind and offset, whatever the
+/// reader's culture and time zone.
+/// </summary>
+internal sealed class LosslessScalarConverter : JsonConverter
+{
+    private static readonly Dictionary<Type, LosslessScalarConverter> Known = new()
+    {
+        [typeof(decimal)] = Of<decimal>(),
+        [typeof(float)] = Of<float>("R"),
+        [typeof(Half)] = Of<Half>("R"),
+        [typeof(Int128)] = Of<Int128>(),
+        [typeof(UInt128)] = Of<UInt128>(),
+        [typeof(BigInteger)] = Of<BigInteger>(),
+        [typeof(TimeSpan)] = Of<TimeSpan>("c"),
+        [typeof(DateOnly)] = Of<DateOnly>("O"),
+        [typeof(TimeOnly)] = Of<TimeOnly>("O"),
+        [typeof(DateTimeOffset)] = new(
+            value => ((DateTimeOffset)value).ToString(OffsetForm, Invariant), text => DateTimeOffset.ParseExact(text, OffsetForm, Invariant)),
+        [typeof(DateTime)] = new(value => LocalTime.Write((DateTime)value), text => LocalTime.Read(text)),
+        [typeof(TimeZoneInfo)] = new(value => ((TimeZoneInfo)value).ToSerializedString(), TimeZoneInfo.FromSerializedString),
+
+        // A path without an address is another actor's on each node.
+        [typeof(ActorPath)] = new(
+            value => ((ActorPath)value).ToSerializationFormatWithAddress(Akka.Serialization.Serialization.GetCurrentTransportInformation().Address),
+            ActorPath.Parse),
+    };
+
+    private const string OffsetForm = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
+
+    private readonly Func<object, string> _write;
+    private readonly Func<string, object> _read;
+
+    private LosslessScalarConverter(Func<object, string> write, Func<string, object> read)
+    {
+        _write = write;
+        _read = read;
+    }
+
+    private static CultureInfo Invariant => CultureInfo.InvariantCulture;
+
+    /// <summary>The converter of a type that needs one, or null.</summary>
+    public static LosslessScalarConverter? For(Type type) =>
+        Known.TryGetValue(type, out var known) ? known : typeof(ActorPath).IsAssignableFrom(type) ? Known[typeof(ActorPath)] : null;
+
+    public override bool CanConvert(Type objectType) => For(objectType) == this;
+
+    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer)
+    {
+        if (value is DateTime time && writer is PayloadWriter { Use: PayloadUse.Request })
+            value = LocalTime.ForAll(time);
+        writer.WriteValue(_write(value!));
+    }
+
+    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) => reader.TokenType switch
+    {
+        JsonToken.String => _read((string)reader.Value!),
+        JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
+        var token => throw new SerializationException($"{token} is no {objectType}, at {reader.Path}."),
+    };
+
+    private static LosslessScalarConverter Of<T>(string? form = null)
+        where T : IFormattable, IParsable<T> =>
+        new(value => ((T)value).ToString(form, Invariant), text => T.Parse(text, Invariant));
+}

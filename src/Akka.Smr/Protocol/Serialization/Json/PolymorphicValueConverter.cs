@@ -1,0 +1,99 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Util;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization.Json;
+
+/// <summary>
+/// A value where nothing around it says of which type it is: the whole payload, and whatever is declared as <c>object</c> or as an
+/// interface that numbers or strings have. Null, truth values, strings and whole numbers of type <see cref="int"/> stand for themselves;
+/// objects and collections carry their type, as everywhere in this JSON; everything else is <c>[type, value]</c>.
+/// </summary>
+internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : JsonConverter
+{
+    // Their common interfaces are those that a plain value may hide behind.
+    private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DayOfWeek)];
+
+    /// <summary>Whether plain values fit where this type is declared.</summary>
+    public static bool Is(Type declared) =>
+        declared == typeof(object) || ((declared.IsInterface || declared.IsAbstract) && Plain.Any(declared.IsAssignableFrom));
+
+    public override bool CanConvert(Type objectType) => Is(objectType);
+
+    public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => Write(writer, value, serializer);
+
+    public override object? ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) => Read(reader, serializer);
+
+    public static void Write(JsonWriter writer, object? value, JsonSerializer serializer)
+    {
+        switch (value)
+        {
+            case null:
+                writer.WriteNull();
+                return;
+            case string text:
+                writer.WriteValue(text);
+                return;
+            case bool isTrue:
+                writer.WriteValue(isTrue);
+                return;
+            case int number:
+                writer.WriteValue(number);
+                return;
+        }
+
+        var type = value.GetType();
+        var contract = serializer.ContractResolver.ResolveContract(type);
+        if (contract is JsonObjectContract or JsonArrayContract or JsonDictionaryContract or JsonISerializableContract && contract.Converter is null)
+        {
+            serializer.Serialize(writer, value, typeof(object));
+            return;
+        }
+
+        // What a surrogate stands for needs no name: the surrogate has one. Converters are called here, for the serializer would take an
+        // object that it has on its way already for a loop.
+        if (contract.Converter is SurrogateConverter surrogates)
+        {
+            surrogates.WriteJson(writer, value, serializer);
+            return;
+        }
+
+        writer.WriteStartArray();
+        writer.WriteValue(((UserTypeNames)serializer.SerializationBinder).NameOf(type));
+        if (contract.Converter is { CanWrite: true } converter)
+            converter.WriteJson(writer, value, serializer);
+        else
+            serializer.Serialize(writer, value, type);
+        writer.WriteEndArray();
+    }
+
+    public object? Read(JsonReader reader, JsonSerializer serializer)
+    {
+        switch (reader.TokenType)
+        {
+            case JsonToken.Null or JsonToken.String or JsonToken.Boolean:
+                return reader.Value;
+            case JsonToken.Integer when reader.Value is long number and >= int.MinValue and <= int.MaxValue:
+                return (int)number;
+            case JsonToken.StartObject:
+                var value = serializer.Deserialize<object>(reader);
+                return value is ISurrogate surrogate ? surrogate.FromSurrogate(system) : value;
+            case JsonToken.StartArray when reader.Read() && reader.TokenType == JsonToken.String:
+                return ReadTyped(reader, serializer);
+            default:
+                throw new SerializationException($"{reader.TokenType} makes no sense at {reader.Path}.");
+        }
+    }
+
+    private static object? ReadTyped(JsonReader reader, JsonSerializer serializer)
+    {
+        var type = ((UserTypeNames)serializer.SerializationBinder).TypeOf((string)reader.Value!);
+        reader.Read();
+        var value = serializer.Deserialize(reader, type);
+        return reader.Read() && reader.TokenType == JsonToken.EndArray
+            ? value
+            : throw new SerializationException($"More than a type and a value stands at {reader.Path}.");
+    }
+}

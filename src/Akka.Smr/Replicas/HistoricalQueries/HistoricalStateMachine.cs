@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas.HistoricalQueries;
+
+/// <summary>To the replica, from a <see cref="HistoricalStateMachine"/>: how the query ended. It comes once.</summary>
+/// <param name="Outcome">The outcome; null if the state could not be made.</param>
+/// <param name="Fault">Why not.</param>
+internal sealed record PastAnswered(Outcome? Outcome, string Fault) : ILocalMessage;
+
+/// <summary>
+/// A copy of the state machine beside the live one: it is brought to a state of the past, as at a start, answers one query on it, and is gone.
+/// </summary>
+internal sealed class HistoricalStateMachine : UntypedActor
+{
+    // How many entries the copy is given at a time.
+    private const int StepEntries = 4096;
+
+    private readonly ActorTimers _timers = new(Context);
+    private readonly IActorRef _replica = Context.Parent;
+    private bool _isAnswered;
+
+    public HistoricalStateMachine(GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query)
+    {
+        // It has nobody to compare itself with.
+        var machine = Context.Watch(Context.ActorOf(stateMachine.OnThreadsOfItsOwn()));
+        machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
+        machine.Tell(new RestoreSnapshot(snapshot, store));
+        for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
+            machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));
+        machine.Tell(new RunQueries(new[] { new PendingQuery(1, query) }));
+        _timers.StartSingleTimer(End.Instance, End.Instance, PastQuery.Patience);
+    }
+
+    /// <summary>A copy that comes to a snapshot and the entries behind it.</summary>
+    public static Props Props(
+        GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query) =>
+        Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, query));
+
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
+
+    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case QueriesRun run:
+                Answer(new PastAnswered(run.Outcomes.Span[0], ""));
+                break;
+            case MachineFailed failed:
+                Answer(new PastAnswered(null, failed.Cause.Message));
+                break;
+            case Terminated:
+                Answer(new PastAnswered(null, "The copy of the state machine could not be made."));
+                break;
+            case End:
+                Answer(new PastAnswered(null, $"It took more than {PastQuery.Patience.TotalSeconds} s."));
+                break;
+            default:
+                // How far it is, and what it wants to happen outside, which is for the live one to have done.
+                break;
+        }
+    }
+
+    protected override void PostStop()
+    {
+        _timers.CancelAll();
+        Answer(new PastAnswered(null, "The replica has stopped."));
+    }
+
+    private void Answer(PastAnswered answer)
+    {
+        if (_isAnswered)
+            return;
+        _isAnswered = true;
+        _replica.Tell(answer, Self);
+        Context.Stop(Self);
+    }
+
+    private sealed record End : ILocalMessage
+    {
+        public static End Instance { get; } = new();
+    }
+}

@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>What a replica keeps from one life to the next: who and where it is, its clock and timers, whom it knows, and how it is.</summary>
+internal sealed class ReplicaContext
+{
+    private readonly IScheduler _scheduler;
+    private readonly EventStream _events;
+
+    public ReplicaContext(IUntypedActorContext context, GroupSettings settings, IActorRef? calls)
+    {
+        Calls = calls;
+        var system = (ExtendedActorSystem)context.System;
+        _scheduler = DedicatedThreadScheduler.Of(system);
+        _events = system.EventStream;
+        Context = context;
+        Settings = settings;
+        Me = context.Self;
+        Log = context.GetLogger();
+        Timers = new ActorTimers(context);
+        Book = new PeerDirectory(system, settings);
+        Chance = RandomSource.For(system, $"replica-{settings.Name}");
+        Address = system.Provider.DefaultAddress.ToString();
+        Member = MemberNames.IdOf(settings.NodeName);
+        Metrics = SmrMetrics.ForReplica(settings.Name, settings.NodeName);
+        Health = new ReplicaHealth(this);
+        Answers = new ReplySender(this);
+    }
+
+    /// <summary>The actor's: for children, behaviours and the sender of the message at hand.</summary>
+    public IUntypedActorContext Context { get; }
+
+    public GroupSettings Settings { get; }
+
+    /// <summary>Makes the state machine's calls to the outside; null where the group was started without an actor for them.</summary>
+    public IActorRef? Calls { get; }
+
+    public IActorRef Me { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public ActorTimers Timers { get; }
+
+    public PeerDirectory Book { get; }
+
+    public RandomSource Chance { get; }
+
+    /// <summary>The address of this node.</summary>
+    public string Address { get; }
+
+    public MemberId Member { get; }
+
+    public GroupMetrics Metrics { get; }
+
+    public ReplicaHealth Health { get; }
+
+    public ReplySender Answers { get; }
+
+    public DivergenceDetector Digests { get; } = new();
+
+    /// <summary>Whether the state machine may rely on checkpoints of its state: until its own code has thrown when it was to restore one.</summary>
+    public bool TrustsCheckpoints { get; set; } = true;
+
+    /// <summary>Lives that have ended by a fault since entries were last applied.</summary>
+    public int FaultsInARow { get; set; }
+
+    public IActorRef Sender => Context.Sender;
+
+    public TimeSpan Clock => _scheduler.MonotonicClock;
+
+    public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
+
+    /// <summary>The line that this member has in a configuration, by what the node's own line in the list of members says.</summary>
+    public Member LineOf(Identity self)
+    {
+        var own = Settings.OwnLine;
+        var kind = own is { IsWitness: true } ? MemberKind.Witness : MemberKind.Full;
+        return new Member(self, MemberRole.Voter, kind, (byte)(own?.Priority ?? 0), MemberNames.Line(Settings.NodeName, Address));
+    }
+
+    public void Publish(SmrEvent happened) => _events.Publish(happened);
+}

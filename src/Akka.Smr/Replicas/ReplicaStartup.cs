@@ -1,0 +1,190 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Raft.Storage;
+using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Transport.Batching;
+
+namespace Akka.Smr.Replicas;
+
+/// <summary>
+/// How a life begins: with what is on disk. Where nothing is, the replica finds its group, or founds one together with those who are
+/// expected; see <see cref="BootstrapProtocol"/>.
+/// </summary>
+internal sealed class ReplicaStartup
+{
+    private readonly ReplicaContext _host;
+    private readonly IActorRef _journal;
+    private readonly StorageOwnerCheck _residents;
+    private readonly Action<StartupResult> _begin;
+    private readonly Action<ReplicaFault, string> _fail;
+    private IReadOnlyList<MemberAddress>? _expected;
+    private BootstrapProtocol? _founding;
+    private Identity _self;
+    private IActorRef _recorder = ActorRefs.Nobody;
+
+    /// <param name="host">The replica.</param>
+    /// <param name="number">Of the life.</param>
+    /// <param name="expected">Who is to found the group, if the cluster says so.</param>
+    /// <param name="begin">All is known that a life needs.</param>
+    /// <param name="fail">It can't begin.</param>
+    public ReplicaStartup(ReplicaContext host, long number, IReadOnlyList<MemberAddress>? expected, Action<StartupResult> begin, Action<ReplicaFault, string> fail)
+    {
+        _host = host;
+        _expected = expected;
+        _begin = begin;
+        _fail = fail;
+        _journal = host.Context.Watch(host.Context.ActorBeside(JournalActor.Props(host.Settings), $"{ReplicaActor.JournalName}-{number}"));
+        _residents = StorageOwnerCheck.Begin(host, number);
+    }
+
+    /// <summary>Whether nothing was on disk, and the group is looked for.</summary>
+    public bool IsFounding => _founding is not null;
+
+    /// <summary>What the replica does, in a word.</summary>
+    public string Stage => IsFounding ? "Founding" : "Recovering";
+
+    /// <summary>Handles what is about the beginning; false for anything else.</summary>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case JournalDamaged damaged when _host.Sender.Equals(_journal):
+                _fail(ReplicaFault.StorageDamaged, damaged.Detail);
+                return true;
+            case JournalFailed failed when _host.Sender.Equals(_journal):
+                _fail(ReplicaFault.DiskFault, failed.Detail);
+                return true;
+            default:
+                return _founding is { } founding ? Found(message, founding) : Recover(message);
+        }
+    }
+
+    /// <summary>The cluster says who is to found the group.</summary>
+    public void Expect(IReadOnlyList<MemberAddress> members)
+    {
+        _expected = members;
+        _founding?.Expect(members);
+    }
+
+    private bool Recover(object message)
+    {
+        switch (message)
+        {
+            case JournalRecovered found when _host.Sender.Equals(_journal):
+                Recovered(found);
+                return true;
+            case ResidentsFound found when _residents.IsFrom(_host.Sender):
+                _residents.Know(found.Names);
+                BeginFounding();
+                return true;
+            case ResidentsUnknown unknown when _residents.IsFrom(_host.Sender):
+                _fail(ReplicaFault.DiskFault, unknown.Detail);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private bool Found(object message, BootstrapProtocol founding)
+    {
+        var group = _host.Settings.Name;
+        switch (message)
+        {
+            case ReplicaSignals.IntroduceAgain:
+                RefuseToFound();
+                Introduce(founding);
+                return true;
+            case BootstrapHello introduction when introduction.GroupName == group:
+                founding.Hear(introduction);
+                TryFound(founding);
+                return true;
+            case GetIdentity question when question.GroupName == group:
+                _host.Sender.Tell(founding.Introduce(), _host.Me);
+                return true;
+            case BootstrapCompleted founded when founded.GroupName == group && founded.Founding.Configuration.Find(founding.Self.Identity) is not null:
+                Begin(founding, founded.Founding);
+                return true;
+            case GroupExists exists when exists.GroupName == group:
+                BeginBlank(founding, exists.Group);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void Recovered(JournalRecovered found)
+    {
+        _self = new Identity(_host.Member, found.Storage);
+        _recorder = found.Recorder;
+        if (found is not { State: { } state, Group: { } group })
+        {
+            _residents.Find();
+            return;
+        }
+
+        _host.Log.Info("Group {0}: member {1} recovered {2} records of {3}.", _host.Settings.Name, _host.Settings.NodeName, found.Records, group);
+        _begin(new StartupResult(_self, group, state, _journal, _recorder, _residents) { IsFoundingDurable = true });
+    }
+
+    private void BeginFounding()
+    {
+        _founding = new BootstrapProtocol(_host.Settings, _host.LineOf(_self), _residents.IsFree);
+        if (_expected is not null)
+            _founding.Expect(_expected);
+        Introduce(_founding);
+    }
+
+    private void Introduce(BootstrapProtocol founding)
+    {
+        foreach (var peer in founding.Peers)
+            MessageBatcher.Of(_host.Context.System).Tell(_host.Book.RefAt(peer), founding.Introduce(), _host.Me);
+        var again = ReplicaSignals.IntroduceAgain.Instance;
+        _host.Timers.StartSingleTimer(again, again, _host.Settings.IntroductionInterval);
+        TryFound(founding);
+    }
+
+    private void TryFound(BootstrapProtocol founding)
+    {
+        var before = founding.Hindrance;
+        if (founding.TryFound(_host.Chance.NextGuid) is { } founded)
+            Begin(founding, founded);
+        else if (founding.Hindrance is { } hindrance && hindrance != before)
+            _host.Log.Warning("Group {0} can't be founded: {1}", _host.Settings.Name, hindrance);
+    }
+
+    private void Begin(BootstrapProtocol founding, SnapshotMeta founded)
+    {
+        _host.Log.Info("Group {0} is founded as {1} by {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
+        Begin(founding, founded.Group, RecoveredState.Founded(founded));
+    }
+
+    /// <summary>The group exists: whoever has an empty disk waits until its leader speaks to it.</summary>
+    private void BeginBlank(BootstrapProtocol founding, GroupId group)
+    {
+        if (_host.Settings.Bootstrap == BootstrapMode.Join)
+            _residents.AreExpected();
+        _host.Log.Warning(
+            "Group {0} exists as {1} and does not know this disk. Member {2} takes no part until it is added, as a new member; if its disk was lost, add it again under its name. {3}",
+            _host.Settings.Name, group, _host.Settings.NodeName, _residents.Whose ?? "");
+        Begin(founding, group, RecoveredState.Blank());
+    }
+
+    private void Begin(BootstrapProtocol founding, GroupId group, RecoveredState state)
+    {
+        _host.Timers.Cancel(ReplicaSignals.IntroduceAgain.Instance);
+        _begin(new StartupResult(founding.Self.Identity, group, state, _journal, _recorder, _residents));
+    }
+
+    /// <summary>Nobody knows of a group that this node could join, and it must not found one.</summary>
+    private void RefuseToFound()
+    {
+        if (_residents.Whose is { } whose)
+            _host.Health.Report(ReplicaFault.NotAMember, $"No new group is founded over another one. {whose} To give up what is there, wipe the journal and the snapshots.");
+    }
+}

@@ -1,0 +1,167 @@
+using System.Diagnostics;
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas.Requests;
+
+/// <summary>
+/// Commands of one life, from the proxies through core and state machine to their answers, and beside them <see cref="Queries"/>. Each
+/// request gets exactly one answer.
+/// </summary>
+internal sealed class CommandHandler
+{
+    private readonly IReplicaIncarnation _life;
+    private readonly IActorRef _machine;
+    private readonly ReplicaContext _host;
+    private readonly ReplySender _answers;
+    private readonly WaiterTable _waiters;
+    private bool _isFlushing;
+
+    public CommandHandler(IReplicaIncarnation life, IActorRef machine, WaiterTable waiters, VersionNegotiator versions)
+    {
+        _life = life;
+        _machine = machine;
+        _waiters = waiters;
+        _host = life.Host;
+        _answers = life.Host.Answers;
+        Queries = new QueryHandler(life, this, machine);
+        Gate = new CommandAdmission(life, this, versions);
+    }
+
+    /// <summary>Through which commands go to the core.</summary>
+    public CommandAdmission Gate { get; }
+
+    public QueryHandler Queries { get; }
+
+    public void Take(CommandBatch batch)
+    {
+        foreach (var request in batch.Requests)
+        {
+            if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.Calls)))
+                Gate.Add(new Proposal(_waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }), request.Kind, request.Payload));
+            else
+                _answers.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
+        }
+
+        FlushLater();
+    }
+
+    /// <summary>What already waits in the mailbox joins: that is batching without a timer.</summary>
+    public void FlushLater()
+    {
+        if (_isFlushing)
+            return;
+        _isFlushing = true;
+        _host.Me.Tell(ReplicaSignals.Flush.Instance, _host.Me);
+    }
+
+    public void Flush()
+    {
+        _isFlushing = false;
+        Gate.Propose();
+        Queries.Flush();
+        _life.SendAnswers();
+    }
+
+    /// <summary>Committed entries go to the state machine.</summary>
+    public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
+    {
+        _answers.LearnForm(entries.Span);
+        _machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { Read = Gate.TakeRead(entries.Span), Waiters = waiters }, _host.Me);
+        Queries.HandedOut(entries.Span[^1].Index);
+    }
+
+    /// <summary>The state machine has applied entries, and says what became of them.</summary>
+    public void Applied(EntriesApplied applied)
+    {
+        var waiters = applied.Waiters.Span;
+        for (var i = 0; i < waiters.Length; i++)
+        {
+            if (waiters[i] != 0 && _waiters.TryTake(waiters[i], out var waiter))
+                _answers.Add(waiter, applied.Outcomes.Span[i]);
+        }
+    }
+
+    /// <summary>What the core says of requests.</summary>
+    public void Do(in Effect effect)
+    {
+        switch (effect.Kind)
+        {
+            case EffectKind.Admitted:
+                var at = effect.At;
+                foreach (var proposal in effect.Proposals.Span)
+                {
+                    _waiters.Admit(proposal.Waiter);
+                    Gate.Admitted(proposal.Waiter, at);
+                    at = at with { Index = at.Index.Next };
+                }
+
+                break;
+            case EffectKind.Refused:
+                foreach (var proposal in effect.Proposals.Span)
+                    Refuse(proposal.Waiter, effect.Reason);
+                break;
+            case EffectKind.Lost:
+                if (_waiters.TryTake(effect.Waiter, out var lost))
+                    _answers.Lose(lost, effect.At);
+                break;
+            case EffectKind.ReadFailed:
+                Queries.Refuse(effect.Waiters, effect.Reason);
+                break;
+            case EffectKind.ReadReady:
+                Queries.Confirm(effect.Waiters, effect.Index);
+                break;
+            default:
+                throw new InvalidOperationException($"{effect.Kind} is not about requests.");
+        }
+    }
+
+    /// <summary>A command that has not entered the log does not.</summary>
+    public void Refuse(long number, RefusalReason reason)
+    {
+        if (_waiters.TryTake(number, out var waiter))
+            _answers.Refuse(waiter, reason);
+    }
+
+    /// <summary>
+    /// A command is not let into the log. But one of a session may have been run before, by members that could, and come again: what is
+    /// remembered of it is asked like any linearizable query, and only what was certainly not run is refused.
+    /// </summary>
+    public void Decline(in Proposal proposal, string refusal)
+    {
+        if (!_waiters.TryTake(proposal.Waiter, out var waiter))
+            return;
+        if (proposal.Kind == EntryKind.SessionCommand)
+        {
+            Queries.Recall(waiter, proposal.Payload, refusal);
+            return;
+        }
+
+        _answers.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature: true);
+    }
+
+    /// <summary>The life ends: what was never admitted is refused, the outcome of what was is unknown here.</summary>
+    public void AnswerEverybody()
+    {
+        foreach (var (waiter, isAdmitted) in _waiters.TakeAll())
+        {
+            if (isAdmitted)
+                _answers.Lose(waiter, EntryId.Zero);
+            else
+                _answers.Refuse(waiter, RefusalReason.Halted);
+        }
+
+        Queries.RefuseAll();
+    }
+
+    private Activity? SpanOf(CommandBatch batch, long request) =>
+        batch.Spans?.GetValueOrDefault(request) is { } span ? SmrTracing.StartReplication(_host.Settings.Name, _host.Settings.NodeName, span) : null;
+
+    private static bool IsForUsers(EntryKind kind) =>
+        kind == EntryKind.Command || kind == EntryKind.SessionCommand || kind == EntryKind.OpenSession || kind == EntryKind.CloseSession;
+}

@@ -1,0 +1,98 @@
+using Akka.Configuration;
+using Akka.Dispatch;
+
+#pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
+
+namespace Akka.Smr.Runtime;
+
+/// <summary>
+/// A dispatcher type: some threads of its own, which sleep while there is nothing to do. Those of Akka.NET's ForkJoinDispatcher go on
+/// asking for work for a while each time, which took half of the processor from a node that does one thing after the other.
+/// </summary>
+internal sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
+{
+    /// <summary>The name of this type in HOCON.</summary>
+    public const string TypeName = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr";
+
+    private readonly SleepingDispatcher _dispatcher;
+    private readonly DispatcherConfigurator? _chosen;
+
+    /// <summary>Called by Akka.NET with the dispatcher's section.</summary>
+    public BlockingDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+        : base(config, prerequisites)
+    {
+        _dispatcher = new SleepingDispatcher(this);
+
+        // An executor in the dispatcher's own section is the application's choice. The given config also has the default dispatcher's.
+        if (prerequisites.Settings.Config.GetString($"{_dispatcher.Id}.executor", "") is { Length: > 0 })
+            _chosen = new DispatcherConfigurator(config, prerequisites);
+    }
+
+    /// <summary>The configured number of threads. Without one it scales with the cores, by <c>fork-join-executor</c>.</summary>
+    public static int ThreadCount(Config config, int cores)
+    {
+        var scaled = (int)Math.Ceiling(cores * config.GetDouble("fork-join-executor.parallelism-factor", 1));
+        var bounded = Math.Min(
+            Math.Max(scaled, config.GetInt("fork-join-executor.parallelism-min", 2)),
+            config.GetInt("fork-join-executor.parallelism-max", 64));
+        var count = config.GetInt("dedicated-thread-pool.thread-count", bounded);
+        return count > 0
+            ? count
+            : throw new ConfigurationException(
+                $"The dispatcher {config.GetString("id")} would have {count} threads. " +
+                "Set its dedicated-thread-pool.thread-count to at least 1.");
+    }
+
+    /// <inheritdoc />
+    public override MessageDispatcher Dispatcher() => _chosen?.Dispatcher() ?? _dispatcher;
+
+    /// <summary>Has the threads run the work of another dispatcher.</summary>
+    public void Run(IRunnable run) => _dispatcher.Run(run);
+
+    /// <summary>They end when they have done what waits. For further work there are new ones.</summary>
+    public void EndThreads() => _dispatcher.EndThreads();
+
+    private sealed class SleepingDispatcher : MessageDispatcher
+    {
+        private readonly object _hiring = new();
+        private readonly int _threads;
+        private readonly TimeSpan? _watch;
+        private BlockingWorkerPool? _crew;
+
+        public SleepingDispatcher(MessageDispatcherConfigurator configurator)
+            : base(configurator)
+        {
+            var config = configurator.Config;
+            Id = config.GetString("id");
+            Throughput = config.GetInt("throughput");
+            var deadline = config.GetTimeSpan("throughput-deadline-time", TimeSpan.Zero);
+            ThroughputDeadlineTime = deadline > TimeSpan.Zero ? deadline.Ticks : null;
+            ShutdownTimeout = config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
+            _threads = ThreadCount(config, Environment.ProcessorCount);
+            _watch = config.GetBoolean("pass-turns", false) ? BlockingWorkerPool.Watch : null;
+        }
+
+        /// <summary>Akka.NET ends a dispatcher that has no actors for a while, and may need it again.</summary>
+        public void Run(IRunnable run)
+        {
+            while (!(Volatile.Read(ref _crew) ?? Hire()).Take(run))
+                Hire();
+        }
+
+        public void EndThreads() => Interlocked.Exchange(ref _crew, null)?.End();
+
+        protected override void ExecuteTask(IRunnable run) => Run(run);
+
+        protected override void Shutdown() => EndThreads();
+
+        private BlockingWorkerPool Hire()
+        {
+            lock (_hiring)
+            {
+                if (_crew is { HasEnded: false } crew)
+                    return crew;
+                return _crew = new BlockingWorkerPool(Id, _threads, _watch, Configurator.Prerequisites.EventStream);
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+using Akka.Event;
+
+#pragma warning disable RS0030 // One thread with a lock keeps the time, so that all else can do with messages.
+
+namespace Akka.Smr.Runtime;
+
+/// <summary>
+/// Rings for replicas and proxies from a thread of its own. Akka.NET's scheduler takes its time from .NET's thread pool: while an
+/// application blocks that, no timer goes off, and a leader would lose its group. An actor system with any other scheduler, a test's or a
+/// simulation's, keeps it here too.
+/// </summary>
+internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
+{
+    private readonly PriorityQueue<Ring, TimeSpan> _rings = new();
+    private readonly IScheduler _clock;
+    private TimeSpan _wakesAt = TimeSpan.MaxValue;
+    private bool _hasEnded;
+
+    private DedicatedThreadScheduler(ActorSystem system)
+        : base(Config.Empty, Logging.GetLogger(system, typeof(DedicatedThreadScheduler)))
+    {
+        _clock = system.Scheduler;
+        new Thread(Run) { IsBackground = true, Name = $"{system.Name}-smr-timers" }.Start();
+        system.RegisterOnTermination(End);
+    }
+
+    /// <inheritdoc />
+    public override TimeSpan MonotonicClock => _clock.MonotonicClock;
+
+    /// <inheritdoc />
+    public override TimeSpan HighResMonotonicClock => _clock.HighResMonotonicClock;
+
+    /// <inheritdoc />
+    protected override DateTimeOffset TimeNow => _clock.Now;
+
+    /// <summary>The scheduler for what must keep time in an actor system, one for each.</summary>
+    public static IScheduler Of(ActorSystem system) => system.WithExtension<Holder, Provider>().Scheduler;
+
+    /// <inheritdoc />
+    protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+        Add(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
+
+    /// <inheritdoc />
+    protected override void InternalScheduleTellRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+        Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+
+    /// <inheritdoc />
+    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+        Add(delay, TimeSpan.Zero, action, cancelable);
+
+    /// <inheritdoc />
+    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
+        Add(delay, TimeSpan.Zero, action.Run, cancelable);
+
+    /// <inheritdoc />
+    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
+        Add(initialDelay, interval, action, cancelable);
+
+    /// <inheritdoc />
+    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+        Add(initialDelay, interval, action.Run, cancelable);
+
+    private void Add(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
+    {
+        var due = HighResMonotonicClock + delay;
+        lock (_rings)
+        {
+            _rings.Enqueue(new Ring(action, interval, cancelable), due);
+            if (due < _wakesAt)
+                Monitor.Pulse(_rings);
+        }
+    }
+
+    private void Run()
+    {
+        while (Next() is { } ring)
+        {
+            try
+            {
+                ring.Action();
+            }
+            catch (Exception e)
+            {
+                Log.Error(e, "A timer of Akka.Smr failed.");
+            }
+        }
+    }
+
+    /// <summary>Waits for the next that is due, and gives null once the actor system has ended.</summary>
+    private Ring? Next()
+    {
+        lock (_rings)
+        {
+            while (!_hasEnded)
+            {
+                var isThere = _rings.TryPeek(out var ring, out var due);
+                var wait = due - HighResMonotonicClock;
+                if (!isThere)
+                {
+                    Sleep(TimeSpan.MaxValue, Timeout.InfiniteTimeSpan);
+                }
+                else if (ring!.Cancelable is { IsCancellationRequested: true })
+                {
+                    _rings.Dequeue();
+                }
+                else if (wait > TimeSpan.Zero)
+                {
+                    // Waits are cut to whole milliseconds: rounded up, or the last one would spin.
+                    Sleep(due, TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(wait.TotalMilliseconds), int.MaxValue)));
+                }
+                else
+                {
+                    _rings.Dequeue();
+                    if (ring.Interval > TimeSpan.Zero)
+                        _rings.Enqueue(ring, HighResMonotonicClock + ring.Interval);
+                    return ring;
+                }
+            }
+
+            return null;
+        }
+    }
+
+    private void Sleep(TimeSpan until, TimeSpan time)
+    {
+        _wakesAt = until;
+        Monitor.Wait(_rings, time);
+        _wakesAt = TimeSpan.MinValue;
+    }
+
+    private void End()
+    {
+        lock (_rings)
+        {
+            _hasEnded = true;
+            _rings.Clear();
+            Monitor.Pulse(_rings);
+        }
+    }
+
+    private sealed record Ring(Action Action, TimeSpan Interval, ICancelable? Cancelable);
+
+    private sealed class Holder(IScheduler scheduler) : IExtension
+    {
+        public IScheduler Scheduler => scheduler;
+    }
+
+    private sealed class Provider : ExtensionIdProvider<Holder>
+    {
+        public override Holder CreateExtension(ExtendedActorSystem system) =>
+            new(system.Scheduler is HashedWheelTimerScheduler ? new DedicatedThreadScheduler(system) : system.Scheduler);
+    }
+}

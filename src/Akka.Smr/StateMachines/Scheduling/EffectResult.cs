@@ -1,0 +1,32 @@
+using System.Buffers.Binary;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.StateMachines.Scheduling;
+
+/// <summary>The payload of <see cref="EntryKind.EffectAnswer"/>: the call's origin, little-endian, and the command that is its answer.</summary>
+/// <param name="Call">Which call is answered.</param>
+/// <param name="Command">What the state machine is given for it, as bytes.</param>
+internal readonly record struct EffectResult(WorkId Call, ReadOnlyMemory<byte> Command)
+{
+    public const int HeaderBytes = sizeof(long) + sizeof(int);
+
+    public static byte[] Encode(WorkId call, ReadOnlySpan<byte> command)
+    {
+        var bytes = new byte[HeaderBytes + command.Length];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, call.Index);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(sizeof(long)), call.Ordinal);
+        command.CopyTo(bytes.AsSpan(HeaderBytes));
+        return bytes;
+    }
+
+    public static bool TryDecode(ReadOnlyMemory<byte> payload, out EffectResult answer)
+    {
+        answer = default;
+        if (payload.Length <= HeaderBytes)
+            return false;
+        var bytes = payload.Span;
+        var call = new WorkId(BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(long)..]));
+        answer = new EffectResult(call, payload[HeaderBytes..]);
+        return true;
+    }
+}

@@ -1,0 +1,128 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Text;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.StateMachines.Scheduling;
+
+/// <summary>
+/// The binary form of an agenda, in snapshots and in the digest: all in an order that is the same on every replica, all numbers
+/// little-endian.
+/// </summary>
+internal static class ScheduledWorkCodec
+{
+    private const byte Version = 1;
+
+    // What a feed begins with that stands before the rest.
+    private const byte FeedMark = 2;
+
+    public static void WriteFeed(IBufferWriter<byte> destination, FeedState feed)
+    {
+        destination.Write([FeedMark]);
+        Write(destination, FeedCodec.Write(feed));
+    }
+
+    /// <summary>Takes off the feed that stands first; null if there is none.</summary>
+    public static FeedState? ReadFeed(ref ReadOnlyMemory<byte> source)
+    {
+        if (source.IsEmpty || source.Span[0] != FeedMark)
+            return null;
+        source = source[1..];
+        return FeedCodec.ReadState(ReadBytes(ref source));
+    }
+
+    public static void Write(bool isResting, TimerQueue timers, IReadOnlyCollection<PendingEffect> calls, IBufferWriter<byte> destination)
+    {
+        destination.Write([Version, isResting ? (byte)1 : (byte)0]);
+        Write(destination, timers.Count);
+        foreach (var timer in timers.ByDue)
+            Write(destination, timer);
+        Write(destination, calls.Count);
+        foreach (var call in calls)
+            Write(destination, call);
+    }
+
+    /// <summary>Reads what was written into a book and a list that are empty, and gives whether it rests. Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, SortedDictionary<WorkId, PendingEffect> calls)
+    {
+        if (source.Length < 2 || source.Span[0] != Version || source.Span[1] > 1)
+            throw new InvalidDataException("The agenda has an unknown version.");
+        var rest = source[2..];
+        for (var count = ReadLong(ref rest); count > 0; count--)
+        {
+            var (key, due, interval) = (Encoding.UTF8.GetString(ReadBytes(ref rest).Span), ReadLong(ref rest), ReadLong(ref rest));
+            if (interval < 0 || timers.Put(new PendingTimer(key, due, interval, ReadOrigin(ref rest), ReadBytes(ref rest))) is not null)
+                throw new InvalidDataException("The agenda has a timer that can't be.");
+        }
+
+        for (var count = ReadLong(ref rest); count > 0; count--)
+        {
+            var call = new PendingEffect(ReadOrigin(ref rest), ReadBytes(ref rest));
+            if (!calls.TryAdd(call.Origin, call))
+                throw new InvalidDataException("The agenda has a call twice.");
+        }
+
+        return rest.IsEmpty ? source.Span[1] == 1 : throw new InvalidDataException("The agenda is longer than it says.");
+    }
+
+    public static void Write(IBufferWriter<byte> destination, PendingTimer timer)
+    {
+        Write(destination, Encoding.UTF8.GetBytes(timer.Key));
+        Write(destination, timer.DueTicks);
+        Write(destination, timer.IntervalTicks);
+        Write(destination, timer.Origin);
+        Write(destination, timer.Command.Span);
+    }
+
+    public static void Write(IBufferWriter<byte> destination, PendingEffect call)
+    {
+        Write(destination, call.Origin);
+        Write(destination, call.Message.Span);
+    }
+
+    public static void Write(IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)
+    {
+        Write(destination, bytes.Length);
+        destination.Write(bytes);
+    }
+
+    private static void Write(IBufferWriter<byte> destination, WorkId origin)
+    {
+        Write(destination, origin.Index);
+        Write(destination, origin.Ordinal);
+    }
+
+    private static void Write(IBufferWriter<byte> destination, long value)
+    {
+        BinaryPrimitives.WriteInt64LittleEndian(destination.GetSpan(sizeof(long)), value);
+        destination.Advance(sizeof(long));
+    }
+
+    private static WorkId ReadOrigin(ref ReadOnlyMemory<byte> rest)
+    {
+        var (index, ordinal) = (ReadLong(ref rest), ReadLong(ref rest));
+        return ordinal is >= int.MinValue and <= int.MaxValue
+            ? new WorkId(index, (int)ordinal)
+            : throw new InvalidDataException($"The agenda has the ordinal {ordinal}, which does not fit 32 bits.");
+    }
+
+    private static ReadOnlyMemory<byte> ReadBytes(ref ReadOnlyMemory<byte> rest)
+    {
+        var length = ReadLong(ref rest);
+        if (length < 0 || length > rest.Length)
+            throw new InvalidDataException("The agenda ends too early.");
+        var bytes = rest[..(int)length];
+        rest = rest[(int)length..];
+        return bytes;
+    }
+
+    private static long ReadLong(ref ReadOnlyMemory<byte> rest)
+    {
+        if (rest.Length < sizeof(long))
+            throw new InvalidDataException("The agenda ends too early.");
+        var value = BinaryPrimitives.ReadInt64LittleEndian(rest.Span);
+        rest = rest[sizeof(long)..];
+        return value;
+    }
+}

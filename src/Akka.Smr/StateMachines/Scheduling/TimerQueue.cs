@@ -1,0 +1,64 @@
+namespace Akka.Smr.StateMachines.Scheduling;
+
+/// <summary>The timers of a state machine, by name and in the order in which they are due.</summary>
+internal sealed class TimerQueue
+{
+    private readonly Dictionary<string, PendingTimer> _byKey = new(StringComparer.Ordinal);
+    private readonly SortedSet<PendingTimer> _byDue = [];
+
+    public int Count => _byKey.Count;
+
+    /// <summary>All of them, the first that is due first.</summary>
+    public IReadOnlyCollection<PendingTimer> ByDue => _byDue;
+
+    public PendingTimer? Find(string key) => _byKey.GetValueOrDefault(key);
+
+    /// <summary>Adds a timer, in place of one of the same name, which is returned.</summary>
+    public PendingTimer? Put(PendingTimer timer)
+    {
+        var before = Remove(timer.Key);
+        _byKey.Add(timer.Key, timer);
+        _byDue.Add(timer);
+        return before;
+    }
+
+    /// <summary>Removes the timer of this name and returns it; null if there is none.</summary>
+    public PendingTimer? Remove(string key)
+    {
+        if (_byKey.Remove(key, out var timer))
+            _byDue.Remove(timer);
+        return timer;
+    }
+
+    /// <summary>Takes the first timer that is due by now, or null. One that comes again has its next time already.</summary>
+    public PendingTimer? TakeDue(long nowTicks)
+    {
+        if (_byDue.Min is not { } timer || timer.DueTicks > nowTicks)
+            return null;
+        Remove(timer.Key);
+        if (timer.IntervalTicks > 0)
+            Put(timer.After(nowTicks));
+        return timer;
+    }
+
+    /// <summary>When the first ones are due, no more than a number of them.</summary>
+    public long[] FirstDue(int most)
+    {
+        var due = new long[Math.Min(most, _byDue.Count)];
+        var i = 0;
+        foreach (var timer in _byDue)
+        {
+            if (i == due.Length)
+                break;
+            due[i++] = timer.DueTicks;
+        }
+
+        return due;
+    }
+
+    public void Clear()
+    {
+        _byKey.Clear();
+        _byDue.Clear();
+    }
+}

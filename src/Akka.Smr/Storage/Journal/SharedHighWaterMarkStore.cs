@@ -1,0 +1,167 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Storage.Journal;
+
+/// <summary>
+/// The high-water marks of all groups that share a storage, in one entry of its snapshot store, saved as often as a <see cref="HighWaterMarkWriter"/> saves
+/// one by itself. So a second costs the store one write, however many groups are busy. Their own marks follow slowly, and what those
+/// say is taken off the board.
+/// </summary>
+internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan patience) : UntypedActor
+{
+    private readonly ActorTimers _timers = new(Context);
+
+    // With the journal that has noted each, while it runs.
+    private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
+    private readonly List<(string Id, IActorRef Journal)> _readers = [];
+    private bool _isLoaded;
+    private bool _hasNews;
+
+    // Of the last saving that was tried. One that has failed may yet land, so none is used twice.
+    private long _sequenceNr;
+
+    private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder => _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
+
+    public static Props Props(string id, IActorRef store, TimeSpan patience) => Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, patience));
+
+    protected override void PostStop() => _timers.CancelAll();
+
+    protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case NoteMark note:
+                _marks[note.Id] = (note.Number, Sender);
+                _hasNews = true;
+                SaveIfDue();
+                break;
+            case HighWaterMarkSaved own:
+                Forget(own.Id, own.Number);
+                break;
+            case SaveSnapshotSuccess { Metadata: var last } when last.PersistenceId != id:
+                // The last mark of a journal that has stopped.
+                Forget(last.PersistenceId, last.SequenceNr - 1);
+                break;
+            case ReadBoard question:
+                Read(question.Id);
+                break;
+            case LoadSnapshotResult result when !_isLoaded:
+                Loaded(result.Snapshot);
+                break;
+            case LoadSnapshotFailed failed when !_isLoaded:
+                AnswerReaders(RecoveryFailureClassifier.Of(failed.Cause, id));
+                break;
+            case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _sequenceNr:
+                if (_sequenceNr > 1)
+                    store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(_sequenceNr - 1)), Self);
+                WaitFor(Signal.Rested, HighWaterMarkWriter.Interval);
+                break;
+            case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id && failed.Metadata.SequenceNr == _sequenceNr:
+                NotSaved(HighWaterMarkWriter.NotWritten(failed.Cause));
+                break;
+            case Signal.Overdue when _isLoaded:
+                NotSaved(HighWaterMarkWriter.NotAnswered(patience));
+                break;
+            case Signal.Overdue:
+                AnswerReaders(new JournalFailed(HighWaterMarkWriter.NotAnswered(patience)));
+                break;
+            case Signal.Rested:
+                SaveIfDue();
+                break;
+            case ISnapshotResponse:
+                // It comes late, or is about an old entry, which does no harm: the highest counts.
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void Forget(string mark, long upTo)
+    {
+        if (_marks.TryGetValue(mark, out var noted) && noted.Number <= upTo)
+            _marks.Remove(mark);
+    }
+
+    private BoardRead NumberOf(string mark) => new(_marks.TryGetValue(mark, out var noted) ? noted.Number : -1);
+
+    private void Read(string mark)
+    {
+        if (_isLoaded)
+        {
+            Sender.Tell(NumberOf(mark), Self);
+            return;
+        }
+
+        _readers.Add((mark, Sender));
+        if (_readers.Count > 1)
+            return;
+        store.Tell(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue), Self);
+        WaitFor(Signal.Overdue, patience);
+    }
+
+    private void Loaded(SelectedSnapshot? found)
+    {
+        try
+        {
+            var list = found is null ? new MarkList([]) : StorageEnvelope.Read(found.Snapshot) as MarkList;
+            foreach (var (mark, number) in list?.Marks ?? throw new CorruptJournalException("What stands in place of its high-water marks is none."))
+                _marks[mark] = (number, null);
+        }
+        catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
+        {
+            AnswerReaders(RecoveryFailureClassifier.Of(failure, id));
+            return;
+        }
+
+        (_isLoaded, _sequenceNr) = (true, found?.Metadata.SequenceNr ?? 0);
+        AnswerReaders(verdict: null);
+    }
+
+    /// <summary>After a failure the next reader has it tried again.</summary>
+    private void AnswerReaders(ILocalMessage? verdict)
+    {
+        _timers.CancelAll();
+        foreach (var (mark, journal) in _readers)
+            journal.Tell(verdict is null ? NumberOf(mark) : new BoardFailed(verdict), Self);
+        _readers.Clear();
+    }
+
+    private void SaveIfDue()
+    {
+        if (!_hasNews || _timers.IsTimerActive(typeof(Signal)))
+            return;
+        _hasNews = false;
+        var list = new MarkList([.. InOrder.Select(static mark => new ListedMark(mark.Key, mark.Value.Number))]);
+        store.Tell(new SaveSnapshot(new SnapshotMetadata(id, ++_sequenceNr, DateTime.UnixEpoch), StorageEnvelope.Write(list)), Self);
+        WaitFor(Signal.Overdue, patience);
+    }
+
+    /// <summary>Who relies on the board ends, as if its own mark had failed. Its next life saves that before it begins.</summary>
+    private void NotSaved(string detail)
+    {
+        foreach (var (mark, (number, journal)) in InOrder.ToList())
+        {
+            journal?.Tell(new BoardFailed(new JournalFailed(detail)), Self);
+            _marks[mark] = (number, null);
+        }
+
+        WaitFor(Signal.Rested, HighWaterMarkWriter.Interval);
+    }
+
+    // One timer: it waits for the store, or rests, or may save.
+    private void WaitFor(Signal signal, TimeSpan time) => _timers.StartSingleTimer(typeof(Signal), signal, time);
+
+    private enum Signal
+    {
+        Overdue,
+        Rested,
+    }
+}

@@ -1,0 +1,105 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Etcd.Tests.Nodes;
+using Akka.Smr.Coordination.Protos;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
+
+/// <summary>In an application's own server.</summary>
+public class ApplicationTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Nobody_comes_in_before_the_application_has_said_who_may(bool isSaid)
+    {
+        var system = EtcdNode.Start("", extensions: "");
+        await using var application = await Start(system, isSaid);
+        using var channel = GrpcChannel.ForAddress(application.Urls.First());
+        var asking = async () => await new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("a") });
+        if (isSaid)
+        {
+            Assert.Equal(0, (await asking()).Count);
+        }
+        else
+        {
+            var refused = await Assert.ThrowsAsync<RpcException>(asking);
+            Assert.Equal(StatusCode.PermissionDenied, refused.StatusCode);
+            Assert.Contains("MapEtcd().RequireAuthorization()", refused.Status.Detail, StringComparison.Ordinal);
+        }
+
+        await application.StopAsync();
+        await system.Terminate();
+    }
+
+    [Fact]
+    public async Task An_application_that_stops_ends_its_streams_and_says_why()
+    {
+        var system = EtcdNode.Start("", extensions: "");
+        await using var application = await Start(system, isOpen: true);
+        using var channel = GrpcChannel.ForAddress(application.Urls.First());
+        using var watch = new Watch.WatchClient(channel).Watch(deadline: DateTime.UtcNow + Patience.Long);
+        await watch.RequestStream.WriteAsync(new WatchRequest { Create = new WatchCreateRequest() });
+        Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));
+        using var leases = new Lease.LeaseClient(channel).LeaseKeepAlive(deadline: DateTime.UtcNow + Patience.Long);
+        await leases.RequestStream.WriteAsync(new LeaseKeepAliveRequest { Id = 1 });
+        Assert.True(await leases.ResponseStream.MoveNext(CancellationToken.None));
+
+        application.Lifetime.StopApplication();
+        foreach (var reading in new Func<Task>[] { () => watch.ResponseStream.MoveNext(CancellationToken.None), () => leases.ResponseStream.MoveNext(CancellationToken.None) })
+        {
+            var ended = await Assert.ThrowsAsync<RpcException>(reading);
+            Assert.True(ended.Status is { StatusCode: StatusCode.Unavailable, Detail: "etcdserver: server stopped" }, ended.ToString());
+        }
+
+        await application.StopAsync();
+        await system.Terminate();
+    }
+
+    [Fact]
+    public void What_is_missing_is_said_when_it_is_mapped()
+    {
+        using var application = WebApplication.CreateSlimBuilder().Build();
+        Assert.Contains("AddEtcd", Assert.Throws<InvalidOperationException>(() => application.MapEtcd()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_would_let_anybody_in_does_not_start()
+    {
+        // An address for examples, that no machine has.
+        var refused = Assert.Throws<ConfigurationException>(() => EtcdNode.Start("hostname = 192.0.2.1"));
+        Assert.Contains("tls.certificate must name", refused.Message, StringComparison.Ordinal);
+
+        await using var node = new EtcdNode();
+        var taken = Assert.Throws<ConfigurationException>(() => EtcdNode.Start($"port = {node.Server.Address.Port}"));
+        Assert.Contains("akka.smr.coordination.etcd.port", taken.Message, StringComparison.Ordinal);
+        var missing = Assert.Throws<ConfigurationException>(() => EtcdNode.Start("tls.certificate = there-is-none.pem"));
+        Assert.Contains("akka.smr.coordination.etcd.tls.certificate", missing.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<WebApplication> Start(ActorSystem system, bool isOpen)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
+        builder.Services.AddSingleton(system).AddEtcd();
+        var application = builder.Build();
+        var routes = application.MapEtcd();
+        if (isOpen)
+            routes.AllowAnonymous();
+        await application.StartAsync();
+        return application;
+    }
+}
