@@ -64,5 +64,5 @@ internal sealed record GroupDescription(
 internal readonly record struct HandledType(string TypeName, bool IsQuery)
 {
     /// <summary>The name by which proxies and state machines speak of a type.</summary>
-    public static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
+    public static string NameOf(Type type) => $"{WireNameAttribute.Of(type)}, {type.Assembly.GetName().Name}";
 }

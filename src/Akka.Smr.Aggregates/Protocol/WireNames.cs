@@ -1,0 +1,31 @@
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Protocol.Messages;
+
+// The names under which version 1.0.0 knows the commands and queries of shards and of the coordinator. They never change.
+[assembly: WireName(typeof(ReplicaAdded), "Akka.Smr.Aggregates.Placement.BroughtIn")]
+[assembly: WireName(typeof(DismissNode), "Akka.Smr.Aggregates.Placement.DismissNode")]
+[assembly: WireName(typeof(ReplicaLost), "Akka.Smr.Aggregates.Placement.Disowned")]
+[assembly: WireName(typeof(NodeHeartbeat), "Akka.Smr.Aggregates.Placement.Enlist")]
+[assembly: WireName(typeof(GetPlan), "Akka.Smr.Aggregates.Placement.GetPlan")]
+[assembly: WireName(typeof(HandedOver), "Akka.Smr.Aggregates.Placement.HandedOver")]
+[assembly: WireName(typeof(HoldPlan), "Akka.Smr.Aggregates.Placement.HoldPlan")]
+[assembly: WireName(typeof(MergeShard), "Akka.Smr.Aggregates.Placement.MergeShard")]
+[assembly: WireName(typeof(MoveMember), "Akka.Smr.Aggregates.Placement.MoveMember")]
+[assembly: WireName(typeof(ReadPlan), "Akka.Smr.Aggregates.Placement.ReadPlan")]
+[assembly: WireName(typeof(ReplicaRemoved), "Akka.Smr.Aggregates.Placement.SentOff")]
+[assembly: WireName(typeof(ShowLoad), "Akka.Smr.Aggregates.Placement.ShowLoad")]
+[assembly: WireName(typeof(ShowPlan), "Akka.Smr.Aggregates.Placement.ShowPlan")]
+[assembly: WireName(typeof(SplitShard), "Akka.Smr.Aggregates.Placement.SplitShard")]
+[assembly: WireName(typeof(ShardStatsReport), "Akka.Smr.Aggregates.Placement.Weighed")]
+[assembly: WireName(typeof(AggregateAnswer), "Akka.Smr.Aggregates.Shards.AggregateAnswer")]
+[assembly: WireName(typeof(AggregateCommand), "Akka.Smr.Aggregates.Shards.AggregateCommand")]
+[assembly: WireName(typeof(AggregateQuery), "Akka.Smr.Aggregates.Shards.AggregateQuery")]
+[assembly: WireName(typeof(AggregateTimer), "Akka.Smr.Aggregates.Shards.AggregateTimer")]
+[assembly: WireName(typeof(TransferChunk), "Akka.Smr.Aggregates.Handovers.CargoPiece")]
+[assembly: WireName(typeof(AdvanceHandover), "Akka.Smr.Aggregates.Handovers.Give")]
+[assembly: WireName(typeof(ReadCargo), "Akka.Smr.Aggregates.Handovers.ReadCargo")]
+[assembly: WireName(typeof(RefuseLeg), "Akka.Smr.Aggregates.Handovers.RefuseLeg")]
+[assembly: WireName(typeof(GetShardStats), "Akka.Smr.Aggregates.Handovers.WeighShard")]
+[assembly: WireName(typeof(GetSliceOwner), "Akka.Smr.Aggregates.Handovers.WhereIs")]
+[assembly: WireName(typeof(ImportEvents), "Akka.Smr.Aggregates.Histories.History")]

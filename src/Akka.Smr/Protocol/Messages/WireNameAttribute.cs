@@ -1,0 +1,22 @@
+using System.Reflection;
+
+namespace Akka.Smr.Protocol.Messages;
+
+/// <summary>
+/// Fixes the name under which a replica reports a handled type to proxies. A proxy rejects a message whose type name the replica has not
+/// reported, so a released command or query type needs this attribute when it is renamed or moved. Otherwise nodes of different versions
+/// reject each other's requests during a rolling upgrade.
+/// </summary>
+/// <param name="type">A type of the assembly that carries the attribute.</param>
+/// <param name="fullName">The namespace and name under which the type was released.</param>
+[AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
+internal sealed class WireNameAttribute(Type type, string fullName) : Attribute
+{
+    public Type Type => type;
+
+    public string FullName => fullName;
+
+    /// <summary>Returns the fixed name of a type, or its own full name if it has none.</summary>
+    public static string? Of(Type handled) =>
+        handled.Assembly.GetCustomAttributes<WireNameAttribute>().FirstOrDefault(name => name.Type == handled)?.FullName ?? handled.FullName;
+}
