@@ -7,7 +7,7 @@ namespace Akka.Persistence.Log.Storage;
 /// The one thread of a dispatcher, which sleeps when there is nothing to do. Akka's own dedicated threads look for work fifty times before
 /// they sleep, and so does .NET's pool: for an actor that has a message now and then, that costs more than its work.
 /// </summary>
-internal sealed class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+internal class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {
     /// <summary>Called by Akka, for each dispatcher that names this type as its executor.</summary>
     public override ExecutorService Produce(string id) => new Executor(id);

@@ -9,7 +9,7 @@ namespace Akka.Smr.Runtime;
 /// A dispatcher type: some threads of its own, which sleep while there is nothing to do. Those of Akka.NET's ForkJoinDispatcher go on
 /// asking for work for a while each time, which took half of the processor from a node that does one thing after the other.
 /// </summary>
-internal sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
+internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
     /// <summary>The name of this type in HOCON.</summary>
     public const string TypeName = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr";

@@ -18,6 +18,7 @@ internal static class PluginInstances
     private const string EmbeddedJournal = "Akka.Persistence.Log.LogJournal, Akka.Persistence.Log";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
     private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.BlockingExecutorConfigurator, Akka.Persistence.Log";
+    private const string FormerEmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";
 
     /// <summary>The same settings with the instances' ids. Throws <see cref="ConfigurationException"/> if they are not fit for a replica.</summary>
     public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
@@ -57,7 +58,7 @@ internal static class PluginInstances
     {
         var isAsShipped = journal.GetString($"{id}.class") == EmbeddedJournal
             && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
-            && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") == EmbeddedExecutor;
+            && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") is EmbeddedExecutor or FormerEmbeddedExecutor;
         return isAsShipped
             ? ConfigurationFactory.ParseString($"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
             : journal;
