@@ -92,5 +92,15 @@ internal static class HazardCatalogue
         ("76", "a lease said to be had before it was written, or refused because its keeper was slow"),
         ("77", "watch that misses what was compacted while it was away"),
         ("78", "a probe kills who recovers slowly, or a pod waits for a readiness that needs it"),
+        ("79", "failed fsync is reported as success"),
+        ("80", "a process that will be refused touches the data before it holds the lock"),
+        ("81", "clean-up after a failed save deletes an acknowledged snapshot of the same number"),
+        ("82", "a restarted survivor has applied less than was acknowledged"),
+        ("83", "a committed input overflows the stack or the heap on every replica"),
+        ("84", "a membership change leaves no live majority"),
+        ("85", "a timer, event or effect is written but cannot be read back"),
+        ("86", "a reader's position is silently moved"),
+        ("87", "a plugin's defaults change other plugins of the application"),
+        ("88", "a holder's key is deleted, or ordinary keys count as waiters"),
     ];
 }
