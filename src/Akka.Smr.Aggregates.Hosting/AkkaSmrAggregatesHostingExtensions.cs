@@ -41,7 +41,7 @@ public static class AkkaSmrAggregatesHostingExtensions
             var hasRole = settings.Role.Length == 0
                 || system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(settings.Role);
             if (hasRole && !options.InMemory)
-                Storage.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
+                StorageCheck.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
             SharedStorage.Place((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
             registry.Register<TAggregate>(smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
         });

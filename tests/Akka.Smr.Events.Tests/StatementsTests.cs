@@ -19,7 +19,7 @@ public sealed class StatementsTests : IAsyncLifetime
     private readonly ExampleProcess[] _processes = new ExampleProcess[Reader + 1];
     private Akka.Actor.ActorSystem _here = null!;
 
-    private SmrClient Till => Smr.Get(_here).Client(Node.Group);
+    private SmrClient Till => Smr.Get(_here).Client(Statements.Node.Group);
 
     private string File => Path.Combine(_folder.FullName, "statements.db");
 
@@ -27,7 +27,7 @@ public sealed class StatementsTests : IAsyncLifetime
     {
         for (var i = 0; i < _processes.Length; i++)
             Start(i);
-        _here = Node.StartOutside(_ports);
+        _here = Statements.Node.StartOutside(_ports);
         return Task.CompletedTask;
     }
 

@@ -22,7 +22,7 @@ internal static class RegionNodeResolver
             Members = members,
             StorageName = asked.Group.StorageName.Length > 0 ? asked.Group.StorageName : asked.Name,
         };
-        group = Model.Settings.Placement.Complete(system, group, hostsReplica: true);
+        group = NodeSettingsResolver.Complete(system, group, hostsReplica: true);
         return asked with { Group = group with { Members = [] }, Members = group.Members, Zone = ZoneOf(system, asked) };
     }
 

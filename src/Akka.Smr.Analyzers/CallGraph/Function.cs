@@ -18,7 +18,7 @@ internal sealed class Function
         {
             code.Cancellation.ThrowIfCancellationRequested();
             var operation = rest.Pop();
-            Detectors.Judge(operation, code, marks);
+            DetectorSet.Judge(operation, code, marks);
             calls.AddRange(Call.In(operation));
 
             // Functions inside are functions of their own.

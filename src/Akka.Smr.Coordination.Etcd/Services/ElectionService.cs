@@ -2,7 +2,6 @@ using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.WaitQueues;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Coordination.WaitQueues;
 using Google.Protobuf;
 using Grpc.Core;
 using Change = Akka.Smr.Coordination.Protos.Event;
@@ -97,6 +96,6 @@ internal sealed class ElectionService(EtcdServiceContext front) : Election.Elect
     private async Task<LeaderResponse> Told(ResponseHeader header, KeyValue leader) =>
         new() { Header = await front.Members.Complete(header).ConfigureAwait(false), Kv = leader };
 
-    private (LeaseQueue LeaseQueue, WaitQueueEntry Place) PlaceOf(LeaderKey? leader) =>
-        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(front.Store, leader.Name), new WaitQueueEntry(leader.Key, leader.Rev, leader.Lease));
+    private (LeaseQueue Queue, Place Place) PlaceOf(LeaderKey? leader) =>
+        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(front.Store, leader.Name), new Place(leader.Key, leader.Rev, leader.Lease));
 }

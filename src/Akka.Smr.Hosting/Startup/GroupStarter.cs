@@ -29,7 +29,7 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
 
         if (stateMachine is not null && IsMember(system, settings))
         {
-            Storage.Check(system, settings, (ReplicatedActorOptions)options);
+            StorageCheck.Check(system, settings, (ReplicatedActorOptions)options);
             SharedStorage.Place(system, settings, ((ReplicatedActorOptions)options).DataFolder);
             return effects is null ? smr.Start(settings, stateMachine) : smr.Start(settings, stateMachine, effects);
         }

@@ -13,7 +13,7 @@ internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtensi
         var dataFolder = config.GetString($"akka.persistence.smr.{SmrLeaseExtensions.Group}.journal.folder");
         var settings = GroupSettings.Create(SmrLeaseExtensions.Group, config);
         if (!settings.AllowVolatileJournal && Coordination.Model.Membership.IsMember(system, settings))
-            Storage.CheckFolder(system, "The lease", dataFolder);
+            StorageCheck.CheckFolder(system, "The lease", dataFolder);
         SharedStorage.Place(system, settings, dataFolder);
         return this;
     }

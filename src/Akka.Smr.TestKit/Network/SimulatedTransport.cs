@@ -6,7 +6,7 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit.Network;
 
 /// <summary>The bottom of Akka.Remote in a simulated system, in the place of sockets.</summary>
-internal sealed class SimulatedTransport : Transport
+internal sealed class SimulatedTransport : Remote.Transport.Transport
 {
     private const int FirstEphemeralPort = 49152;
 

@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>Asks all who know something that makes replicas differ.</summary>
-internal static class Detectors
+internal static class DetectorSet
 {
     /// <summary>Adds what is to be said of an operation, its children not included.</summary>
     public static void Judge(IOperation operation, Code code, ImmutableArray<Finding>.Builder marks)

@@ -5,7 +5,7 @@ using Akka.Smr.Model.Settings;
 namespace Akka.Smr.Hosting.Startup;
 
 /// <summary>What a replica needs to remember, looked at before it starts, while the host can still say what is missing.</summary>
-internal static class Storage
+internal static class StorageCheck
 {
     private const string Journal = "akka.persistence.journal.plugin";
 
