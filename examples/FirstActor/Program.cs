@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Smr;
 using Akka.Smr.StateMachines;
 
-// Three nodes in one process, to try it out. Each is given the same list of members.
+// Three nodes in one process, for demonstration. Every node gets the same member list.
 ActorSystem[] nodes = [Start(4051), Start(4052), Start(4053)];
 IActorRef[] accounts = [.. nodes.Select(node => Smr.Get(node).Start("accounts", Props.Create<Account>()))];
 
@@ -19,8 +19,8 @@ static ActorSystem Start(int port) => ActorSystem.Create("bank", ConfigurationFa
       remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
       persistence.journal.plugin = "akka.persistence.journal.inmem"
       persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
-      smr.group.allow-volatile-journal = on    # nothing is kept when all three have ended
-      smr.group.request-timeout = 20 s         # the first request waits until the group is founded
+      smr.group.allow-volatile-journal = on    # the state is lost when all three nodes stop
+      smr.group.request-timeout = 20 s         # the first request waits until the group is bootstrapped
       smr.groups.accounts.members = [
         "n1=akka.tcp://bank@127.0.0.1:4051", "n2=akka.tcp://bank@127.0.0.1:4052", "n3=akka.tcp://bank@127.0.0.1:4053"
       ]

@@ -207,7 +207,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         [Fact]
         public void The_manual_shows_the_code_that_is_run()
         {
-            var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "src", "Akka.Smr.Aggregates.Migration", "README.md"));
+            var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "docs", "guides", "migration.md"));
             var code = File.ReadAllText(Path.Combine(Folder(), "Moving.cs"));
             var shown = code[code.IndexOf("public sealed class", StringComparison.Ordinal)..];
             Assert.Contains($"```csharp\n{shown}```", manual, StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed class Feed : IAsyncLifetime
     /// <summary>Where the packages are.</summary>
     public string Packages => Path.Combine(_place.FullName, "feed");
 
-    /// <summary>Packs what the build has left, as the README says.</summary>
+    /// <summary>Packs what the build has left, as docs/getting-started.md describes.</summary>
     public async Task InitializeAsync()
     {
         await Cli.Run(Root, "pack", "Akka.Smr.sln", "-c", Configuration, "--no-build", "-o", Packages, $"-p:Version={Version}");

@@ -19,8 +19,18 @@ public sealed class FirstExampleTests(Feed feed)
     private static string Example => File.ReadAllText(Path.Combine(Feed.Root, "examples", "FirstActor", "Program.cs"));
 
     [Fact]
-    public void The_readme_shows_it_as_it_is_built() =>
-        Assert.Contains(Example, File.ReadAllText(Path.Combine(Feed.Root, "README.md")), StringComparison.Ordinal);
+    public void Getting_started_shows_the_whole_program() =>
+        Assert.Contains($"```csharp\n{Example}```", Read("docs/getting-started.md"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("src/Akka.Smr/README.md")]
+    [InlineData("docs/guides/state-machines.md")]
+    public void Page_shows_the_actor_of_the_program(string page)
+    {
+        var actor = Example[Example.IndexOf("public sealed record", StringComparison.Ordinal)..];
+        Assert.Contains($"```csharp\n{actor}```", Read(page), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task It_goes_on_when_a_node_has_left()
@@ -36,4 +46,6 @@ public sealed class FirstExampleTests(Feed feed)
         Assert.Equal(["Balance { Value = 10 }", "Balance { Value = 15 }", "Balance { Value = 15 }"], said.Split('\n').Where(line => line.StartsWith("Balance", StringComparison.Ordinal)));
         Assert.Matches(@"Hasty\.cs.* warning SMR0001", said);
     }
+
+    private static string Read(string page) => File.ReadAllText(Path.Combine(Feed.Root, page));
 }

@@ -17,7 +17,7 @@ public sealed class ManualTests(OneSystem one)
     [InlineData("Tills.cs")]
     public void The_manual_shows_the_code_that_is_run(string file)
     {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr.Aggregates", "README.md"));
+        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "aggregates.md"));
         var code = File.ReadAllText(Path.Combine(Folder(), file));
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", manual, StringComparison.Ordinal);
     }

@@ -34,13 +34,13 @@ public sealed class RegionManualTests
     }
 
     [Theory]
-    [InlineData("Shop", "Akka.Smr.Aggregates")]
-    [InlineData("HostedShop", "Akka.Smr.Aggregates")]
-    [InlineData("HostedShop", "Akka.Smr.Aggregates.Hosting")]
-    public void The_manuals_show_the_code_that_is_run(string type, string package)
+    [InlineData("Shop", "docs/guides/regions.md")]
+    [InlineData("HostedShop", "docs/guides/regions.md")]
+    [InlineData("HostedShop", "src/Akka.Smr.Aggregates.Hosting/README.md")]
+    public void The_manuals_show_the_code_that_is_run(string type, string page)
     {
         var folder = Folder();
-        var manual = File.ReadAllText(Path.Combine(folder, "..", "..", "..", "src", package, "README.md"));
+        var manual = File.ReadAllText(Path.Combine(folder, "..", "..", "..", page));
         var code = File.ReadAllText(Path.Combine(folder, $"{type}.cs"));
         Assert.Contains($"{code[code.IndexOf("public static class", StringComparison.Ordinal)..]}```", manual, StringComparison.Ordinal);
     }

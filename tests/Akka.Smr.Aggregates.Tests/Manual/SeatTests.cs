@@ -6,7 +6,7 @@ namespace Akka.Smr.Aggregates.Tests.Manual;
 public class SeatTests
 {
     [Fact]
-    public void A_seat_that_nobody_pays_for_is_free_again()
+    public void Unpaid_reservation_expires()
     {
         var seat = AggregateTest.Of<Seat>("17 C").Given(new Reserved("ann", DateTimeOffset.UnixEpoch));
         Assert.Equal("17 C is taken.", seat.When(new Reserve("bob")).Refusal);
@@ -14,6 +14,6 @@ public class SeatTests
         seat = AggregateTest.Of<Seat>("17 D");
         seat.When(new Reserve("bob"));
         Assert.Equal([new ChargeCard("bob")], seat.Calls);
-        Assert.Equal([new Expired()], seat.Pass(TimeSpan.FromMinutes(5)).Single().Events);
+        Assert.Equal([new Expired()], seat.AdvanceTime(TimeSpan.FromMinutes(5)).Single().Events);
     }
 }

@@ -10,14 +10,14 @@ public static class Shop
     public static Task<Accepted> Buy(IActorRef orders, string order, Line line) =>
         orders.Ask<Accepted>(new ShardingEnvelope(order, new Place([line])), TimeSpan.FromSeconds(10));
 
-    // Sent again after a time-out, through whichever node, it is done once.
+    // Safe to retry after a timeout, through any node: the command is applied exactly once.
     public static Task<Accepted> BuyOnce(IActorRef orders, string order, Line line, string customer, long number) =>
         orders.Ask<Accepted>(new ShardingEnvelope(order, new SmrCommand(new Place([line]), customer, number)), TimeSpan.FromSeconds(10));
 
-    // Before a node is taken away for good. It may be stopped when no group names it any more.
+    // Call this before removing a node permanently. Stop the node once it is a member of no group.
     public static async Task<bool> IsEmpty(ActorSystem system, string node)
     {
-        var answer = await Smr.Get(system).Region("orders").Dismiss(node);
+        var answer = await Smr.Get(system).Region("orders").Drain(node);
         return answer is { IsDone: true, Value: { } plan } && plan.Groups.All(group => !group.Members.Contains(node));
     }
 }

@@ -15,7 +15,7 @@ namespace Akka.Smr.Coordination.Tests.Leases;
 public sealed partial class PageTests
 {
     private static readonly string Top = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../..");
-    private static readonly string Page = File.ReadAllText(Path.Combine(Top, "src/Akka.Smr.Coordination/Lease.md"));
+    private static readonly string Page = File.ReadAllText(Path.Combine(Top, "docs/guides/coordination/leases.md"));
 
     [Fact]
     public async Task One_line_takes_a_cluster_from_kubernetes_lease_to_this_one()

@@ -61,12 +61,12 @@ public sealed class ManualTests(CoordinationNodes nodes)
     }
 
     [Theory]
-    [InlineData("Keys.md", "Stock.cs")]
-    [InlineData("Sessions.md", "Workers.cs")]
-    [InlineData("Cache.md", "Features.cs")]
+    [InlineData("keys.md", "Stock.cs")]
+    [InlineData("sessions.md", "Workers.cs")]
+    [InlineData("cache.md", "Features.cs")]
     public void The_pages_show_the_code_that_is_run(string page, string file)
     {
-        var text = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr.Coordination", page));
+        var text = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "coordination", page));
         var code = File.ReadAllText(Path.Combine(Folder(), file));
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", text, StringComparison.Ordinal);
     }

@@ -13,11 +13,11 @@ public sealed class RecipePagesTests
     private const string Namespace = "namespace Akka.Smr.Coordination.Tests.Manual;\n\n";
 
     [Theory]
-    [InlineData("Locks.md", nameof(NightlyReport), nameof(GuardedStorage), nameof(PriceList), nameof(Mainframe), nameof(Importer), nameof(Simulation), nameof(Thumbnails))]
-    [InlineData("Services.md", nameof(Shop), nameof(Balancer), nameof(ShopEndpoint))]
+    [InlineData("locks.md", nameof(NightlyReport), nameof(GuardedStorage), nameof(PriceList), nameof(Mainframe), nameof(Importer), nameof(Simulation), nameof(Thumbnails))]
+    [InlineData("services.md", nameof(Shop), nameof(Balancer), nameof(ShopEndpoint))]
     public void The_pages_show_the_code_that_is_run(string page, params string[] samples)
     {
-        var text = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr.Coordination", page));
+        var text = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "coordination", page));
         foreach (var sample in samples)
         {
             var code = File.ReadAllText(Path.Combine(Folder(), $"{sample}.cs"));

@@ -5,7 +5,7 @@ namespace Akka.Smr.Coordination.Tests.Manual;
 
 public static class ShopEndpoint
 {
-    // GET /shops?index=42&wait=30 answers when the list is another one than that of index 42, or after 30 seconds.
+    // GET /shops?index=42&wait=30 returns when the list differs from the list at revision 42, or after 30 seconds.
     public static Task<ServiceList> Get(ActorSystem system, long index, int wait) => index == 0
         ? Coordination.Get(system).Services.Find("shop")
         : Coordination.Get(system).Services.FindNext("shop", index, TimeSpan.FromSeconds(wait));

@@ -24,7 +24,7 @@ public sealed class ManualTests
     [Fact]
     public void The_manual_shows_the_code_that_is_run()
     {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr.Events", "README.md"));
+        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "events.md"));
         var code = File.ReadAllText(Path.Combine(Folder(), "Mailer.cs"));
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", manual, StringComparison.Ordinal);
     }

@@ -10,7 +10,7 @@ public static class Bank
         .WithClustering(new ClusterOptions { SplitBrainResolver = new LeaseMajorityOption { LeaseImplementation = new SmrLeaseOption() } })
         .WithSmrLease(options =>
         {
-            options.Members = members;         // "n1=akka.tcp://bank@10.0.0.1:4051", and two or more others
+            options.Members = members;         // "n1=akka.tcp://bank@10.0.0.1:4051" and at least two others
             options.DataFolder = folder;
         });
 }

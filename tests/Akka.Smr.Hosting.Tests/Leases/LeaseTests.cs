@@ -50,7 +50,7 @@ public sealed class LeaseTests
     [Fact]
     public void The_page_shows_the_code_that_is_run()
     {
-        var page = File.ReadAllText(Path.Combine(Folder(), "../../../src/Akka.Smr.Coordination/Lease.md"));
+        var page = File.ReadAllText(Path.Combine(Folder(), "../../../docs/guides/coordination/leases.md"));
         var code = File.ReadAllText(Path.Combine(Folder(), "Bank.cs"));
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", page, StringComparison.Ordinal);
     }

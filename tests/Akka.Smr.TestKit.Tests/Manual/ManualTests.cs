@@ -31,7 +31,9 @@ public sealed class ManualTests
     [Fact]
     public void The_manual_shows_the_code_that_is_run()
     {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr", "README.md"));
+        string[] pages = ["timers-and-effects.md", "versioning.md"];
+        var guides = Path.Combine(Folder(), "..", "..", "..", "docs", "guides");
+        var manual = string.Concat(pages.Select(page => File.ReadAllText(Path.Combine(guides, page))));
         foreach (var file in Directory.EnumerateFiles(Folder(), "*.cs").Where(static file => !file.EndsWith("ManualTests.cs", StringComparison.Ordinal)))
         {
             var code = File.ReadAllText(file);

@@ -17,7 +17,7 @@ public sealed class Theatre : StateMachineActor
         Command<Reserve>(reserve =>
         {
             if (!_isPaid.TryAdd(reserve.Seat, false))
-                return Fail("It is taken.");
+                return Fail("The seat is taken.");
             Timers.StartSingleTimer(reserve.Seat, new Expire(reserve.Seat), TimeSpan.FromMinutes(5));
             Effects.Run(new ChargeCard(reserve.Seat, 42m));
             return null;
@@ -40,7 +40,7 @@ public sealed class Theatre : StateMachineActor
 
 public sealed class Cashier : ReceiveActor
 {
-    // Whoever charges cards is told a key, by which the same charge is known when it comes again.
+    // The payment provider gets an idempotency key, so that it can recognize a retried charge.
     public Cashier(Func<ChargeCard, string, Task> charge) => ReceiveAsync<EffectCall>(async call =>
     {
         var card = (ChargeCard)call.Message;

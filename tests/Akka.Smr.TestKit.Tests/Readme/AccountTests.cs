@@ -7,15 +7,15 @@ namespace Bank.Tests;
 public sealed class AccountTests
 {
     [Fact]
-    public void No_deposit_is_lost_or_done_twice() => SimulatedCluster.Run<Account>(seeds: 20, cluster =>
+    public void No_deposit_is_lost_or_applied_twice() => SimulatedCluster.Run<Account>(seeds: 20, cluster =>
     {
         cluster.StartNemesis();
-        cluster.StartClients(5, chance => chance.Next(4) == 0 ? new GetBalance() : new Deposit(chance.Next(100)));
+        cluster.StartClients(5, random => random.Next(4) == 0 ? new GetBalance() : new Deposit(random.Next(100)));
         cluster.RunFor(TimeSpan.FromSeconds(10));
     });
 
     [Fact]
-    public void It_depends_on_nothing_but_its_commands() =>
+    public void Account_is_deterministic() =>
         DeterminismCheck.Of<Account>(new Deposit(10), new Deposit(0.5m), new GetBalance());
 }
 

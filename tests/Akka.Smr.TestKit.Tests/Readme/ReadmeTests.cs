@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Readme;
 
-/// <summary>What the TestKit's README shows is what is compiled and run here.</summary>
+/// <summary>The examples in the testing guide are the files that are compiled and run here.</summary>
 public sealed partial class ReadmeTests
 {
     [Fact]
     public void Every_example_is_a_file_that_is_compiled_and_run()
     {
-        var readme = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "src", "Akka.Smr.TestKit", "README.md"));
-        var shown = Example().Matches(readme).Select(static example => example.Groups[1].Value);
+        var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "testing.md"));
+        var shown = Example().Matches(page).Select(static example => example.Groups[1].Value);
         var compiled = Directory.EnumerateFiles(Folder(), "*.cs").Where(static file => !file.EndsWith("ReadmeTests.cs", StringComparison.Ordinal)).Select(File.ReadAllText);
         Assert.Equal(compiled.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
     }

@@ -8,7 +8,7 @@ namespace Bank.Tests;
 public sealed class TellerTests : TestKit
 {
     [Fact]
-    public async Task A_teller_goes_on_when_the_leader_is_gone()
+    public async Task Teller_keeps_working_after_the_leader_is_killed()
     {
         await using var bank = await ReplicatedSystems.Start<Account>();
         var leader = await bank.Leader();

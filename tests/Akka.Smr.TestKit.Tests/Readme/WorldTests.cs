@@ -12,18 +12,18 @@ public sealed class WorldTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void No_deposit_is_lost_or_done_twice(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void No_deposit_is_lost_or_applied_twice(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var accounts = new SimulatedGroup(world, "accounts", Props.Create<Account>(), ["n1", "n2", "n3"]);
 
-        // What the account is meant to do, in its plainest form: the next balance, and the reply.
+        // The sequential model of the account. It returns the next balance and the reply.
         var history = new CallHistory<decimal, Deposit, decimal>(0, (balance, deposit) => (balance + deposit.Amount, balance + deposit.Amount));
-        var chance = world.RandomOf("clients");
+        var random = world.RandomOf("clients");
 
         accounts.Start();
         for (var round = 1; round <= 100; round++)
         {
-            var node = chance.Pick(accounts.Members);
+            var node = random.Pick(accounts.Members);
             if (round % 20 == 0)
                 world[node].Crash();
             else if (round % 20 == 10)
@@ -34,7 +34,7 @@ public sealed class WorldTests
                 world.Network.All.Heal();
             else if (world[node].State == NodeState.Running)
                 Pay(node, new Deposit(round));
-            world.RunFor(TimeSpan.FromMilliseconds(chance.Next(500)));
+            world.RunFor(TimeSpan.FromMilliseconds(random.Next(500)));
         }
 
         world.Network.All.Heal();
@@ -44,7 +44,7 @@ public sealed class WorldTests
         world.RunFor(TimeSpan.FromSeconds(5));
 
         Assert.True(history.Done > 20);
-        Assert.Equal(Verdict.Linearizable, history.Judge());
+        Assert.Equal(Verdict.Linearizable, history.Check());
 
         void Pay(string node, Deposit deposit)
         {
