@@ -10,7 +10,7 @@ public sealed partial class LinkTests
 
     private static readonly string[] Pages = [.. FindPages(MarkdownPage.Root).Select(RelativeToRoot)];
 
-    private static readonly string[] PackageReadmes = [.. Pages.Where(page => page.Split('/') is ["src", _, "README.md"])];
+    private static readonly string[] PackageReadmes = [.. Pages.Where(IsPackageReadme)];
 
     [Fact]
     public void Every_relative_link_and_anchor_resolves()
@@ -92,6 +92,10 @@ public sealed partial class LinkTests
         Assert.Equal(["a.md#x", "b.png", "h.md"], page.RelativeLinks);
         Assert.Equal(["use-akkasmr-today", "limits", "limits-1"], page.Anchors());
     }
+
+    private static bool IsPackageReadme(string page) => page.Split('/') is ["src", var project, "README.md"]
+        && !File.ReadAllText(Path.Combine(MarkdownPage.Root, "src", project, $"{project}.csproj"))
+            .Contains("<IsPackable>false</IsPackable>", StringComparison.Ordinal);
 
     private static bool Resolves(string page, string link)
     {
