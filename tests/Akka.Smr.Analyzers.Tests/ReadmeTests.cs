@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>The table of rules in the analyzer's README is whole.</summary>
+/// <summary>The table of rules in docs/reference/analyzer-rules.md is complete.</summary>
 public sealed class ReadmeTests
 {
     [Fact]
@@ -12,5 +12,5 @@ public sealed class ReadmeTests
         File.ReadLines(Readme()).Where(line => line.StartsWith("| SMR", StringComparison.Ordinal)).Select(line => line.Split(' ')[1]));
 
     private static string Readme([CallerFilePath] string here = "") =>
-        Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "src", "Akka.Smr.Analyzers", "README.md");
+        Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "docs", "reference", "analyzer-rules.md");
 }

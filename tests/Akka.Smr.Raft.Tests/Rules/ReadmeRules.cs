@@ -4,18 +4,18 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The core's README leads from each rule to its file, and does not lie.</summary>
+/// <summary>The table in docs/internals/raft.md agrees with the section tags in the core's source.</summary>
 public sealed partial class ReadmeRules
 {
     [Fact]
     public void Every_file_that_is_named_carries_the_tag_of_its_section()
     {
-        var rows = Row().Matches(File.ReadAllText(Path.Combine(Core(), "README.md")));
+        var rows = Row().Matches(Page());
 
         Assert.True(rows.Count > 30);
         Assert.All(rows, row =>
         {
-            var text = File.ReadAllText(Path.Combine(Core(), row.Groups["file"].Value));
+            var text = File.ReadAllText(Path.Combine(PageFolder(), row.Groups["file"].Value));
             Assert.Matches($@"{Regex.Escape(row.Groups["section"].Value)}(?![\d.]*\d)", text);
         });
     }
@@ -23,12 +23,12 @@ public sealed partial class ReadmeRules
     [Fact]
     public void Every_section_that_a_file_names_is_one_that_the_readme_leads_to()
     {
-        var sections = Row().Matches(File.ReadAllText(Path.Combine(Core(), "README.md"))).Select(row => row.Groups["section"].Value).ToHashSet();
+        var sections = Row().Matches(Page()).Select(row => row.Groups["section"].Value).ToHashSet();
 
         foreach (var file in Sources())
         {
             foreach (var tag in Tag().Matches(File.ReadAllText(file)).Select(match => match.Value))
-                Assert.True(sections.Contains(tag), $"{file} names {tag}, which the README does not lead to.");
+                Assert.True(sections.Contains(tag), $"{file} names {tag}, which docs/internals/raft.md does not list.");
         }
     }
 
@@ -47,6 +47,10 @@ public sealed partial class ReadmeRules
     private static IEnumerable<string> Sources() =>
         Directory.EnumerateFiles(Core(), "*.cs", SearchOption.AllDirectories)
             .Where(file => !file.Contains($"{Path.DirectorySeparatorChar}obj{Path.DirectorySeparatorChar}", StringComparison.Ordinal));
+
+    private static string Page() => File.ReadAllText(Path.Combine(PageFolder(), "raft.md"));
+
+    private static string PageFolder() => Path.GetFullPath(Path.Combine(Core(), "..", "..", "docs", "internals"));
 
     private static string Core([CallerFilePath] string here = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "src", "Akka.Smr.Raft"));

@@ -43,7 +43,7 @@ public sealed class DefaultsTests : IAsyncLifetime
             .Concat(((string[])["akka.smr.form-cluster-after", "akka.smr.hand-over-timeout"])
                 .Select(key => Row(key, null, SmrSettings.Reference.GetString(key))));
 
-        var listed = File.ReadLines(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../hocon/README.md"))
+        var listed = File.ReadLines(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/reference/configuration.md"))
             .Where(line => line.StartsWith("| `akka.", StringComparison.Ordinal))
             .Select(line => string.Join('|', line.Split('|')[1..4]).Trim());
         Assert.Equal(expected.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
