@@ -44,6 +44,7 @@ public sealed class DefaultsTests : IAsyncLifetime
                 .Select(key => Row(key, null, SmrSettings.Reference.GetString(key))));
 
         var listed = File.ReadLines(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/reference/configuration.md"))
+            .SkipWhile(line => line != "## What the defaults change")
             .Where(line => line.StartsWith("| `akka.", StringComparison.Ordinal))
             .Select(line => string.Join('|', line.Split('|')[1..4]).Trim());
         Assert.Equal(expected.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
