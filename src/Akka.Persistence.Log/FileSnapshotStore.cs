@@ -8,8 +8,8 @@ using Akka.Persistence.Snapshot;
 namespace Akka.Persistence.Log;
 
 /// <summary>
-/// The snapshot store as Akka.Persistence sees it. It turns snapshots into bytes and back; the <see cref="SnapshotFolder"/>, which all stores
-/// of an actor system share, keeps them.
+/// The Akka.Persistence snapshot store plugin. It serializes and deserializes snapshots, and stores them in the
+/// <see cref="SnapshotFolder"/> that all stores of an actor system share.
 /// </summary>
 internal sealed class FileSnapshotStore : SnapshotStore
 {
@@ -54,7 +54,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
 
     protected override async Task<SelectedSnapshot> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        // Serializers are the application's: the thread that serves all snapshots must not run them.
+        // Serializers are application code, and must not run on the thread that serves all snapshots.
         var found = await _readers.Take(Snapshots.Load(persistenceId, criteria)).ConfigureAwait(false);
         return found is null
             ? null!

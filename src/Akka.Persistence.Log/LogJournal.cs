@@ -10,8 +10,8 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log;
 
 /// <summary>
-/// The journal as Akka.Persistence sees it. It turns events into bytes and back; the <see cref="EventLog"/> of its folder, which all journals
-/// of an actor system share, keeps them.
+/// The Akka.Persistence journal plugin. It serializes and deserializes events, and stores them in its folder's <see cref="EventLog"/>,
+/// which all journals of an actor system share.
 /// </summary>
 internal sealed class LogJournal : AsyncWriteJournal
 {
@@ -39,7 +39,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     /// <inheritdoc />
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) => _breaker.IsClosed
         ? base.CheckHealthAsync(cancellationToken)
-        : Task.FromResult(new PersistenceHealthCheckResult(PersistenceHealthStatus.Degraded, "Writes have failed, and are tried again one at a time.", _breaker.LastCaughtException));
+        : Task.FromResult(new PersistenceHealthCheckResult(PersistenceHealthStatus.Degraded, "Writes have failed and are being retried one at a time.", _breaker.LastCaughtException));
 
     /// <inheritdoc />
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
@@ -51,7 +51,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     {
         for (var (from, left) = (fromSequenceNr, max); left > 0 && from <= toSequenceNr;)
         {
-            // Serializers and event adapters are the application's: the log's thread must not run them.
+            // Serializers and event adapters are application code, and must not run on the log's thread.
             var events = await _readers.Take(Log.Read(persistenceId, from, toSequenceNr, left)).ConfigureAwait(false);
             if (events.Count == 0)
                 return;
@@ -76,16 +76,17 @@ internal sealed class LogJournal : AsyncWriteJournal
     }
 
     /// <summary>
-    /// Takes writes out of the base's hands. It passes each answer through an actor on the default dispatcher, to bring answers into the order
-    /// of the requests; that dispatcher is .NET's pool, as a rule, and while an application blocks it no write would end. Here answers come
-    /// from one thread, in order.
+    /// Handles writes instead of the base class, which orders its replies through an actor on the default dispatcher. That dispatcher is
+    /// usually the .NET thread pool, so no write would complete while an application blocks the pool. Here replies are sent in order from
+    /// one thread.
     /// </summary>
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is not WriteMessages write)
             return base.AroundReceive(receive, message);
 
-        // An await continues on the thread pool if its task completes while it subscribes. So the write starts after all have subscribed.
+        // An await continues on the thread pool if its task completes while it subscribes. So the write starts after all awaits have
+        // subscribed.
         var subscribed = new TaskCompletionSource();
         _ = Answer(write, Self, subscribed.Task);
         subscribed.SetResult();
@@ -113,7 +114,7 @@ internal sealed class LogJournal : AsyncWriteJournal
             }
         }
 
-        // Null says that nothing is rejected.
+        // Null means that nothing was rejected.
         var answer = rejections.Exists(static rejection => rejection is not null) ? ImmutableList.CreateRange(rejections) : null;
         return events.Count == 0 ? Task.FromResult<IImmutableList<Exception>>(answer!) : Log.Write<IImmutableList<Exception>>(events, answer!);
     }
@@ -143,7 +144,8 @@ internal sealed class LogJournal : AsyncWriteJournal
             failure = TryUnwrapException(failed);
         }
 
-        // An actor sends its next write when it has the first word of this answer. What is refused at once must not come before the rest.
+        // An actor sends its next write when it receives the first message of this result. An immediate failure of that write must not
+        // overtake the remaining messages.
         lock (_answering)
             WriteAnswer.Tell(write, rejections, failure, self);
     }

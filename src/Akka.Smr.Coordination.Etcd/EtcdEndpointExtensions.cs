@@ -11,10 +11,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Coordination.Etcd;
 
-/// <summary>Serves etcd's clients in an ASP.NET application, beside whatever else it serves.</summary>
+/// <summary>Adds the etcd API to an ASP.NET application, alongside its other endpoints.</summary>
 public static class EtcdEndpointExtensions
 {
-    /// <summary>Adds what <see cref="MapEtcd"/> needs. The <see cref="ActorSystem"/> must be among the services, as with <c>AddAkka</c>.</summary>
+    /// <summary>
+    /// Registers the services that <see cref="MapEtcd"/> needs. The <see cref="ActorSystem"/> must also be registered, for example by
+    /// <c>AddAkka</c>.
+    /// </summary>
     /// <param name="services">The application's services.</param>
     public static IServiceCollection AddEtcd(this IServiceCollection services)
     {
@@ -29,20 +32,18 @@ public static class EtcdEndpointExtensions
     }
 
     /// <summary>
-    /// Serves etcd's v3 gRPC API. The server's address must speak HTTP/2: without TLS that takes <c>HttpProtocols.Http2</c>.
-    /// <para>
-    /// Say who may use it, by <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on what is returned; until then every request is refused. Users in
-    /// <c>akka.smr.coordination.etcd.users</c> are asked for their tokens in any case.
-    /// </para>
+    /// Maps etcd's v3 gRPC API. The server must support HTTP/2, which without TLS requires <c>HttpProtocols.Http2</c>.
+    /// <para>Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request is refused. If users are
+    /// configured in <c>akka.smr.coordination.etcd.users</c>, clients must present a token in either case.</para>
     /// </summary>
     /// <param name="endpoints">The application, after <see cref="AddEtcd"/>.</param>
-    /// <returns>All of its routes, for what is to hold for each of them.</returns>
+    /// <returns>A builder for conventions that apply to all etcd routes.</returns>
     /// <exception cref="InvalidOperationException"><see cref="AddEtcd"/> was not called.</exception>
     public static IEndpointConventionBuilder MapEtcd(this IEndpointRouteBuilder endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(EtcdServiceContext)) == false)
-            throw new InvalidOperationException($"{nameof(MapEtcd)} needs services.{nameof(AddEtcd)}() before.");
+            throw new InvalidOperationException($"{nameof(MapEtcd)} requires a prior call to services.{nameof(AddEtcd)}().");
         var routes = endpoints.MapGroup("");
         routes.MapGrpcService<KvService>();
         routes.MapGrpcService<WatchService>();
@@ -63,7 +64,7 @@ public static class EtcdEndpointExtensions
         {
             options.Interceptors.Add<AuthInterceptor>();
 
-            // Around the largest request there is a little more, and the store says in etcd's words what is too large.
+            // Allow for overhead around the largest request, and let the store reject oversized requests with etcd's own error.
             options.MaxReceiveMessageSize = front.Settings.MaxRequestBytes + (512 * 1024);
         });
         return services;

@@ -6,8 +6,8 @@ using Akka.Smr.Coordination.Etcd.Server;
 namespace Akka.Smr.Coordination.Etcd;
 
 /// <summary>
-/// Serves etcd's clients, <c>etcdctl</c> among them, on this node: its keys are those of <see cref="Coordination.Keys"/>, its leases are sessions. Where and
-/// for whom says <c>akka.smr.coordination.etcd</c>. It stops when the node leaves.
+/// Serves etcd clients, including <c>etcdctl</c>, on this node. Its keys are those of <see cref="Coordination.Keys"/>, and its leases are
+/// sessions. The endpoint and access control are configured in <c>akka.smr.coordination.etcd</c>. It stops when the node leaves.
 /// </summary>
 public sealed class EtcdServer : IExtension
 {
@@ -18,15 +18,17 @@ public sealed class EtcdServer : IExtension
         ClientUrlAdvertiser.PutUp(system, Address);
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-etcd-stop", listener.Stop);
 
-        // An actor system may end without a coordinated shutdown.
+        // An actor system may terminate without a coordinated shutdown.
         _ = system.WhenTerminated.ContinueWith(_ => listener.Stop(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
-    /// <summary>Where it listens, as <c>etcdctl --endpoints</c> takes it.</summary>
+    /// <summary>The address that the server listens on, in the format of <c>etcdctl --endpoints</c>.</summary>
     public Uri Address { get; }
 
-    /// <summary>The server of an actor system. The first call starts it.</summary>
+    /// <summary>Returns the server of an actor system. The first call starts it.</summary>
     /// <param name="system">The actor system.</param>
-    /// <exception cref="ConfigurationException">The settings make no sense, or would let anybody in; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">
+    /// A setting is invalid, or would allow unprotected remote access. The message names the key.
+    /// </exception>
     public static EtcdServer Get(ActorSystem system) => system.WithExtension<EtcdServer, EtcdServerProvider>();
 }

@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace Akka.Smr.Coordination.Etcd;
 
 /// <summary>
-/// The extension's id: <c>akka.extensions = ["Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd"]</c> starts the server with
-/// the actor system.
+/// The extension id. <c>akka.extensions = ["Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd"]</c> starts the
+/// server with the actor system.
 /// </summary>
 public sealed class EtcdServerProvider : ExtensionIdProvider<EtcdServer>
 {

@@ -5,10 +5,14 @@ namespace Akka.Smr.Coordination;
 
 public sealed partial class Coordination
 {
-    /// <summary>A barrier where a number of parties begin together and end together, again and again.</summary>
-    /// <param name="name">The same for all who wait for each other.</param>
-    /// <param name="parties">How many, from 1 to <see cref="ClusterBarrier.MostParties"/>; the same for all who use it at the same time.</param>
-    /// <param name="options">How soon one that is not heard of counts no more; null for what is configured.</param>
+    /// <summary>Returns a reusable double barrier, which a fixed number of parties enter together and leave together.</summary>
+    /// <param name="name">The name of the barrier, shared by all parties.</param>
+    /// <param name="parties">
+    /// The number of parties, from 1 to <see cref="ClusterBarrier.MostParties"/>. All concurrent users must pass the same number.
+    /// </param>
+    /// <param name="options">
+    /// Session options that determine how soon an unresponsive party is dropped; null for the configured defaults.
+    /// </param>
     public ClusterBarrier Barrier(string name, int parties, SessionOptions? options = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(parties, 1);

@@ -5,8 +5,13 @@ namespace Akka.Smr.Coordination;
 
 public sealed partial class Coordination
 {
-    /// <summary>An election of one leader among all who stand for it. Its keys are <c>NAME/SESSION</c>, as those of <c>etcdctl elect NAME</c>.</summary>
-    /// <param name="name">The same for all who elect the same.</param>
-    /// <param name="options">How soon a leader that is not heard of is replaced; null for what is configured.</param>
+    /// <summary>
+    /// Returns an election that chooses one leader among its candidates. Its keys are <c>NAME/SESSION</c>, like those of <c>etcdctl elect
+    /// NAME</c>.
+    /// </summary>
+    /// <param name="name">The name of the election, shared by all candidates and observers.</param>
+    /// <param name="options">
+    /// Session options that determine how soon an unresponsive leader is replaced; null for the configured defaults.
+    /// </param>
     public Election Election(string name, SessionOptions? options = null) => new(this, name, LineOf(name, "/", options));
 }

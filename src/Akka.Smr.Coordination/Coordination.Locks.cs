@@ -6,20 +6,28 @@ namespace Akka.Smr.Coordination;
 
 public sealed partial class Coordination
 {
-    /// <summary>A lock that one at a time holds. Its keys are <c>NAME/SESSION</c>, as those of <c>etcdctl lock NAME</c>.</summary>
-    /// <param name="name">The same for all who exclude each other.</param>
-    /// <param name="options">How soon a holder that is not heard of loses it; null for what is configured.</param>
+    /// <summary>Returns a mutually exclusive lock. Its keys are <c>NAME/SESSION</c>, like those of <c>etcdctl lock NAME</c>.</summary>
+    /// <param name="name">The name of the lock, shared by all of its users.</param>
+    /// <param name="options">
+    /// Session options that determine how soon an unresponsive holder loses the lock; null for the configured defaults.
+    /// </param>
     public ClusterLock Lock(string name, SessionOptions? options = null) => new(name, LineOf(name, "/", options));
 
-    /// <summary>A lock that many readers hold at once, or one writer alone. It has nothing to do with a <see cref="Lock"/> of the same name.</summary>
-    /// <param name="name">The same for all who exclude each other.</param>
-    /// <param name="options">How soon a holder that is not heard of loses it; null for what is configured.</param>
+    /// <summary>
+    /// Returns a lock that can be held by many readers or by one writer. It is independent of a <see cref="Lock"/> with the same name.
+    /// </summary>
+    /// <param name="name">The name of the lock, shared by all of its users.</param>
+    /// <param name="options">
+    /// Session options that determine how soon an unresponsive holder loses the lock; null for the configured defaults.
+    /// </param>
     public ClusterReadWriteLock ReadWriteLock(string name, SessionOptions? options = null) => new(name, LineOf(name, ".rw/", options));
 
-    /// <summary>A number of permits, each of which one at a time holds.</summary>
-    /// <param name="name">The same for all who share them.</param>
-    /// <param name="permits">How many, from 1; the same for all who use it at the same time.</param>
-    /// <param name="options">How soon a holder that is not heard of loses its permit; null for what is configured.</param>
+    /// <summary>Returns a semaphore with a fixed number of permits, each of which has at most one holder at a time.</summary>
+    /// <param name="name">The name of the semaphore, shared by all of its users.</param>
+    /// <param name="permits">The number of permits, at least 1. All concurrent users must pass the same number.</param>
+    /// <param name="options">
+    /// Session options that determine how soon an unresponsive holder loses its permit; null for the configured defaults.
+    /// </param>
     public ClusterSemaphore Semaphore(string name, int permits, SessionOptions? options = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);

@@ -5,8 +5,10 @@ namespace Akka.Smr.Coordination;
 
 public sealed partial class Coordination
 {
-    /// <summary>A queue of work, each item of which is done by one at a time until it is completed.</summary>
-    /// <param name="name">The same for all who use it.</param>
-    /// <param name="options">How soon an item of a taker that is not heard of is given to another; null for what is configured.</param>
+    /// <summary>Returns a work queue. Each item is processed by one consumer at a time until it is completed.</summary>
+    /// <param name="name">The name of the queue, shared by all of its users.</param>
+    /// <param name="options">
+    /// Session options that determine how soon the item of an unresponsive consumer is redelivered; null for the configured defaults.
+    /// </param>
     public ClusterQueue Queue(string name, SessionOptions? options = null) => new(this, name, LineOf(name, ".takers/", options));
 }

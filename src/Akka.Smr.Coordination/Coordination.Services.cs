@@ -6,6 +6,6 @@ public sealed partial class Coordination
 {
     private ServiceDirectory? _services;
 
-    /// <summary>Which services there are, where, and how they are.</summary>
+    /// <summary>The service registry: service instances, their addresses and their health.</summary>
     public ServiceDirectory Services => LazyInitializer.EnsureInitialized(ref _services, () => new ServiceDirectory(this));
 }

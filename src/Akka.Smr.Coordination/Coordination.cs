@@ -15,7 +15,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination;
 
-/// <summary>Coordination between the nodes of a cluster, kept by one of its replicated groups. Any thread may call.</summary>
+/// <summary>The entry point for cluster-wide coordination, backed by one replicated group. Thread-safe.</summary>
 public sealed partial class Coordination : IExtension
 {
     private const int BytesAroundAnswers = 1024;
@@ -23,7 +23,9 @@ public sealed partial class Coordination : IExtension
 
     private readonly IActorRef _keeper;
 
-    /// <summary>Waits for nobody, so that other extensions can ask for it while they are being made, and the cluster while it starts.</summary>
+    /// <summary>
+    /// Does not block, so that other extensions can resolve this one during their construction, and the cluster during its start-up.
+    /// </summary>
     internal Coordination(ExtendedActorSystem system)
     {
         system.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
@@ -40,39 +42,42 @@ public sealed partial class Coordination : IExtension
         Keys = new KeyStore(Store, Changes, (store, keys) => new KeyCache(keys, store, Time, caches));
         _keeper = system.SystemActorOf(SessionManager.Props(Store, Time, Settings.Session).OnThreads(SmrDispatchers.Replicas), "smr-coordination-sessions");
 
-        // What uses sessions has stopped by then: singletons, shards, and the node's part in the cluster.
+        // By this phase, the users of sessions have stopped: singletons, shards and the node's cluster membership.
         ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
         if (isMember)
             _ = HistoryLimitsPublisher.Publish(this);
     }
 
-    /// <summary>Keys with revisions, transactions and watches.</summary>
+    /// <summary>The key-value store, with revisions, transactions and watches.</summary>
     public KeyStore Keys { get; }
 
     internal CoordinationSettings Settings { get; }
 
-    /// <summary>The store's own commands and queries, for what is built upon it.</summary>
+    /// <summary>The low-level store client on which the other primitives are built.</summary>
     internal StoreClient Store { get; }
 
     internal NodeTime Time { get; }
 
-    /// <summary>The actor system that it belongs to.</summary>
+    /// <summary>The actor system that owns this extension.</summary>
     internal ExtendedActorSystem Host { get; }
 
-    /// <summary>What changes, as the store says it.</summary>
+    /// <summary>Reads the store's change events.</summary>
     internal ChangeReader Changes { get; }
 
-    /// <summary>The coordination service of this actor system. The first call starts it; members of its group start it with their system.</summary>
+    /// <summary>
+    /// Returns the coordination service of an actor system. The first call starts it. Members of its group should start it with their actor
+    /// system.
+    /// </summary>
     /// <param name="system">The actor system.</param>
-    /// <exception cref="ConfigurationException">The settings make no sense; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">A setting is invalid. The message names the key.</exception>
     public static Coordination Get(ActorSystem system) => system.WithExtension<Coordination, CoordinationProvider>();
 
-    /// <summary>Opens a session of its own, which is kept alive until it is disposed of.</summary>
-    /// <param name="options">How long it lives without a sign of life; null for what is configured.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="ArgumentException">A time is out of its bounds.</exception>
-    /// <exception cref="SmrRejectedException">The group could not be asked in time, and there is no session.</exception>
-    /// <exception cref="SmrUnknownOutcomeException">Nobody here knows. A session that there may be dies by itself.</exception>
+    /// <summary>Opens a new session, which is kept alive until it is disposed.</summary>
+    /// <param name="options">The session's time to live and lock delay; null for the configured defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">A duration is out of range.</exception>
+    /// <exception cref="SmrRejectedException">The group could not be reached in time. No session was opened.</exception>
+    /// <exception cref="SmrUnknownOutcomeException">The outcome is unknown. If a session was opened, it expires on its own.</exception>
     public Task<Session> OpenSession(SessionOptions? options = null, CancellationToken cancellationToken = default)
     {
         var opening = SessionOpening.Of(options ?? new SessionOptions(), Settings.Session, Store.Promise<Session>(cancellationToken));
@@ -90,7 +95,7 @@ public sealed partial class Coordination : IExtension
         else
             smr.StartProxy(group);
 
-        // An answer may be as large as a command.
+        // A reply has the same size limit as a command.
         var answerBytes = NodeSettingsResolver.Complete(system, group, hostsReplica: false).MaxCommandBytes - BytesAroundAnswers;
         return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, LargestAnswer))
         {

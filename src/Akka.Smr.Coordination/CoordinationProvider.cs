@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace Akka.Smr.Coordination;
 
 /// <summary>
-/// The extension's id: <c>akka.extensions = ["Akka.Smr.Coordination.CoordinationProvider, Akka.Smr.Coordination"]</c> starts it with the actor
-/// system, as members of its group should.
+/// The extension id. <c>akka.extensions = ["Akka.Smr.Coordination.CoordinationProvider, Akka.Smr.Coordination"]</c> starts the extension
+/// with the actor system, which members of its group should do.
 /// </summary>
 public sealed class CoordinationProvider : ExtensionIdProvider<Coordination>
 {

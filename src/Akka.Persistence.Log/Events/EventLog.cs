@@ -3,9 +3,8 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// All events of a folder. One thread does everything, in the order in which it is asked; what is to be written and waits at the same time
-/// is flushed together. After any failure of the file it is closed, and opened anew for the next request: what a failed flush has left
-/// behind is only known from the disk.
+/// The events of one folder. A single thread runs all requests in order, and writes that are queued at the same time share one flush. After
+/// any file failure the file is closed and reopened for the next request, because only the disk can tell what a failed flush has left.
 /// </summary>
 internal sealed class EventLog
 {
@@ -13,7 +12,7 @@ internal sealed class EventLog
     private readonly StorageThread<LogRequest> _thread;
     private JournalFile? _file;
 
-    /// <summary>Starts its thread. The file is opened when something is asked of it.</summary>
+    /// <summary>Starts the log's thread. The file is opened by the first request.</summary>
     public EventLog(Func<JournalFile> open)
     {
         _open = open;
@@ -21,24 +20,24 @@ internal sealed class EventLog
     }
 
     /// <summary>
-    /// Writes events, all or none. Fails with <see cref="InvalidOperationException"/> if they can't follow what is there; after any other
-    /// failure it is not known whether they are written.
+    /// Writes events atomically. Fails with <see cref="InvalidOperationException"/> if they cannot follow the existing events. After any
+    /// other failure it is unknown whether they were written.
     /// </summary>
     /// <param name="events">The events with their persistence ids.</param>
-    /// <param name="answer">What the task gives when they are flushed.</param>
+    /// <param name="answer">The task's result once the events are flushed.</param>
     public Task<T> Write<T>(IReadOnlyList<(string Id, StoredEvent Event)> events, T answer) => Ask(true, file =>
     {
         file.Append(events);
         return answer;
     });
 
-    /// <summary>The highest sequence number ever written under a persistence id, after all writes that were asked for before.</summary>
+    /// <summary>Returns the highest sequence number ever written for a persistence id, including all writes requested earlier.</summary>
     public Task<long> HighestOf(string id) => Ask(false, file => file.HighestOf(id));
 
-    /// <summary>Reads some events from one number to another, and none only if there are none.</summary>
+    /// <summary>Reads a batch of events from a range of sequence numbers. The batch is empty only if the range has no events.</summary>
     public Task<List<StoredEvent>> Read(string id, long from, long to, long most) => Ask(false, file => file.Read(id, from, to, most));
 
-    /// <summary>Deletes all events up to a number.</summary>
+    /// <summary>Deletes all events up to a sequence number.</summary>
     public Task<bool> Delete(string id, long to) => Ask(true, file =>
     {
         file.Delete(id, to);
@@ -46,10 +45,10 @@ internal sealed class EventLog
         return true;
     });
 
-    /// <summary>Does what was asked for, and closes the file. Returns false if that was not done in that time.</summary>
+    /// <summary>Finishes the queued requests and closes the file. Returns false if that exceeds the timeout.</summary>
     public bool End(TimeSpan patience) => _thread.End(patience);
 
-    /// <summary>Takes what is deleted out of the file, step by step between other requests.</summary>
+    /// <summary>Removes deleted events from the file in small steps, between other requests.</summary>
     private void Sweep(string id) => _ = Ask(true, file =>
     {
         if (file.Sweep(id))
@@ -70,7 +69,7 @@ internal sealed class EventLog
         if (!TryChange(requests))
             return;
 
-        // They see what was written above, and do not hold it up.
+        // Reads run after the writes, so they see the writes and do not delay them.
         foreach (var request in requests)
         {
             if (request.Changes)
@@ -130,7 +129,7 @@ internal sealed class EventLog
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException)
         {
-            // Nothing is lost: the next opening does the same, and has somebody to tell.
+            // No data is lost: the next open does the same work, and can report the error to a caller.
         }
 
         Close();

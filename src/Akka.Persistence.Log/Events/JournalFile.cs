@@ -4,29 +4,29 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// The journal's file: a SQLite database in the hands of one thread, flushed at each commit. An event's key is the number of its
-/// persistence id and its sequence number in one integer: so a new event is put behind the last one of its id, and costs little more than
-/// its own bytes. This is the stored format 1; see <see cref="RecentEvents"/> for the other.
+/// The journal file: a SQLite database that one thread owns and flushes at each commit. An event's key combines the number of its
+/// persistence id and its sequence number in one integer, so a new event is stored directly after the last one of its id and costs little
+/// more than its own bytes. This is stored format 1; see <see cref="RecentEvents"/> for format 2.
 /// </summary>
 internal sealed class JournalFile : IDisposable
 {
-    /// <summary>The highest sequence number that a key has room for: a trillion.</summary>
+    /// <summary>The highest sequence number that fits in a key, about one trillion.</summary>
     public const long MaxSequenceNr = (1L << SequenceBits) - 1;
 
-    /// <summary>How many persistence ids a key has room for: eight millions.</summary>
+    /// <summary>The maximum number of persistence ids, about eight million.</summary>
     public const long MaxSeries = (1L << (63 - SequenceBits)) - 1;
 
-    /// <summary>That of a file in which all events are in their places.</summary>
+    /// <summary>The format of a file in which all events are in the main table.</summary>
     public const int Format = 1;
 
-    /// <summary>Of an event.</summary>
+    /// <summary>The columns of an event.</summary>
     public const string Columns = "key, time, writer, adapter, serializer, manifest, checksum, payload";
 
-    /// <summary>How they are declared.</summary>
+    /// <summary>The declarations of the columns other than the key.</summary>
     public const string ColumnsBesideKey =
         "time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL, serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum INTEGER NOT NULL, payload BLOB NOT NULL";
 
-    // So many writes in one flush are many.
+    // From this many writes in one flush on, small events go to the staging table.
     private const int Crowd = 4;
     private const int SequenceBits = 40;
     private const int RowsAtOnce = 1000;
@@ -61,12 +61,13 @@ internal sealed class JournalFile : IDisposable
     }
 
     /// <summary>
-    /// Opens the file, or makes it. Throws <see cref="InvalidDataException"/> if it is damaged, and <see cref="IOException"/> if it can't be used.
+    /// Opens or creates the file. Throws <see cref="InvalidDataException"/> if it is corrupt, and <see cref="IOException"/> if it cannot be
+    /// used.
     /// </summary>
-    /// <param name="path">Where it is. Its folder must exist.</param>
-    /// <param name="isChecked">Whether all of it is read, to find damage.</param>
+    /// <param name="path">The path of the file. Its folder must exist.</param>
+    /// <param name="isChecked">If true, the whole file is checked for corruption.</param>
     /// <param name="disk">The file system.</param>
-    /// <param name="nameOfDisk">The name under which SQLite knows it; null for the machine's own.</param>
+    /// <param name="nameOfDisk">The name of the SQLite VFS; null for the default.</param>
     public static JournalFile Open(string path, bool isChecked, IDisk disk, string? nameOfDisk = null)
     {
         SecureLog(path, disk);
@@ -83,10 +84,10 @@ internal sealed class JournalFile : IDisposable
         }
     }
 
-    /// <summary>What is done from here to <see cref="Commit"/> is there as a whole or not at all.</summary>
+    /// <summary>Starts a transaction. All changes until <see cref="Commit"/> are atomic.</summary>
     public void Begin() => _begin.Run();
 
-    /// <summary>Flushes it.</summary>
+    /// <summary>Commits and flushes the transaction.</summary>
     public void Commit()
     {
         if (_recent is { IsFull: true })
@@ -95,14 +96,16 @@ internal sealed class JournalFile : IDisposable
         _commit.Run();
     }
 
-    /// <summary>The last thing before a sound file is closed: leaves it in the format that all versions read.</summary>
+    /// <summary>Converts a healthy file to the format that all versions can read. Call it just before closing.</summary>
     public void Tidy()
     {
         if (_recent is not null)
             RecentEvents.Dissolve(_database);
     }
 
-    /// <summary>Adds events. Throws <see cref="RefusedException"/>, and has done nothing, if one of them can't follow what is there.</summary>
+    /// <summary>
+    /// Appends events. Throws <see cref="RefusedException"/> without changing anything if one of them cannot follow the existing events.
+    /// </summary>
     public void Append(IReadOnlyList<(string Id, StoredEvent Event)> events)
     {
         var last = ("", 0L);
@@ -110,11 +113,11 @@ internal sealed class JournalFile : IDisposable
         {
             var highest = last.Item1 == id ? last.Item2 : HighestOf(id);
             if (added.SequenceNr <= highest)
-                throw Refused($"Event {added.SequenceNr} of {id} can't be written: event {highest} is there already. Do two actors write under this persistence id?");
+                throw Refused($"Event {added.SequenceNr} of {id} cannot be written: event {highest} already exists. Check whether two actors use this persistence id.");
             if (added.SequenceNr > MaxSequenceNr)
-                throw Refused($"Event {added.SequenceNr} of {id} can't be written: this journal numbers events up to {MaxSequenceNr}.");
+                throw Refused($"Event {added.SequenceNr} of {id} cannot be written: the highest sequence number that this journal supports is {MaxSequenceNr}.");
             if (_series.Count >= MaxSeries && !_series.ContainsKey(id))
-                throw Refused($"{id} can't be written: this journal has room for {MaxSeries} persistence ids, and has them all.");
+                throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxSeries} persistence ids.");
             last = (id, added.SequenceNr);
         }
 
@@ -123,7 +126,7 @@ internal sealed class JournalFile : IDisposable
             Append(_series.GetValueOrDefault(id) ?? AddSeries(id), added);
     }
 
-    /// <summary>The highest sequence number that was ever written under this id; 0 for none.</summary>
+    /// <summary>Returns the highest sequence number ever written for a persistence id; 0 for none.</summary>
     public long HighestOf(string id)
     {
         if (!_series.TryGetValue(id, out var series))
@@ -142,8 +145,7 @@ internal sealed class JournalFile : IDisposable
     }
 
     /// <summary>
-    /// Reads events in their order: as many as are read at once, and at least one if there is any. Throws <see cref="RefusedException"/> if
-    /// one of them is damaged.
+    /// Reads one batch of events in order, with at least one event if any exists. Throws <see cref="RefusedException"/> if one is corrupt.
     /// </summary>
     public List<StoredEvent> Read(string id, long from, long to, long most)
     {
@@ -168,7 +170,10 @@ internal sealed class JournalFile : IDisposable
         return events;
     }
 
-    /// <summary>Deletes all events up to this one. They are gone with the commit; <see cref="Sweep"/> then takes them out of the file.</summary>
+    /// <summary>
+    /// Marks all events up to a sequence number as deleted, which takes effect at the commit. <see cref="Sweep"/> then removes them from
+    /// the file.
+    /// </summary>
     public void Delete(string id, long to)
     {
         if (!_series.TryGetValue(id, out var series))
@@ -183,7 +188,9 @@ internal sealed class JournalFile : IDisposable
         _markDeleted.Run();
     }
 
-    /// <summary>Takes a thousand deleted events out of the file: more at once would hold up whoever writes. Returns whether more may be there.</summary>
+    /// <summary>
+    /// Removes up to a thousand deleted events from the file; more at once would delay writers. Returns true if more may remain.
+    /// </summary>
     public bool Sweep(string id)
     {
         if (!_series.TryGetValue(id, out var series))
@@ -200,9 +207,9 @@ internal sealed class JournalFile : IDisposable
     public void Dispose() => _database.Dispose();
 
     /// <summary>
-    /// Looks for damage in the write-ahead log that an earlier life has left, and writes it anew. After a flush that has failed the system
-    /// may show what the disk lacks, and flush nothing when it is asked again. SQLite would copy what it sees into the database; after a power
-    /// cut it would then find an older log, and copy that over it.
+    /// Checks the write-ahead log of a previous run for corruption, and rewrites it. After a failed flush, the operating system may show
+    /// data that is not on the disk, and a later flush may do nothing. SQLite would copy that data into the database. After a power failure
+    /// it would then find an older log, and copy that over the database.
     /// </summary>
     private static void SecureLog(string path, IDisk disk)
     {
@@ -210,7 +217,7 @@ internal sealed class JournalFile : IDisposable
         if (disk.IsEmpty(name))
             return;
         if (disk.IsEmpty(path))
-            throw Database.Damage(path, "it is missing or empty, and its write-ahead log is there");
+            throw Database.Damage(path, "it is missing or empty, but its write-ahead log exists");
 
         // A process that has the database open would keep writing to the replaced file, and lose those writes.
         using var locked = disk.LockDatabase(path) ?? throw Database.InUse(path);
@@ -227,14 +234,14 @@ internal sealed class JournalFile : IDisposable
 
     private static void Prepare(string path, Database database, bool isChecked)
     {
-        // One process, one connection: the index of the write-ahead log is in memory then, and nobody else gets in.
+        // One process, one connection: this keeps the write-ahead log's index in memory and locks out other processes.
         database.Run("PRAGMA locking_mode = EXCLUSIVE");
         if (database.Run("PRAGMA journal_mode = WAL") is not "wal" and var mode)
-            throw new IOException($"{path} can't be made safe: SQLite's journal_mode stays {mode}. It must be a file on a disk of this machine.");
+            throw new IOException($"{path} cannot be used safely: SQLite's journal_mode is {mode} instead of wal. The file must be on a local disk.");
         database.Run("PRAGMA synchronous = FULL");
         database.Run("PRAGMA fullfsync = ON");
 
-        // What a statement over many rows keeps in order to undo itself would go to a file outside the folder.
+        // Otherwise the undo data of a statement that changes many rows would go to a file outside the folder.
         database.Run("PRAGMA temp_store = MEMORY");
 
         var format = database.Run("PRAGMA user_version");
@@ -243,9 +250,9 @@ internal sealed class JournalFile : IDisposable
         if (format == "0")
             Create(database);
         else if (format != $"{Format}" && format != $"{RecentEvents.Format}")
-            throw new IOException($"{path} has the format {format}, which a newer version has written; this one reads formats up to {RecentEvents.Format}. Install that version again.");
+            throw new IOException($"{path} has format {format}, which a newer version has written; this version reads formats up to {RecentEvents.Format}. Reinstall the newer version.");
         else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var trouble)
-            throw Database.Damage(path, trouble ?? "it can't be read");
+            throw Database.Damage(path, trouble ?? "it cannot be read");
         if (format == $"{RecentEvents.Format}")
             RecentEvents.Dissolve(database);
     }

@@ -1,17 +1,17 @@
 namespace Akka.Persistence.Log.Events;
 
-/// <summary>Something that is asked of the <see cref="EventLog"/>.</summary>
-/// <param name="changes">Whether it changes the file, so that it has to be flushed before it is answered.</param>
+/// <summary>A request to the <see cref="EventLog"/>.</summary>
+/// <param name="changes">True if the request changes the file, which must then be flushed before the request completes.</param>
 internal abstract class LogRequest(bool changes)
 {
     public bool Changes => changes;
 
-    /// <summary>Does it. What is wrong with the request alone is kept for the answer, what is wrong with the file is thrown.</summary>
+    /// <summary>Runs the request. An error that concerns only this request is kept as its result; an error of the file is thrown.</summary>
     public abstract void Run(JournalFile file);
 
-    /// <summary>Answers.</summary>
+    /// <summary>Completes the request with its result or its own error.</summary>
     public abstract void Complete();
 
-    /// <summary>Answers that it is not known to be done.</summary>
+    /// <summary>Fails the request. It is unknown whether it took effect.</summary>
     public abstract void Fail(Exception failure);
 }

@@ -1,11 +1,10 @@
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// A request with its answer. Who waits for it goes on where it is answered, on the log's own thread, and not on .NET's pool; so what
-/// goes on must be short.
+/// A request with a result. Continuations run inline on the log's thread, not on the .NET thread pool, so they must be short.
 /// </summary>
-/// <param name="changes">Whether it changes the file.</param>
-/// <param name="run">What is done.</param>
+/// <param name="changes">True if the request changes the file.</param>
+/// <param name="run">The operation.</param>
 internal sealed class LogRequest<T>(bool changes, Func<JournalFile, T> run) : LogRequest(changes)
 {
     private readonly TaskCompletionSource<T> _answer = new();

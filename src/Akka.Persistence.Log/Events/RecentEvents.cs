@@ -3,21 +3,20 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>
-/// A table in which small events stand in the order of their coming, while many persistence ids write at once. In its place among those of its
-/// id each would cost a page or three with every flush; here they share one, and are moved to their places many at a time.
-/// <para>
-/// A file has the format 2 exactly while it has this table, so that no version overlooks events. All changes are part of the caller's transaction.
-/// </para>
+/// A staging table that stores small events in arrival order while many persistence ids write concurrently. In the main table, each event
+/// would cost one to three pages per flush. Here they share a page, and are moved to the main table in bulk.
+/// <para>A file has format 2 exactly while it has this table, so that no version overlooks events. All changes are part of the caller's
+/// transaction.</para>
 /// </summary>
 internal sealed class RecentEvents
 {
-    /// <summary>That of a file with this table.</summary>
+    /// <summary>The format of a file that has this table.</summary>
     public const int Format = 2;
 
-    /// <summary>Larger events fill their pages by themselves, and are not worth being written twice.</summary>
+    /// <summary>Larger events fill their pages anyway, and are not worth writing twice.</summary>
     public const int MaxEventBytes = 2048;
 
-    // Whoever writes waits while they are moved: for some milliseconds, with these.
+    // Writers wait while events are moved. With these limits that takes a few milliseconds.
     private const int MaxBytes = 1 << 20;
     private const int MaxSeries = 256;
     private const int BytesOfRow = 80;
@@ -29,7 +28,7 @@ internal sealed class RecentEvents
     private readonly HashSet<StreamMetadata> _series = [];
     private long _bytes;
 
-    /// <summary>Makes the table.</summary>
+    /// <summary>Creates the table.</summary>
     public RecentEvents(Database database)
     {
         _database = database;
@@ -42,14 +41,14 @@ internal sealed class RecentEvents
             """);
     }
 
-    /// <summary>Reads so many events from one key to another, wherever they stand.</summary>
+    /// <summary>The statement that reads a limited number of events in a key range from both tables.</summary>
     public Statement ReadBoth { get; }
 
     public bool IsEmpty => _series.Count == 0;
 
     public bool IsFull => _bytes >= MaxBytes || _series.Count >= MaxSeries;
 
-    /// <summary>Moves all to their places, and leaves a file of format 1; in a transaction of its own.</summary>
+    /// <summary>Moves all events to the main table and drops this one, leaving a file of format 1. Runs in its own transaction.</summary>
     public static void Dissolve(Database database)
     {
         database.Run("BEGIN IMMEDIATE");
@@ -61,7 +60,7 @@ internal sealed class RecentEvents
 
     public bool Has(StreamMetadata series) => _series.Contains(series);
 
-    /// <summary>Counts an event, and gives the statement that adds it.</summary>
+    /// <summary>Accounts for an event and returns the statement that inserts it.</summary>
     public Statement Admit(StreamMetadata series, int bytes)
     {
         _series.Add(series);
@@ -69,7 +68,7 @@ internal sealed class RecentEvents
         return _add;
     }
 
-    /// <summary>Moves all to their places.</summary>
+    /// <summary>Moves all events to the main table.</summary>
     public void Settle()
     {
         _database.Run(Move);

@@ -1,7 +1,7 @@
 namespace Akka.Persistence.Log.Events;
 
-/// <summary>Something is wrong with one request, and the file is well: others go on.</summary>
-/// <param name="reason">What the one who asked is told.</param>
+/// <summary>Fails a single request. The file remains usable, so other requests continue.</summary>
+/// <param name="reason">The exception that the caller receives.</param>
 internal sealed class RefusedException(Exception reason) : Exception(reason.Message, reason)
 {
     public Exception Reason { get; } = reason;

@@ -2,15 +2,15 @@ using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Events;
 
-/// <summary>One event as it stands in the journal, without the persistence id, which its table keeps apart.</summary>
-/// <param name="SequenceNr">Its number, which is greater than those of all earlier events of its persistence id.</param>
-/// <param name="Time">When it was written, in ticks of UTC.</param>
-/// <param name="Writer">Which incarnation of the persistent actor wrote it.</param>
-/// <param name="Adapter">The manifest that an event adapter gave it; empty for none.</param>
-/// <param name="Payload">The event itself.</param>
+/// <summary>An event as it is stored in the journal. The persistence id is stored in a separate table.</summary>
+/// <param name="SequenceNr">The sequence number, greater than those of all earlier events of its persistence id.</param>
+/// <param name="Time">The time of the write, in UTC ticks.</param>
+/// <param name="Writer">The id of the persistent actor's incarnation that wrote the event.</param>
+/// <param name="Adapter">The manifest from an event adapter; empty for none.</param>
+/// <param name="Payload">The serialized event.</param>
 internal sealed record StoredEvent(long SequenceNr, long Time, string Writer, string Adapter, StoredPayload Payload)
 {
-    /// <summary>A checksum over everything, and the key under which it stands.</summary>
+    /// <summary>Computes the checksum of all fields and of the key under which the event is stored.</summary>
     public long ChecksumAt(long key)
     {
         var sum = new Checksum();

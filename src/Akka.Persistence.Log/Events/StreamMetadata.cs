@@ -2,24 +2,24 @@ using Akka.Persistence.Log.Storage;
 
 namespace Akka.Persistence.Log.Events;
 
-/// <summary>What the journal remembers of a persistence id for ever, even when all its events are deleted.</summary>
+/// <summary>The permanent metadata of a persistence id, which is kept even after all of its events are deleted.</summary>
 /// <param name="id">The persistence id.</param>
-/// <param name="number">Stands in the keys of its events in place of the id.</param>
+/// <param name="number">The number that represents the id in event keys.</param>
 internal sealed class StreamMetadata(string id, long number)
 {
-    /// <summary>Stands in the keys of its events in place of the id.</summary>
+    /// <summary>The number that represents the id in event keys.</summary>
     public long Number => number;
 
-    /// <summary>Events up to this one are deleted, though some may still stand in the file.</summary>
+    /// <summary>The sequence number up to which events are deleted. Some of them may still be in the file.</summary>
     public long Deleted { get; set; }
 
-    /// <summary>The highest sequence number as of the last deletion, which events that are left may exceed.</summary>
+    /// <summary>The highest sequence number at the time of the last deletion. Remaining events may exceed it.</summary>
     public long HighestDeleting { get; set; }
 
-    /// <summary>The highest sequence number ever written; null until the file was asked.</summary>
+    /// <summary>The highest sequence number ever written; null until it is read from the file.</summary>
     public long? Highest { get; set; }
 
-    /// <summary>A checksum over what is stored of it.</summary>
+    /// <summary>The checksum of the stored fields.</summary>
     public long Checksum
     {
         get

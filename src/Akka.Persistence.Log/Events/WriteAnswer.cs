@@ -2,14 +2,16 @@ using Akka.Actor;
 
 namespace Akka.Persistence.Log.Events;
 
-/// <summary>What a persistent actor is told of its write: first of the whole, then of each event, as Akka.Persistence wants it.</summary>
+/// <summary>
+/// Sends the result of a write to a persistent actor as Akka.Persistence requires: first for the whole batch, then for each event.
+/// </summary>
 internal static class WriteAnswer
 {
-    /// <summary>Tells it.</summary>
-    /// <param name="write">What was to be written.</param>
-    /// <param name="rejections">Of each atomic write, why it was rejected, or null; null if none was.</param>
-    /// <param name="failure">Why it is not known what was written; null if it was.</param>
-    /// <param name="journal">Who answers.</param>
+    /// <summary>Sends the result messages.</summary>
+    /// <param name="write">The write request.</param>
+    /// <param name="rejections">For each atomic write, the reason for its rejection or null; null if none was rejected.</param>
+    /// <param name="failure">The failure that left the outcome unknown; null if the write succeeded.</param>
+    /// <param name="journal">The sender of the batch result.</param>
     public static void Tell(WriteMessages write, IReadOnlyList<Exception?>? rejections, Exception? failure, IActorRef journal)
     {
         var actor = write.PersistentActor;

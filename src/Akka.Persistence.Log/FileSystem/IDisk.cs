@@ -1,12 +1,13 @@
 namespace Akka.Persistence.Log.FileSystem;
 
 /// <summary>
-/// What is needed of a file system beside SQLite. Everything throws <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> where the
-/// disk refuses. What is made, renamed or deleted is only safe after <see cref="FlushFolder"/>.
+/// The file system operations that are needed outside SQLite. All methods throw <see cref="IOException"/> or
+/// <see cref="UnauthorizedAccessException"/> on failure. Creating, renaming or deleting a file is durable only after
+/// <see cref="FlushFolder"/>.
 /// </summary>
 internal interface IDisk
 {
-    /// <summary>Makes a folder, with those above it, for good.</summary>
+    /// <summary>Durably creates a folder and its parents.</summary>
     void CreateFolder(string path);
 
     /// <summary>Locks a folder until the result is disposed. Returns null if it is locked already.</summary>
@@ -18,27 +19,27 @@ internal interface IDisk
     /// </summary>
     IDisposable? LockDatabase(string path);
 
-    /// <summary>The names of the files in a folder; none if it is missing.</summary>
+    /// <summary>Returns the names of the files in a folder; none if the folder is missing.</summary>
     IReadOnlyList<string> Files(string folder);
 
-    /// <summary>Whether a file has no bytes, or is missing.</summary>
+    /// <summary>Returns true if a file is empty or missing.</summary>
     bool IsEmpty(string path);
 
-    /// <summary>Gives a whole file, or null if there is none.</summary>
+    /// <summary>Reads a whole file, or returns null if it does not exist.</summary>
     byte[]? Read(string path);
 
-    /// <summary>Writes a file anew and flushes it.</summary>
+    /// <summary>Creates or overwrites a file, and flushes it.</summary>
     void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body);
 
-    /// <summary>Puts a file in the place of another one, whole or not at all.</summary>
+    /// <summary>Atomically renames a file, replacing the target.</summary>
     void Move(string from, string to);
 
-    /// <summary>Deletes a file, if it is there.</summary>
+    /// <summary>Deletes a file if it exists.</summary>
     void Delete(string path);
 
     /// <summary>Deletes a folder if it is empty.</summary>
     void DeleteFolder(string path);
 
-    /// <summary>Flushes the names in a folder.</summary>
+    /// <summary>Flushes a folder's entries.</summary>
     void FlushFolder(string path);
 }

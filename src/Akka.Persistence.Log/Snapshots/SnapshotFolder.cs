@@ -7,8 +7,8 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Snapshots;
 
 /// <summary>
-/// The snapshots of a folder: a folder for each persistence id that has any, and in it a file a snapshot, named by its sequence number. One
-/// thread does everything, in the order in which it is asked.
+/// The snapshots of one folder. Each persistence id that has snapshots has a subfolder with one file per snapshot, named by its sequence
+/// number. A single thread runs all requests in order.
 /// </summary>
 internal sealed class SnapshotFolder
 {
@@ -19,13 +19,13 @@ internal sealed class SnapshotFolder
     private readonly Action _open;
     private readonly StorageThread<Action> _thread;
 
-    // Folders whose names are on the disk, as far as they are seen.
+    // The folders whose visible entries are known to be durable.
     private readonly HashSet<string> _flushed = new(StringComparer.Ordinal);
 
-    /// <summary>Starts its thread.</summary>
-    /// <param name="path">Where it is.</param>
+    /// <summary>Starts the folder's thread.</summary>
+    /// <param name="path">The path of the folder.</param>
     /// <param name="disk">The file system.</param>
-    /// <param name="open">Is called before each request, and throws if the folder is not ours.</param>
+    /// <param name="open">Called before each request. Throws if the folder cannot be locked.</param>
     public SnapshotFolder(string path, IDisk disk, Action open)
     {
         (_path, _disk, _open) = (path, disk, open);
@@ -35,7 +35,7 @@ internal sealed class SnapshotFolder
     // There is one thread, so there is at most one unfinished file.
     private string Unfinished => Path.Combine(_path, "unfinished");
 
-    /// <summary>Saves a snapshot, in place of one with the same number.</summary>
+    /// <summary>Saves a snapshot, replacing any with the same sequence number.</summary>
     public Task<bool> Save(StoredSnapshot snapshot) => Ask(() =>
     {
         var folder = FolderOf(snapshot.Id);
@@ -48,12 +48,12 @@ internal sealed class SnapshotFolder
     });
 
     /// <summary>
-    /// Finds the snapshot with the highest number that fits, or null. It fails if that one is damaged: an older one may lack what events no
-    /// longer tell.
+    /// Loads the matching snapshot with the highest sequence number, or returns null. Fails if that snapshot is corrupt, because the events
+    /// since an older one may have been deleted.
     /// </summary>
     public Task<StoredSnapshot?> Load(string id, SnapshotSelectionCriteria criteria) => Ask(() => Find(id, criteria).FirstOrDefault());
 
-    /// <summary>Deletes the snapshot with a number; with a time, only if it is of that time.</summary>
+    /// <summary>Deletes the snapshot with a sequence number. If a timestamp is given, it must match too.</summary>
     public Task<bool> Delete(string id, long sequenceNr, DateTime time) => Ask(() =>
     {
         var folder = FolderOf(id);
@@ -62,7 +62,7 @@ internal sealed class SnapshotFolder
         return true;
     });
 
-    /// <summary>Deletes all snapshots that fit.</summary>
+    /// <summary>Deletes all matching snapshots.</summary>
     public Task<bool> Delete(string id, SnapshotSelectionCriteria criteria) => Ask(() =>
     {
         var folder = FolderOf(id);
@@ -70,7 +70,7 @@ internal sealed class SnapshotFolder
         return true;
     });
 
-    /// <summary>Does what was asked for. Returns false if that was not done in that time.</summary>
+    /// <summary>Finishes the queued requests and stops. Returns false if that exceeds the timeout.</summary>
     public bool End(TimeSpan patience) => _thread.End(patience);
 
     private static string FileOf(string folder, long sequenceNr) => Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{sequenceNr}{Extension}"));
@@ -99,7 +99,10 @@ internal sealed class SnapshotFolder
         }
     }
 
-    /// <summary>Ids have any length and any characters, and file systems take neither, nor do all tell A from a: the hash makes it one's own.</summary>
+    /// <summary>
+    /// Returns the folder of a persistence id. Ids can have any length and characters, but file names cannot, and may be case-insensitive.
+    /// The hash makes the name unique.
+    /// </summary>
     private string FolderOf(string id)
     {
         const int MostReadable = 60;
@@ -122,11 +125,11 @@ internal sealed class SnapshotFolder
         return numbers;
     }
 
-    /// <summary>The snapshots that fit, from the highest number down. They are read as they are asked for.</summary>
+    /// <summary>Lazily reads the matching snapshots, in descending order of sequence number.</summary>
     private IEnumerable<StoredSnapshot> Find(string id, SnapshotSelectionCriteria criteria)
     {
         var folder = FolderOf(id);
-        // A replica asks for pieces by their numbers, and there may be thousands beside them.
+        // A replica loads snapshot chunks by exact number, and the folder may hold thousands of them. Avoid listing it.
         IEnumerable<long> numbers = criteria.MinSequenceNr == criteria.MaxSequenceNr ? [criteria.MaxSequenceNr] : NumbersIn(folder, criteria).OrderDescending();
         return numbers.Select(number => Read(id, folder, number)).OfType<StoredSnapshot>().Where(
             found => found.Time <= criteria.MaxTimeStamp.Ticks && found.Time >= (criteria.MinTimestamp ?? DateTime.MinValue).Ticks);
@@ -137,20 +140,21 @@ internal sealed class SnapshotFolder
         var path = FileOf(folder, sequenceNr);
         if (_disk.Read(path) is not { } file)
             return null;
-        // An earlier life may have ended before its name was on the disk. Whoever is given it may delete the events before it.
+        // A previous run may have ended before the file's name was durable, and the caller may now delete the events before the snapshot.
         if (!_flushed.Contains(folder))
             Flush(folder);
         var read = StoredSnapshot.Read(path, file);
         return read.Id == id && read.SequenceNr == sequenceNr
             ? read
-            : throw new InvalidDataException($"{path} holds snapshot {read.SequenceNr} of {read.Id}, and was renamed or copied there. Put back the right file, or delete this one.");
+            : throw new InvalidDataException($"{path} holds snapshot {read.SequenceNr} of {read.Id}, so it was renamed or copied there. Restore the correct file, or delete this one.");
     }
 
     private void Delete(string folder, List<long> numbers)
     {
         if (numbers.Count == 0 || _disk.Files(folder).Count == 0)
             return;
-        // The highest goes when the others are gone for good. Else a crash makes an older one the latest, whose events may be deleted.
+        // Delete the newest snapshot only after the others are durably deleted. Otherwise a crash could leave an older one as the latest,
+        // although the events after it may have been deleted.
         numbers.Sort();
         if (numbers.Count > 1)
             DeleteForGood(folder, numbers[..^1]);

@@ -4,14 +4,14 @@ using Akka.Persistence.Log.Storage;
 namespace Akka.Persistence.Log.Snapshots;
 
 /// <summary>
-/// A snapshot as its file holds it. This is the stored format 1: "snap", the number of the format in a byte, a CRC32C of all that follows,
-/// then little-endian the sequence number, the time in ticks of UTC, the serializer's number, the persistence id and the manifest with
-/// their lengths before them, and the bytes to the end of the file.
+/// A snapshot as it is stored in its file. Stored format 1 consists of "snap", the format number in one byte and a CRC32C of everything
+/// that follows. Then come, in little-endian, the sequence number, the time in UTC ticks, the serializer id, the length-prefixed
+/// persistence id and manifest, and the payload up to the end of the file.
 /// </summary>
 /// <param name="Id">The persistence id.</param>
-/// <param name="SequenceNr">Its number.</param>
-/// <param name="Time">Its time, in ticks of UTC.</param>
-/// <param name="Payload">The snapshot itself.</param>
+/// <param name="SequenceNr">The sequence number.</param>
+/// <param name="Time">The timestamp, in UTC ticks.</param>
+/// <param name="Payload">The serialized snapshot.</param>
 internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, StoredPayload Payload)
 {
     private const byte Format = 1;
@@ -20,7 +20,7 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
 
     private static ReadOnlySpan<byte> Mark => "snap"u8;
 
-    /// <summary>All of the file that comes before the snapshot's own bytes.</summary>
+    /// <summary>Returns the part of the file that precedes the payload.</summary>
     public byte[] Head()
     {
         using var head = new MemoryStream();
@@ -40,15 +40,15 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     }
 
     /// <summary>
-    /// Reads a whole file. Throws <see cref="InvalidDataException"/> if it is not what was written, and <see cref="IOException"/> if a newer
-    /// version has written it.
+    /// Parses a whole file. Throws <see cref="InvalidDataException"/> if it is corrupt, and <see cref="IOException"/> if a newer version
+    /// wrote it.
     /// </summary>
     public static StoredSnapshot Read(string path, byte[] file)
     {
         if (file.Length < BodyAt || !file.AsSpan().StartsWith(Mark))
-            throw Damage(path, "it does not begin as a snapshot does");
+            throw Damage(path, "it does not start with a snapshot header");
         if (file[Mark.Length] > Format)
-            throw new IOException($"{path} has the format {file[Mark.Length]}, which a newer version has written; this one reads format {Format}. Install that version again.");
+            throw new IOException($"{path} has format {file[Mark.Length]}, which a newer version has written; this version reads format {Format}. Reinstall the newer version.");
 
         try
         {
@@ -60,14 +60,14 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
         }
         catch (Exception wrong) when (wrong is IOException or FormatException or ArgumentException)
         {
-            // A length that can't be one: the checksum would be wrong, too.
+            // An invalid length. The checksum would be wrong too.
         }
 
         throw Damage(path, "its checksum is wrong");
     }
 
     private static InvalidDataException Damage(string path, string what) =>
-        new($"The snapshot {path} is damaged: {what}. Put back a copy of the file; or delete it, and an older snapshot counts, if the events since that one are still there.");
+        new($"The snapshot {path} is damaged: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
     {

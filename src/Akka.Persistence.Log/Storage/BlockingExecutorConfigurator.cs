@@ -4,8 +4,8 @@ using Akka.Dispatch;
 namespace Akka.Persistence.Log.Storage;
 
 /// <summary>
-/// The one thread of a dispatcher, which sleeps when there is nothing to do. Akka's own dedicated threads look for work fifty times before
-/// they sleep, and so does .NET's pool: for an actor that has a message now and then, that costs more than its work.
+/// A single-thread executor that blocks when idle. Akka's dedicated threads and the .NET thread pool poll for work fifty times before they
+/// sleep, which costs more than the work of an actor that receives messages only occasionally.
 /// </summary>
 internal class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
 {

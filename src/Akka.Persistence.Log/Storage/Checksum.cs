@@ -3,12 +3,14 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Persistence.Log.Storage;
 
-/// <summary>A CRC32C over several values. Each string and each block counts with its length, so that nothing can move from one to the next.</summary>
+/// <summary>
+/// A CRC32C over several values. The length of each string and block is included, so that moving bytes between adjacent values is detected.
+/// </summary>
 internal struct Checksum()
 {
     private uint _crc = uint.MaxValue;
 
-    /// <summary>What has been added so far comes to this.</summary>
+    /// <summary>The checksum of the values added so far.</summary>
     public readonly uint Value => ~_crc;
 
     public void Add(long value) => _crc = BitOperations.Crc32C(_crc, (ulong)value);

@@ -3,8 +3,8 @@ using SQLitePCL;
 namespace Akka.Persistence.Log.Storage;
 
 /// <summary>
-/// A SQLite file in the hands of one thread. Whatever goes wrong comes out as an <see cref="InvalidDataException"/> if the file is damaged,
-/// and as an <see cref="IOException"/> otherwise. After either the file must be closed: what the last call has done is not known.
+/// A SQLite file that one thread owns. Errors are thrown as <see cref="InvalidDataException"/> if the file is corrupt, and as
+/// <see cref="IOException"/> otherwise. After either the file must be closed, because the effect of the last call is unknown.
 /// </summary>
 internal sealed class Database : IDisposable
 {
@@ -14,9 +14,9 @@ internal sealed class Database : IDisposable
 
     private Database(string file, sqlite3 connection) => (_file, _connection) = (file, connection);
 
-    /// <summary>Opens the file, and makes it if it is missing.</summary>
-    /// <param name="file">Its path.</param>
-    /// <param name="disk">The name under which another file system is known to SQLite; null for the machine's own.</param>
+    /// <summary>Opens the file, creating it if it is missing.</summary>
+    /// <param name="file">The path of the file.</param>
+    /// <param name="disk">The name of the SQLite VFS; null for the default.</param>
     public static Database Open(string file, string? disk)
     {
         Batteries_V2.Init();
@@ -33,7 +33,7 @@ internal sealed class Database : IDisposable
         return database;
     }
 
-    /// <summary>How many rows the last change has touched.</summary>
+    /// <summary>The number of rows that the last statement changed.</summary>
     public int Changes => raw.sqlite3_changes(_connection);
 
     /// <summary>Prepares a statement, which lives as long as the database.</summary>
@@ -45,7 +45,7 @@ internal sealed class Database : IDisposable
         return prepared;
     }
 
-    /// <summary>Runs a statement once, and gives the first column of its first row, if there is one.</summary>
+    /// <summary>Runs a statement once and returns the first column of its first row, if there is one.</summary>
     public string? Run(string text)
     {
         Check(raw.sqlite3_prepare_v2(_connection, text, out var statement));
@@ -67,17 +67,17 @@ internal sealed class Database : IDisposable
             throw Failure(code);
     }
 
-    /// <summary>What a code of SQLite means.</summary>
+    /// <summary>Creates the exception for a SQLite result code.</summary>
     public Exception Failure(int code)
     {
         var said = $"{raw.sqlite3_errmsg(_connection).utf8_to_string()} (SQLite's code {code})";
         return (code & 0xff) switch
         {
-            // The statements are always the same, and right: what makes no sense to SQLite is the list of tables.
+            // The statements are fixed and valid, so SQLITE_ERROR means that the schema is corrupt.
             raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => Damage(_file, said),
-            raw.SQLITE_FULL => new IOException($"{_file} can't grow: {said}. Make room on its disk."),
+            raw.SQLITE_FULL => new IOException($"{_file} cannot grow: {said}. Free some space on its disk."),
             raw.SQLITE_BUSY => InUse(_file),
-            _ => new IOException($"{_file} can't be used: {said}."),
+            _ => new IOException($"{_file} cannot be used: {said}."),
         };
     }
 
@@ -86,9 +86,9 @@ internal sealed class Database : IDisposable
         $"{file} is in use by another process, such as a second node or a SQLite tool. Stop that process, or give each node " +
         "a folder of its own: akka.persistence.log.folder.");
 
-    /// <summary>The sentence about a damaged file.</summary>
+    /// <summary>The error for a corrupt file.</summary>
     public static InvalidDataException Damage(string file, string what) =>
-        new($"{file} is damaged: {what}. Nothing in it was changed. Put back a copy of the folder, or move the folder away to begin anew.");
+        new($"{file} is damaged: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an empty journal.");
 
     public void Dispose()
     {

@@ -2,10 +2,10 @@ using Akka.Dispatch;
 
 namespace Akka.Persistence.Log.Storage;
 
-/// <summary>Lets a dispatcher go on where a storage thread has answered.</summary>
+/// <summary>Moves continuations from a storage thread to a dispatcher.</summary>
 internal static class DispatcherExtensions
 {
-    /// <summary>The same answer, given on the dispatcher's threads.</summary>
+    /// <summary>Returns a task with the same outcome that completes on the dispatcher's threads.</summary>
     public static Task<T> Take<T>(this MessageDispatcher dispatcher, Task<T> answer)
     {
         var taken = new TaskCompletionSource<T>();

@@ -5,19 +5,19 @@ using Akka.Persistence.Log.Snapshots;
 namespace Akka.Persistence.Log.Storage;
 
 /// <summary>
-/// A folder with its journal and its snapshots. Nothing is opened before it is asked for, so whatever is wrong with the folder is told to
-/// each persistent actor that needs it.
+/// A folder with its journal and snapshots. Files are opened lazily, so any problem with the folder is reported to each persistent actor
+/// that needs it.
 /// </summary>
 internal sealed class LogFolder : IDisposable
 {
-    // A disk that hangs longer than this is left to itself, and the folder stays locked until it answers or the process ends.
+    // Disposal waits this long for a hung disk. After that the folder stays locked.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private readonly IDisk _disk;
     private IDisposable? _lock;
 
-    /// <summary>Starts its threads.</summary>
+    /// <summary>Starts the journal and snapshot threads.</summary>
     public LogFolder(string path, bool isChecked, IDisk disk)
     {
         (Path, _disk) = (path, disk);
@@ -29,16 +29,16 @@ internal sealed class LogFolder : IDisposable
         Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder);
     }
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The path of the folder.</summary>
     public string Path { get; }
 
-    /// <summary>How many plugins use it.</summary>
+    /// <summary>The number of plugins that use the folder.</summary>
     public int Users { get; set; }
 
-    /// <summary>Its journal.</summary>
+    /// <summary>The folder's journal.</summary>
     public EventLog Events { get; }
 
-    /// <summary>Its snapshots.</summary>
+    /// <summary>The folder's snapshots.</summary>
     public SnapshotFolder Snapshots { get; }
 
     public void Dispose()
@@ -55,7 +55,7 @@ internal sealed class LogFolder : IDisposable
                 return;
             _lock = TryLockFolder()
                 ?? throw new IOException(
-                    $"{Path} is in use by another process, or by another actor system of this one. Does this node run twice? End the other one, or give each node " +
+                    $"{Path} is in use by another process, or by another actor system in this process. Check whether this node is running twice. Stop the other instance, or give each node " +
                     "a folder of its own: akka.persistence.log.folder.");
         }
     }

@@ -5,7 +5,7 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Persistence.Log.Storage;
 
-/// <summary>The folders that an actor system has open. Its journals and snapshot stores share one, however many there are.</summary>
+/// <summary>The folders that an actor system has open. All journals and snapshot stores with the same path share one instance.</summary>
 internal sealed class LogFolders : IExtension
 {
     private const string Section = "akka.persistence.log";
@@ -21,20 +21,23 @@ internal sealed class LogFolders : IExtension
             ?? throw new ConfigurationException($"{Section}.check-at-start = \"{text}\" must be on or off.");
     }
 
-    /// <summary>Those of an actor system.</summary>
+    /// <summary>Returns the folders of an actor system.</summary>
     public static LogFolders Of(ActorSystem system) => system.WithExtension<LogFolders, Provider>();
 
-    /// <summary>The folder that a plugin's section, or the common key, names. Throws <see cref="ConfigurationException"/> if neither does.</summary>
+    /// <summary>
+    /// Returns the folder from a plugin's section, or else from the common key. Throws <see cref="ConfigurationException"/> if neither is
+    /// set.
+    /// </summary>
     public static string PathOf(ActorSystem system, Config section)
     {
         var own = section.GetString("folder", "");
         var path = string.IsNullOrWhiteSpace(own) ? system.Settings.Config.GetString($"{Section}.folder", "") : own;
         return string.IsNullOrWhiteSpace(path)
-            ? throw new ConfigurationException($"{Section}.folder is missing: the folder in which this node keeps its events and snapshots, as in: {Section}.folder = \"data\".")
+            ? throw new ConfigurationException($"{Section}.folder is missing. Set it to the folder for this node's events and snapshots, for example: {Section}.folder = \"data\".")
             : Path.GetFullPath(ValueText.ExpandHome(path));
     }
 
-    /// <summary>Gives the folder to one more plugin.</summary>
+    /// <summary>Opens a folder for a plugin and increments its reference count.</summary>
     public LogFolder Open(string path)
     {
         path = Path.TrimEndingDirectorySeparator(path);
@@ -48,7 +51,7 @@ internal sealed class LogFolders : IExtension
         }
     }
 
-    /// <summary>Takes it back. After the last one everything is on the disk, and another process may open it.</summary>
+    /// <summary>Releases a plugin's reference. After the last one, all data is on disk and another process may open the folder.</summary>
     public void Close(LogFolder folder)
     {
         lock (_gate)

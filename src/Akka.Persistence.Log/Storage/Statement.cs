@@ -11,7 +11,7 @@ internal sealed class Statement(Database database, sqlite3_stmt statement) : IDi
 
     public void Bind(int parameter, ReadOnlySpan<byte> value) => database.Check(raw.sqlite3_bind_blob(statement, parameter, value));
 
-    /// <summary>Goes to the next row, if there is one.</summary>
+    /// <summary>Advances to the next row. Returns false if there is none.</summary>
     public bool Step()
     {
         var code = raw.sqlite3_step(statement);
@@ -20,7 +20,7 @@ internal sealed class Statement(Database database, sqlite3_stmt statement) : IDi
         return code == raw.SQLITE_DONE ? false : throw database.Failure(code);
     }
 
-    /// <summary>Runs it to its end, and makes it ready for the next time.</summary>
+    /// <summary>Runs the statement to completion and resets it.</summary>
     public void Run()
     {
         while (Step())
@@ -30,7 +30,7 @@ internal sealed class Statement(Database database, sqlite3_stmt statement) : IDi
         Reset();
     }
 
-    /// <summary>Makes it ready for the next time.</summary>
+    /// <summary>Resets the statement for reuse.</summary>
     public void Reset() => raw.sqlite3_reset(statement);
 
     public bool IsNull(int column) => raw.sqlite3_column_type(statement, column) == raw.SQLITE_NULL;
@@ -39,7 +39,7 @@ internal sealed class Statement(Database database, sqlite3_stmt statement) : IDi
 
     public string Text(int column) => raw.sqlite3_column_text(statement, column).utf8_to_string() ?? "";
 
-    /// <summary>Valid until the next step.</summary>
+    /// <summary>Returns a blob column. The span is valid until the next step.</summary>
     public ReadOnlySpan<byte> Bytes(int column) => raw.sqlite3_column_blob(statement, column);
 
     public void Dispose() => statement.Dispose();

@@ -1,8 +1,8 @@
 namespace Akka.Persistence.Log.Storage;
 
 /// <summary>
-/// A thread of our own that takes all work that waits at once. What waits is bounded by those who ask, since each persistent actor has one
-/// write on its way.
+/// A dedicated thread that processes all queued work as one batch. The callers bound the queue, because each persistent actor has only one
+/// write in flight.
 /// </summary>
 internal sealed class StorageThread<TWork>
 {
@@ -14,13 +14,14 @@ internal sealed class StorageThread<TWork>
     private List<TWork> _taken = [];
     private bool _ends;
 
-    // What the thread sleeps on, while it does. It is set outside the lock: the woken thread often takes the processor from the one that woke it.
+    // The event that the thread waits on while idle. It is signalled outside the lock, because the woken thread often preempts the
+    // signalling one.
     private AutoResetEvent? _sleeper;
 
     /// <summary>Starts the thread.</summary>
-    /// <param name="name">What debuggers call it.</param>
-    /// <param name="work">Does the work. It must not throw.</param>
-    /// <param name="close">Is called on the thread after all work is done.</param>
+    /// <param name="name">The thread's name in debuggers.</param>
+    /// <param name="work">Processes a batch. It must not throw.</param>
+    /// <param name="close">Called on the thread after all work is done.</param>
     public StorageThread(string name, Action<List<TWork>> work, Action close)
     {
         (_do, _close) = (work, close);
@@ -28,7 +29,7 @@ internal sealed class StorageThread<TWork>
         _thread.Start();
     }
 
-    /// <summary>Hands work over. Returns false if the thread takes none any more.</summary>
+    /// <summary>Queues work. Returns false if the thread is stopping.</summary>
     public bool Post(TWork work)
     {
         AutoResetEvent? sleeper;
@@ -44,7 +45,7 @@ internal sealed class StorageThread<TWork>
         return true;
     }
 
-    /// <summary>Lets it do what waits, and end. Returns false if it has not ended in that time.</summary>
+    /// <summary>Finishes the queued work and stops the thread. Returns false if that exceeds the timeout.</summary>
     public bool End(TimeSpan patience)
     {
         lock (_gate)

@@ -3,11 +3,10 @@ using System.Buffers.Binary;
 namespace Akka.Persistence.Log.Storage;
 
 /// <summary>
-/// Looks for damage in a write-ahead log of SQLite that a crash has left behind. SQLite ends at the first frame with a wrong checksum and
-/// calls what is behind it never written, however much that is. But a transaction is begun only when the one before it was flushed: a
-/// broken frame with a later transaction behind it had been written well, and was acknowledged. Only in the last transaction it may be
-/// what a crash has torn, and that one was not acknowledged.
-/// See https://sqlite.org/fileformat2.html#the_write_ahead_log.
+/// Detects corruption in a SQLite write-ahead log that was left by a crash. SQLite stops at the first frame with a wrong checksum and
+/// treats everything after it as never written. But a transaction starts only after the previous one was flushed, so a broken frame that is
+/// followed by a later transaction was written correctly and acknowledged. Only the last transaction can have been torn by the crash, and
+/// it was not acknowledged. See https://sqlite.org/fileformat2.html#the_write_ahead_log.
 /// </summary>
 internal static class WriteAheadLog
 {
@@ -17,7 +16,7 @@ internal static class WriteAheadLog
     private const uint MaxPageBytes = 65_536;
     private const uint Magic = 0x377f0682;
 
-    /// <summary>Where it is damaged, or null.</summary>
+    /// <summary>Returns a description of the corruption, or null if there is none.</summary>
     public static string? FindDamage(ReadOnlySpan<byte> log)
     {
         if (log.Length < HeaderBytes || !log[..HeaderBytes].ContainsAnyExcept((byte)0))
@@ -43,10 +42,10 @@ internal static class WriteAheadLog
         return null;
     }
 
-    /// <summary>Whether a good frame stands behind the end of the transaction that the broken frame is part of.</summary>
+    /// <summary>Returns true if a valid frame follows the end of the transaction that contains the broken frame.</summary>
     private static bool HasLaterTransaction(ReadOnlySpan<byte> log, int broken, int frameBytes, (uint, uint) sum, bool isBigEndian)
     {
-        // What is broken may be the frame's own checksum: then the next one follows from what it should be.
+        // The corruption may be in the frame's own checksum. The next frame then chains from the computed checksum.
         var before = log.Slice(HeaderBytes + broken * frameBytes, frameBytes);
         var hasEnded = IsCommit(before);
         for (var start = HeaderBytes + (broken + 1) * frameBytes; start + frameBytes <= log.Length; start += frameBytes)
@@ -64,7 +63,10 @@ internal static class WriteAheadLog
         return false;
     }
 
-    /// <summary>Frames of an earlier round, which are all in the database, have other salts.</summary>
+    /// <summary>
+    /// Returns true if a frame has the log's current salts. Frames with other salts are from an earlier cycle and are already in the
+    /// database.
+    /// </summary>
     private static bool IsOf(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> log) => frame.Slice(8, 8).SequenceEqual(log.Slice(16, 8));
 
     private static bool IsCommit(ReadOnlySpan<byte> frame) => Word(frame, 4) != 0;

@@ -7,13 +7,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
-/// <summary>Stands before every service: lets in who may come, and says in etcd's words why something was not done.</summary>
+/// <summary>Intercepts every call: authenticates the client and maps failures to etcd's errors.</summary>
 internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
 {
     private const string Authenticate = "/etcdserverpb.Auth/Authenticate";
     private const string Bearer = "Bearer ";
 
-    /// <summary>Whether a client wants to hear of it when the node it talks to knows no leader.</summary>
+    /// <summary>Returns true if the client wants the call to fail when this node knows no leader.</summary>
     public static bool NeedsLeader(ServerCallContext context) => context.RequestHeaders.GetValue("hasleader") == "true";
 
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -71,7 +71,7 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         {
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
-                $"Nobody has said yet who may use this. Write {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() in the application, or .AllowAnonymous() where everybody who reaches it may read and change all keys."));
+                $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may read and change all keys."));
         }
 
         if (context.Method != Authenticate)
@@ -94,9 +94,9 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
             front.Log.Error(failure, "{0} failed.", context.Method);
         }
 
-        // What the generated code throws for a method that nobody wrote says nothing.
+        // The generated code throws an error without a message for an unimplemented method.
         return status is { StatusCode: StatusCode.Unimplemented, Detail: "" }
-            ? new Status(StatusCode.Unimplemented, $"{context.Method[1..]} is not served here: {UnimplementedMethods.Advice(context.Method)}")
+            ? new Status(StatusCode.Unimplemented, $"{context.Method[1..]} is not supported: {UnimplementedMethods.Advice(context.Method)}")
             : status;
     }
 }

@@ -9,23 +9,24 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
 /// <summary>
-/// Who may come in. A token carries the user's name and its end, signed by a key that is made of the password: so every node with the same users takes
-/// it, and it ends with the password. Each use renews the token on the node that serves the request.
+/// Authenticates users and validates their tokens. A token carries the user's name and an expiry time, signed with a key that is derived
+/// from the password. So every node with the same users accepts it, and changing the password invalidates it. Each use renews the token on
+/// the node that serves the request.
 /// </summary>
 internal sealed class Users : IDisposable
 {
-    // Makes each guess at a password cost something, also for whoever has seen a token.
+    // The PBKDF2 iteration count. It makes password guessing expensive, including offline guessing from a captured token.
     private const int Rounds = 100_000;
 
     private readonly Dictionary<string, byte[]> _keys;
     private readonly TimeSpan _timeToLive;
     private readonly Func<DateTimeOffset> _now;
 
-    // The renewed end of each token in use. Only tokens with a valid signature enter, at most one per user and second of login.
+    // The renewed expiry of each token in use. Only tokens with a valid signature enter, at most one per user and second of login.
     private readonly Dictionary<string, DateTimeOffset> _renewed = new(StringComparer.Ordinal);
     private DateTimeOffset _nextSweep;
 
-    // Guesses take one core at most.
+    // Limits password checks to one core.
     private readonly SemaphoreSlim _guessing = new(1);
 
     private Users(EtcdSettings settings, Func<DateTimeOffset> now)
@@ -34,10 +35,10 @@ internal sealed class Users : IDisposable
         (_timeToLive, _now) = (settings.TokenTimeToLive, now);
     }
 
-    /// <summary>Those of the settings; null if there are none, and nobody is asked.</summary>
+    /// <summary>Creates the configured users. Returns null if there are none, which disables authentication.</summary>
     public static Users? Of(EtcdSettings settings, Func<DateTimeOffset> now) => settings.Users.Count > 0 ? new Users(settings, now) : null;
 
-    /// <summary>Gives a token for a password. Throws <see cref="RpcException"/> if it is another's.</summary>
+    /// <summary>Issues a token. Throws <see cref="RpcException"/> if the name or password is wrong.</summary>
     public async Task<string> Authenticate(string name, string password, CancellationToken cancellationToken)
     {
         if (name.Length == 0)
@@ -45,7 +46,7 @@ internal sealed class Users : IDisposable
         await _guessing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // One who does not exist takes as long.
+            // Derive the key first, so that an unknown user takes as long as a known one.
             var given = KeyOf(name, password);
             if (!_keys.TryGetValue(name, out var key) || !CryptographicOperations.FixedTimeEquals(given, key))
                 throw new RpcException(EtcdError.AuthenticationFailed);
@@ -57,7 +58,7 @@ internal sealed class Users : IDisposable
         }
     }
 
-    /// <summary>Throws <see cref="RpcException"/> unless the token is one of a user, and its time is not over.</summary>
+    /// <summary>Throws <see cref="RpcException"/> unless the token is valid for a user and has not expired.</summary>
     public void Admit(string? token)
     {
         if (string.IsNullOrEmpty(token))

@@ -2,7 +2,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Errors;
 
-/// <summary>etcd's errors, code and text: its clients compare both.</summary>
+/// <summary>etcd's errors. Its clients compare both the code and the text, so they must match exactly.</summary>
 internal static class EtcdError
 {
     public static readonly Status EmptyKey = new(StatusCode.InvalidArgument, "etcdserver: key is not provided");

@@ -4,10 +4,10 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Errors;
 
-/// <summary>Says in etcd's words why the store did not do what was asked for.</summary>
+/// <summary>Maps the store's failures to etcd's errors.</summary>
 internal static class Failures
 {
-    /// <summary>The status of a failure.</summary>
+    /// <summary>Returns the gRPC status for a failure.</summary>
     public static Status StatusOf(Exception failure) => failure switch
     {
         RpcException said => said.Status,
@@ -15,7 +15,7 @@ internal static class Failures
         StoreRefusedException refused => StatusOf(refused),
         SmrRejectedException rejected => StatusOf(rejected),
 
-        // Clients ask again when they are told that time was too short, and this would be too large again.
+        // Clients retry after a timeout, but the reply would be too large again.
         SmrUnknownOutcomeException { Reason: UnknownReason.UnreadableReply } tooLarge => new Status(StatusCode.ResourceExhausted, tooLarge.Message),
         SmrUnknownOutcomeException => EtcdError.TimedOut,
         OperationCanceledException => new Status(StatusCode.Cancelled, "context canceled"),

@@ -3,18 +3,18 @@ using Akka.Actor;
 
 namespace Akka.Smr.Coordination.Etcd.Members;
 
-/// <summary>Tells other nodes where this one serves etcd's clients, so that clients can ask any node for all of them.</summary>
+/// <summary>Reports this node's etcd client URL to other nodes, so that any node can list the URLs of all members.</summary>
 internal sealed class ClientUrlAdvertiser(string place) : UntypedActor
 {
     private const string Name = "smr-etcd";
     private const string Question = "where";
 
-    // One that serves nobody does not answer, and holds the list up for so long.
+    // A node without an etcd server does not reply, and delays the member list by this timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Puts one up.</summary>
-    /// <param name="system">The node's.</param>
-    /// <param name="listening">Where it listens. For all of its addresses the one is told that other nodes have for it.</param>
+    /// <summary>Starts the advertiser.</summary>
+    /// <param name="system">The node's actor system.</param>
+    /// <param name="listening">The listen address. A wildcard host is replaced with the node's remoting host.</param>
     public static void PutUp(ExtendedActorSystem system, Uri listening)
     {
         var host = listening.Host is "0.0.0.0" or "[::]" && system.Provider.DefaultAddress.Host is { } known ? known : listening.Host;
@@ -22,7 +22,7 @@ internal sealed class ClientUrlAdvertiser(string place) : UntypedActor
         system.SystemActorOf(Props.Create(() => new ClientUrlAdvertiser(place)), Name);
     }
 
-    /// <summary>Where a node serves etcd's clients; null if it does not, or can't say.</summary>
+    /// <summary>Returns a node's etcd client URL; null if it has no server or does not reply.</summary>
     public static async Task<string?> Read(ActorSystem system, string node, CancellationToken cancellationToken)
     {
         if (!Address.TryParse(node, out var address))

@@ -7,15 +7,19 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Members;
 
-/// <summary>The group that keeps the store, as etcd's clients want to know it: who answers, who leads, in which term.</summary>
+/// <summary>Describes the store's group in etcd's terms: the responding member, the leader and the term.</summary>
 /// <param name="group">The group.</param>
-/// <param name="cluster">Names the group among all that a client may know.</param>
+/// <param name="cluster">A name that distinguishes the group from all others that a client may know.</param>
 internal sealed class GroupMembers(SmrClient group, string cluster)
 {
-    /// <summary>Every answer names the term. It is read so often, and not for each of them.</summary>
+    /// <summary>
+    /// The interval at which the cached status is refreshed. Every response carries the term, which is not read each time.
+    /// </summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
-    /// <summary>A stream that needs a leader outlives an election, and ends when there is none for longer.</summary>
+    /// <summary>
+    /// The number of consecutive checks without a leader after which a stream that requires one ends. It is enough to survive an election.
+    /// </summary>
     private const int LeaderlessLooks = 3;
 
     private GroupStatus? _last;
@@ -24,10 +28,12 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
 
     public ulong ClusterId { get; } = IdOf(cluster);
 
-    /// <summary>The number of a member, made of its name: every node makes the same.</summary>
+    /// <summary>Derives a member's id from its name, so every node computes the same id.</summary>
     public ulong IdOfMember(string name) => IdOf($"{cluster}/{name}");
 
-    /// <summary>This node's replica as it is now, or that of another node. Throws <see cref="SmrRejectedException"/> if none answers.</summary>
+    /// <summary>
+    /// Reads the current status of this node's replica, or of another node's. Throws <see cref="SmrRejectedException"/> if none answers.
+    /// </summary>
     public async Task<GroupStatus> Read(CancellationToken cancellationToken)
     {
         var status = await group.Status(cancellationToken).ConfigureAwait(false);
@@ -36,7 +42,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         return status;
     }
 
-    /// <summary>Adds to an answer's header who gives it. The revision stays.</summary>
+    /// <summary>Adds the cluster id, member id and term to a response header. The revision is unchanged.</summary>
     public async ValueTask<ResponseHeader> Complete(ResponseHeader? header)
     {
         if (Volatile.Read(ref _last) is null)
@@ -50,10 +56,12 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         return header;
     }
 
-    /// <summary>Where a member's node serves etcd's clients; null if it does not, or can't say.</summary>
+    /// <summary>Returns a member's etcd client URL; null if it has no server or does not reply.</summary>
     public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) => ClientUrlAdvertiser.Read(group.System, member.Address, cancellationToken);
 
-    /// <summary>Ends by an exception when nobody has led for some seconds, as far as this node knows: a client that asks for it goes elsewhere then.</summary>
+    /// <summary>
+    /// Throws once this node has known no leader for a few seconds, so that a client that requires a leader switches to another node.
+    /// </summary>
     public async Task LoseLeader(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Fresh);
@@ -67,7 +75,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         throw new RpcException(EtcdError.NoLeader);
     }
 
-    /// <summary>Whether somebody leads, as far as this node knows.</summary>
+    /// <summary>Returns true if this node knows a leader.</summary>
     public async Task<bool> HasLeader(CancellationToken cancellationToken)
     {
         try
@@ -82,7 +90,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
 
     private static ulong IdOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
-    // Only the first answer waits for it, and none fails for it: what was asked for is done.
+    // Only the first response waits for the status. No response fails because of it, since the request has already been executed.
     private async Task Refresh()
     {
         try
@@ -91,7 +99,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         }
         catch (SmrRejectedException)
         {
-            // The last one that is known serves on, if there is any.
+            // Keep using the last known status, if there is one.
         }
         finally
         {

@@ -7,7 +7,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
-/// <summary>What the server shows, and what it wants to see. Files that have changed are read again, so that certificates are renewed without a restart.</summary>
+/// <summary>
+/// Loads the server certificate and the authorities for client certificates. Changed files are reloaded, so certificates can be renewed
+/// without a restart.
+/// </summary>
 internal sealed class Certificates
 {
     private const string ForClients = "1.3.6.1.5.5.7.3.2";
@@ -17,7 +20,7 @@ internal sealed class Certificates
     private DateTime _writtenAt;
     private SslServerAuthenticationOptions _options;
 
-    /// <summary>Throws <see cref="ConfigurationException"/> if a file can't be read.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> if a file cannot be read.</summary>
     public Certificates(TlsSettings settings)
     {
         _settings = settings;
@@ -39,7 +42,7 @@ internal sealed class Certificates
                 }
                 catch (ConfigurationException)
                 {
-                    // Perhaps only half of the files are there yet: the old ones serve until the next connection looks again.
+                    // The files may be only partly updated. Keep the old certificates and retry on the next connection.
                 }
             }
 
@@ -75,7 +78,7 @@ internal sealed class Certificates
             ? X509Certificate2.CreateFromEncryptedPemFile(_settings.Certificate, _settings.Password, _settings.Key)
             : X509Certificate2.CreateFromPemFile(_settings.Certificate, _settings.Key);
 
-        // Windows takes no key for TLS that was never in one of its stores.
+        // Windows does not accept an ephemeral key for TLS, so the certificate is imported again.
         return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
     }
 
@@ -87,7 +90,7 @@ internal sealed class Certificates
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ConfigurationException($"{EtcdSettings.Path}.tls.{key} can't be read: {unreadable.Message}", unreadable);
+            throw new ConfigurationException($"{EtcdSettings.Path}.tls.{key} cannot be read: {unreadable.Message}", unreadable);
         }
     }
 

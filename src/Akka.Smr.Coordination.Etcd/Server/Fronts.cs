@@ -7,10 +7,13 @@ using Akka.Smr.Coordination.Etcd.Settings;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
-/// <summary>Puts a front before the store of an actor system.</summary>
+/// <summary>Creates the <see cref="EtcdServiceContext"/> of an actor system.</summary>
 internal static class Fronts
 {
-    /// <summary>Starts the coordination of the actor system, if need be. Throws <see cref="Akka.Configuration.ConfigurationException"/> for settings that make no sense.</summary>
+    /// <summary>
+    /// Creates the context, and starts the coordination extension if necessary. Throws
+    /// <see cref="Akka.Configuration.ConfigurationException"/> for invalid settings.
+    /// </summary>
     public static EtcdServiceContext Open(ActorSystem system, CancellationToken stopping)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);

@@ -12,13 +12,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
-/// <summary>A web server of its own, that reads none of the application's settings and leaves the process's signals alone.</summary>
+/// <summary>A dedicated web server that ignores the application's settings and does not handle process signals.</summary>
 internal sealed class Listener
 {
-    /// <summary>Clients hold a stream for each lock they wait for, and must be able to give another one back meanwhile.</summary>
+    /// <summary>A client holds one stream for each lock that it waits for, and must still be able to release another lock.</summary>
     private const int StreamsPerConnection = 10_000;
 
-    /// <summary>Shorter than the phase of the coordinated shutdown in which it stops, 5 s by default.</summary>
+    /// <summary>Shorter than the coordinated shutdown phase in which the server stops, which is 5 s by default.</summary>
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(2);
 
     private readonly Lazy<Task<Done>> _stopping;
@@ -27,7 +27,9 @@ internal sealed class Listener
 
     public Uri Address { get; }
 
-    /// <summary>Throws <see cref="ConfigurationException"/> if it may not listen there, or can't.</summary>
+    /// <summary>
+    /// Starts the server. Throws <see cref="ConfigurationException"/> if listening on the endpoint is not allowed or fails.
+    /// </summary>
     public static Listener Start(ActorSystem system)
     {
         var settings = EtcdSettings.Create(system.Settings.Config);
@@ -35,20 +37,21 @@ internal sealed class Listener
         var application = Build(system, place, settings);
         try
         {
-            // Whoever makes an actor system may have a context that his thread would wait for.
+            // Start on the thread pool, because the thread that creates the actor system may have a synchronization context that would
+            // deadlock.
             Task.Run(() => application.StartAsync()).GetAwaiter().GetResult();
         }
         catch (Exception taken) when (taken is IOException or SocketException)
         {
-            throw new ConfigurationException($"{EtcdSettings.Path}.port = {settings.Port}: nobody can listen there on {settings.Hostname}. {taken.Message}", taken);
+            throw new ConfigurationException($"{EtcdSettings.Path}.port = {settings.Port}: cannot listen on this port at {settings.Hostname}. {taken.Message}", taken);
         }
 
         var address = new Uri(application.Urls.Single());
-        Logging.GetLogger(system, typeof(EtcdServer)).Info("Clients of etcd are served on {0}.", address);
+        Logging.GetLogger(system, typeof(EtcdServer)).Info("Serving etcd clients on {0}.", address);
         return new Listener(application, address);
     }
 
-    /// <summary>Ends all streams, and listens no more. It may be called again.</summary>
+    /// <summary>Ends all streams and stops listening. Idempotent.</summary>
     public Task<Done> Stop() => _stopping.Value;
 
     private static async Task<Done> Stop(WebApplication application)
@@ -69,7 +72,7 @@ internal sealed class Listener
             server.Limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
             server.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
 
-            // Streams may be silent for days, and a slow one must not cost a client its others.
+            // Streams may be idle for days, and one slow stream must not close a client's other streams.
             (server.Limits.MinRequestBodyDataRate, server.Limits.MinResponseDataRate) = (null, null);
             server.Listen(place, listen =>
             {
@@ -82,7 +85,7 @@ internal sealed class Listener
         var application = builder.Build();
         application.UseRouting();
 
-        // The settings have said who may come in.
+        // Access is controlled by the etcd settings.
         application.MapEtcd().WithMetadata(new Microsoft.AspNetCore.Authorization.AllowAnonymousAttribute());
         return application;
     }

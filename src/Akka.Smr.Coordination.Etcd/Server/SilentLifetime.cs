@@ -2,7 +2,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
-/// <summary>Starts and stops with the actor system, and never by a signal to the process, which is the application's.</summary>
+/// <summary>
+/// A host lifetime that ignores process signals, which belong to the application. The server starts and stops with the actor system.
+/// </summary>
 internal sealed class SilentLifetime : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -4,12 +4,14 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>Tokens for passwords. Users stand in the configuration, so nothing here changes them.</summary>
+/// <summary>
+/// etcd's Auth service, which issues tokens for passwords. Users are defined in the configuration and cannot be changed here.
+/// </summary>
 internal sealed class AuthService(EtcdServiceContext front) : Auth.AuthBase
 {
     public override async Task<AuthenticateResponse> Authenticate(AuthenticateRequest request, ServerCallContext context)
     {
-        // Clients that have a name go on without a token when they are told this.
+        // On this error, clients that have credentials continue without a token.
         var users = front.Users ?? throw new RpcException(EtcdError.AuthenticationNotEnabled);
         var token = await users.Authenticate(request.Name, request.Password, context.CancellationToken).ConfigureAwait(false);
         return new AuthenticateResponse { Header = await front.Members.Complete(null).ConfigureAwait(false), Token = token };

@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>The members of the group.</summary>
+/// <summary>etcd's Cluster service, which lists the members of the group.</summary>
 internal sealed partial class ClusterService(EtcdServiceContext front) : Protos.Cluster.ClusterBase
 {
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)

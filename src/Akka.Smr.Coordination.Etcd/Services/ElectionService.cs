@@ -9,7 +9,7 @@ using Participant = Akka.Smr.Coordination.WaitQueues.Participant;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>Elections for clients that don't hold them by themselves.</summary>
+/// <summary>etcd's Election service, for clients that do not implement elections themselves.</summary>
 internal sealed class ElectionService(EtcdServiceContext front) : Election.ElectionBase
 {
     private static readonly Status NotLeader = new(StatusCode.Unknown, "election: not leader");
@@ -96,6 +96,6 @@ internal sealed class ElectionService(EtcdServiceContext front) : Election.Elect
     private async Task<LeaderResponse> Told(ResponseHeader header, KeyValue leader) =>
         new() { Header = await front.Members.Complete(header).ConfigureAwait(false), Kv = leader };
 
-    private (LeaseQueue Queue, Place Place) PlaceOf(LeaderKey? leader) =>
+    private (LeaseQueue Queue, Place Entry) PlaceOf(LeaderKey? leader) =>
         leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(front.Store, leader.Name), new Place(leader.Key, leader.Rev, leader.Lease));
 }

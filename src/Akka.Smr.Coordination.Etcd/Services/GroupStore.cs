@@ -9,18 +9,20 @@ using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>The store of this actor system's coordination, as the services use it. Refusals and failures are exceptions, which <see cref="Errors.Failures"/> reads.</summary>
+/// <summary>
+/// The coordination store, as the gRPC services use it. Refusals and failures are exceptions, which <see cref="Errors.Failures"/> maps.
+/// </summary>
 internal sealed class GroupStore(Coordination coordination)
 {
-    /// <summary>Has a command done once.</summary>
+    /// <summary>Executes a command exactly once.</summary>
     public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken)
         where T : class, IMessage => coordination.Store.Execute<T>(command, cancellationToken);
 
-    /// <summary>Asks what is so now, or, if it may be old, what this node knows.</summary>
+    /// <summary>Runs a linearizable query, or a local one if stale results are allowed.</summary>
     public Task<T> Query<T>(IMessage query, bool mayBeOld, CancellationToken cancellationToken)
         where T : class, IMessage => coordination.Store.Query<T>(query, ConsistencyOf(mayBeOld), cancellationToken);
 
-    /// <summary>Reads keys, however many there are.</summary>
+    /// <summary>Reads any number of keys.</summary>
     public Task<RangeResponse> Range(RangeRequest request, CancellationToken cancellationToken) =>
         RangePages.Read(
             coordination.Store, request, page => Read<RangeResponse>(page, request.Serializable, cancellationToken), cancellationToken);
@@ -52,12 +54,12 @@ internal sealed class GroupStore(Coordination coordination)
     /// <summary>The holders and waiters under a prefix. As in etcd, those of nested names count too.</summary>
     public WaitQueue QueueAt(ByteString prefix) => new(coordination, prefix, includesNested: true);
 
-    /// <summary>The revision that is newest now. What this node writes after the call has a greater one.</summary>
+    /// <summary>Reads the current revision. Writes by this node after the call get a greater revision.</summary>
     public Task<long> Revision(CancellationToken cancellationToken) => coordination.Store.Revision(cancellationToken);
 
     /// <summary>
-    /// What changes in a span of keys after a revision, on and on, over any failure. Every answer goes on where the one before has ended; some have no
-    /// changes, and say only how far it is. A revision is never cut in two: clients go on behind the last one that they have seen.
+    /// Streams the changes of a watch after a revision, in consecutive pages and across failures. A page without changes only reports
+    /// progress. A revision is never split, because clients resume after the last revision that they have seen.
     /// </summary>
     public async IAsyncEnumerable<Changes> Follow(Watch watch, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

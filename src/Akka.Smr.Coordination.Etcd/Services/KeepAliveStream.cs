@@ -7,17 +7,17 @@ using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>
-/// One client's stream of signs of life. All that came while the last ones were on their way go to the store as one command, so that a client with
-/// thousands of leases costs the log a few entries.
+/// One client's keep-alive stream. Requests that arrive while a command is in flight are batched into the next command, so a client with
+/// thousands of leases adds only a few log entries.
 /// </summary>
 internal sealed class KeepAliveStream(EtcdServiceContext front, IServerStreamWriter<LeaseKeepAliveResponse> client)
 {
-    /// <summary>More than these are left to the connection, which slows the client down.</summary>
+    /// <summary>The maximum batch size. Further requests stay in the connection, which applies backpressure to the client.</summary>
     private const int MostAtOnce = 1024;
 
     private readonly Channel<long> _waiting = Channel.CreateBounded<long>(new BoundedChannelOptions(MostAtOnce) { SingleReader = true, SingleWriter = true });
 
-    /// <summary>Ends with what the client has to say, or by an exception.</summary>
+    /// <summary>Runs until the client completes its stream, or an exception occurs.</summary>
     public async Task Run(IAsyncStreamReader<LeaseKeepAliveRequest> requests, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
@@ -63,7 +63,7 @@ internal sealed class KeepAliveStream(EtcdServiceContext front, IServerStreamWri
             var timesToLive = alive.Sessions_.ToDictionary(static session => session.Id, static session => session.TimeToLiveMs / 1000);
             foreach (var id in ids)
             {
-                // The client waits for an answer to each, in order. gRPC aborts the stream when a write is cancelled.
+                // The client expects one response per request, in order. gRPC aborts the stream when a write is cancelled.
                 var answer = new LeaseKeepAliveResponse { Header = header, Id = id, Ttl = timesToLive.GetValueOrDefault(id) };
                 await client.WriteAsync(answer, CancellationToken.None).ConfigureAwait(false);
             }

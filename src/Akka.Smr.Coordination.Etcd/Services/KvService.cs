@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>etcd's keys. The store does the work; here stands what it leaves to whoever asks.</summary>
+/// <summary>etcd's KV service. It validates requests, passes them to the store and completes the response headers.</summary>
 [BindServiceMethod(typeof(KvBinder), nameof(KvBinder.Bind))]
 internal sealed class KvService(EtcdServiceContext front) : KV.KVBase
 {

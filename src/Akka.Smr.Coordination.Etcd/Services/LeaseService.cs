@@ -6,10 +6,12 @@ using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>etcd's leases, which are the store's sessions.</summary>
+/// <summary>etcd's Lease service. A lease is a session of the store.</summary>
 internal sealed class LeaseService(EtcdServiceContext front) : Lease.LeaseBase
 {
-    /// <summary>etcd's own bounds, in seconds: what is less becomes the least, what is more is refused.</summary>
+    /// <summary>
+    /// etcd's own limits, in seconds. A smaller value is raised to the minimum, and a value above the maximum is refused.
+    /// </summary>
     private const long LeastTimeToLive = 2;
     private const long MostTimeToLive = 9_000_000_000;
 

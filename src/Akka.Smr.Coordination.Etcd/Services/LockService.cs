@@ -6,7 +6,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>Locks for clients that don't make them by themselves.</summary>
+/// <summary>etcd's Lock service, for clients that do not implement locks themselves.</summary>
 internal sealed class LockService(EtcdServiceContext front) : Protos.Lock.LockBase
 {
     public override async Task<LockResponse> Lock(LockRequest request, ServerCallContext context)

@@ -4,10 +4,10 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>How this node is.</summary>
+/// <summary>etcd's Maintenance service, which reports this node's status.</summary>
 internal sealed class MaintenanceService(EtcdServiceContext front) : Maintenance.MaintenanceBase
 {
-    /// <summary>The version of etcd whose API this is. Clients decide by it what they may ask for.</summary>
+    /// <summary>The etcd version whose API is implemented. Clients use it to decide which features they may use.</summary>
     private const string ApiVersion = "3.5.13";
 
     public override async Task<StatusResponse> Status(StatusRequest request, ServerCallContext context)

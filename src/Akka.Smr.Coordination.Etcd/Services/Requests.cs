@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>Turns away what etcd does, before the store is asked, and tells apart what only reads.</summary>
+/// <summary>Rejects the requests that etcd rejects before they reach the store, and identifies serializable reads.</summary>
 internal static class Requests
 {
     /// <summary>The deepest nesting whose reply stays within protobuf's limit of 100 levels. Each transaction takes two.</summary>
@@ -30,7 +30,10 @@ internal static class Requests
 
     public static void Check(DeleteRangeRequest request) => Require(!request.Key.IsEmpty, EtcdError.EmptyKey);
 
-    /// <summary>A transaction may have so many conditions, or operations on either side, together with those that it lies in.</summary>
+    /// <summary>
+    /// Validates a transaction. The limit on conditions, and on the operations of each branch, includes those of the enclosing
+    /// transactions.
+    /// </summary>
     public static void Check(TxnRequest request, int maxOperations, int nesting = 0)
     {
         Require(nesting <= MaxNesting, TooDeep);
@@ -41,7 +44,10 @@ internal static class Requests
             Check(operation, maxOperations - most, nesting);
     }
 
-    /// <summary>Whether all that it reads may be old. One that reads nothing compares, which must be with what is so now.</summary>
+    /// <summary>
+    /// Returns true if the transaction consists only of serializable reads. One without operations only compares, and must see the current
+    /// state.
+    /// </summary>
     public static bool MayBeOld(TxnRequest request)
     {
         var operations = request.Success.Concat(request.Failure).ToList();
@@ -70,7 +76,7 @@ internal static class Requests
                 Check(operation.RequestTxn, maxOperations, nesting + 1);
                 break;
             default:
-                // So does etcd call an operation that is none.
+                // etcd returns this error for an empty operation.
                 throw new RpcException(EtcdError.KeyNotFound);
         }
     }

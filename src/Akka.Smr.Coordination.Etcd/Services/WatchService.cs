@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
 
-/// <summary>etcd's watches.</summary>
+/// <summary>etcd's Watch service.</summary>
 internal sealed class WatchService(EtcdServiceContext front) : Watch.WatchBase
 {
     public override async Task Watch(IAsyncStreamReader<WatchRequest> requestStream, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)

@@ -17,7 +17,7 @@ internal sealed record EtcdSettings
 
     public required TlsSettings Tls { get; init; }
 
-    /// <summary>Passwords by name.</summary>
+    /// <summary>The passwords, by user name.</summary>
     public required IReadOnlyDictionary<string, string> Users { get; init; }
 
     public required TimeSpan TokenTimeToLive { get; init; }
@@ -30,7 +30,10 @@ internal sealed record EtcdSettings
 
     public required TimeSpan ProgressInterval { get; init; }
 
-    /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
+    /// <summary>
+    /// Reads the settings from a root configuration, with the reference as fallback. Throws a <see cref="ConfigurationException"/> that
+    /// names the invalid key.
+    /// </summary>
     public static EtcdSettings Create(Config config)
     {
         var whole = ByteOrderMark.Over(config, Reference);

@@ -3,12 +3,12 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Coordination.Etcd.Settings;
 
-/// <summary>Where the server listens, and whether it may.</summary>
+/// <summary>Resolves the server's listen address and checks that it is safe.</summary>
 internal static class ListenEndpoint
 {
     /// <summary>
-    /// The address to listen on. Throws <see cref="ConfigurationException"/> if others than this machine's could come in, unless the connection is
-    /// encrypted and they have to say who they are.
+    /// Returns the address to listen on. Throws <see cref="ConfigurationException"/> if other machines can reach it, unless both TLS and
+    /// client authentication are configured.
     /// </summary>
     public static IPAddress AddressOf(EtcdSettings settings)
     {
@@ -17,9 +17,9 @@ internal static class ListenEndpoint
         if (!IPAddress.TryParse(settings.Hostname, out var address))
             throw Refuse(settings, "it must be an IP address of this node, or localhost.");
         if (!IPAddress.IsLoopback(address) && !settings.Tls.IsOn)
-            throw Refuse(settings, $"others than this machine can reach that, so that {EtcdSettings.Path}.tls.certificate must name a certificate.");
+            throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
         if (!IPAddress.IsLoopback(address) && !settings.Tls.AsksClients && settings.Users.Count == 0)
-            throw Refuse(settings, $"others than this machine can reach that, so that {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must say who may come in.");
+            throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must be set to authenticate clients.");
         return address;
     }
 

@@ -2,7 +2,7 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Etcd.Settings;
 
-/// <summary>Files, by their names. Empty ones are not there.</summary>
+/// <summary>The TLS file paths and the key's password. An empty value means "not set".</summary>
 internal sealed record TlsSettings(string Certificate, string Key, string Password, string ClientAuthorities)
 {
     public bool IsOn => Certificate.Length > 0;
@@ -12,10 +12,10 @@ internal sealed record TlsSettings(string Certificate, string Key, string Passwo
     public static TlsSettings Read(SettingsReader section) =>
         new(section.FilePath("certificate"), section.FilePath("key"), section.Text("password"), section.FilePath("client-authorities"));
 
-    /// <summary>What is there without a certificate would look as if it protected something.</summary>
+    /// <summary>Rejects TLS settings without a certificate, which would look like protection but have no effect.</summary>
     public void Check(ValidationErrors complaints)
     {
-        complaints.Require(IsOn || Key.Length == 0, "tls.key", Key, "it belongs to a certificate, and tls.certificate is empty");
-        complaints.Require(IsOn || !AsksClients, "tls.client-authorities", ClientAuthorities, "clients show certificates only under TLS, and tls.certificate is empty");
+        complaints.Require(IsOn || Key.Length == 0, "tls.key", Key, "a key requires a certificate, but tls.certificate is empty");
+        complaints.Require(IsOn || !AsksClients, "tls.client-authorities", ClientAuthorities, "client certificates require TLS, but tls.certificate is empty");
     }
 }

@@ -12,8 +12,8 @@ using Change = Akka.Smr.Coordination.Protos.Event;
 namespace Akka.Smr.Coordination.Etcd.WaitQueues;
 
 /// <summary>
-/// Those who want one thing, in the order in which they came. Each has a key, <c>NAME/LEASE</c>, that goes with its lease: so do etcd's clients stand in
-/// line, and whoever uses this and whoever uses them wait for each other.
+/// A FIFO queue of the leases that wait for a lock or an election. Each has a key <c>NAME/LEASE</c> that is deleted with the lease. etcd's
+/// client libraries queue in the same way, so they and this class exclude each other.
 /// </summary>
 internal sealed class LeaseQueue
 {
@@ -30,14 +30,14 @@ internal sealed class LeaseQueue
         _queue = store.QueueAt(Prefix);
     }
 
-    /// <summary>What all its keys begin with.</summary>
+    /// <summary>The prefix of all keys in the queue.</summary>
     private ByteString Prefix { get; }
 
-    /// <summary>What comes after all its keys.</summary>
+    /// <summary>The exclusive end of the queue's key range.</summary>
     private ByteString End { get; }
 
-    /// <summary>Stands in line, or goes on standing there if the lease does so already.</summary>
-    /// <returns>Its place, and whether it was there before with another value.</returns>
+    /// <summary>Joins the queue, or keeps the existing position if the lease is already queued.</summary>
+    /// <returns>The entry, and whether it already existed with a different value.</returns>
     public async Task<(Place Place, bool HasOtherValue)> Join(long lease, ByteString value, CancellationToken cancellationToken)
     {
         var key = ByteString.CopyFrom([.. Prefix.Span, .. Encoding.ASCII.GetBytes(lease.ToString("x", CultureInfo.InvariantCulture))]);
@@ -62,8 +62,8 @@ internal sealed class LeaseQueue
         return (new Place(key, before.CreateRevision, lease), before.Value != value);
     }
 
-    /// <summary>Waits until all who came before have left.</summary>
-    /// <returns>False if the place itself is gone by then: its lease has ended.</returns>
+    /// <summary>Waits until all predecessors have left.</summary>
+    /// <returns>False if the entry itself is gone by then, because its lease has ended.</returns>
     public async Task<bool> WaitForTurn(Place place, CancellationToken cancellationToken)
     {
         var isFirst = await _queue.WaitForPredecessors(string.Empty, place.Revision, null, IsQueued, cancellationToken)
@@ -74,10 +74,10 @@ internal sealed class LeaseQueue
             (await _store.Range(new RangeRequest { Key = place.Key }, cancellationToken).ConfigureAwait(false)).Kvs.Any(place.IsAt);
     }
 
-    /// <summary>Who has been there the longest; without a key if nobody is there.</summary>
+    /// <summary>Reads the oldest participant. The response has no key if the queue is empty.</summary>
     public Task<RangeResponse> First(CancellationToken cancellationToken) => _queue.First(cancellationToken);
 
-    /// <summary>Ends when somebody has come after a revision.</summary>
+    /// <summary>Waits until a key is put in the queue's range after a revision.</summary>
     public async Task WaitForAnybody(long after, CancellationToken cancellationToken)
     {
         await foreach (var change in Follow(Prefix, End, after, cancellationToken).ConfigureAwait(false))
@@ -87,7 +87,7 @@ internal sealed class LeaseQueue
         }
     }
 
-    /// <summary>Changes of keys, one by one.</summary>
+    /// <summary>Streams the changes of a key range, one at a time.</summary>
     public async IAsyncEnumerable<Change> Follow(
         ByteString key, ByteString rangeEnd, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -99,7 +99,7 @@ internal sealed class LeaseQueue
         }
     }
 
-    /// <summary>Does one thing if the place is still there. Nothing was done if the answer has not succeeded.</summary>
+    /// <summary>Runs an operation if the entry still exists. If the response has not succeeded, nothing was done.</summary>
     public Task<TxnResponse> Do(Place place, RequestOp what, CancellationToken cancellationToken) =>
         _store.Execute<TxnResponse>(
             new TxnRequest
@@ -109,7 +109,7 @@ internal sealed class LeaseQueue
             },
             cancellationToken);
 
-    /// <summary>Gives the place up. It is no failure if it is gone already.</summary>
+    /// <summary>Deletes the entry. It is not an error if it is already gone.</summary>
     public Task<TxnResponse> Leave(Place place, CancellationToken cancellationToken) =>
         Do(place, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = place.Key } }, cancellationToken);
 }

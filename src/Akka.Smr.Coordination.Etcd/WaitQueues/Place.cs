@@ -4,12 +4,12 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Etcd.WaitQueues;
 
-/// <summary>A place in a line.</summary>
-/// <param name="Key">Its key.</param>
-/// <param name="Revision">That of the key's creation, which no other place ever has.</param>
-/// <param name="Lease">With which it goes.</param>
+/// <summary>An entry in a <see cref="LeaseQueue"/>.</summary>
+/// <param name="Key">The entry's key.</param>
+/// <param name="Revision">The revision that created the key, which is unique to this entry.</param>
+/// <param name="Lease">The lease that owns the key.</param>
 internal sealed record Place(ByteString Key, long Revision, long Lease)
 {
-    /// <summary>Whether a key is this place, and not another one under the same name.</summary>
+    /// <summary>Returns true if a key is this entry, and not a different one with the same name.</summary>
     public bool IsAt(KeyValue key) => key.Key == Key && key.CreateRevision == Revision && Participant.Is(key);
 }

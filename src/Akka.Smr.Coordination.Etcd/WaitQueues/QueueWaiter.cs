@@ -4,14 +4,16 @@ using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 
 namespace Akka.Smr.Coordination.Etcd.WaitQueues;
 
-/// <summary>What locks and elections have in common: standing in line until one's turn comes, and leaving nothing behind if the client goes first.</summary>
+/// <summary>
+/// The waiting logic that locks and elections share: queue until first, and remove the entry if the client disconnects before that.
+/// </summary>
 internal static class QueueWaiter
 {
-    // What etcd grants to a client that brings no lease of its own.
+    // The time to live that etcd grants to a client that supplies no lease.
     private const long TimeToLiveMs = 60_000;
 
-    /// <summary>Waits until a lease is the first in line.</summary>
-    /// <returns>Its place; null if the lease ended while it waited.</returns>
+    /// <summary>Waits until a lease is first in the queue.</summary>
+    /// <returns>The lease's entry; null if the lease ended during the wait.</returns>
     public static async Task<Place?> Wait(EtcdServiceContext front, LeaseQueue line, long lease, ByteString value, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
@@ -27,13 +29,13 @@ internal static class QueueWaiter
         }
         catch
         {
-            // Whoever went away would otherwise have the others wait until the lease ends.
+            // Otherwise a client that has disconnected would block the others until its lease ends.
             await line.Leave(place, CancellationToken.None).ConfigureAwait(false);
             throw;
         }
     }
 
-    /// <summary>Puts another value where somebody stands.</summary>
+    /// <summary>Creates the operation that changes the value of an entry.</summary>
     public static RequestOp PutOf(Place place, ByteString value) =>
         new() { RequestPut = new PutRequest { Key = place.Key, Value = value, Lease = place.Lease, IgnoreLease = place.Lease == 0 } };
 }

@@ -2,10 +2,13 @@ using Akka.Smr.Coordination.Etcd.Protos;
 
 namespace Akka.Smr.Coordination.Etcd.Watches;
 
-/// <summary>Cuts an answer into parts, for clients that put them together again.</summary>
+/// <summary>Splits a watch response into fragments, for clients that reassemble them.</summary>
 internal static class Fragments
 {
-    /// <summary>Each part has at least one event, and is otherwise no larger than asked for. All but the last say that more follows.</summary>
+    /// <summary>
+    /// Splits a response. Each fragment has at least one event, and is otherwise within the size limit. All but the last are marked as
+    /// fragments.
+    /// </summary>
     public static IEnumerable<WatchResponse> Of(WatchResponse whole, int maxBytes)
     {
         if (whole.Events.Count < 2 || whole.CalculateSize() <= maxBytes)
@@ -19,7 +22,7 @@ internal static class Fragments
         var size = head;
         foreach (var change in whole.Events)
         {
-            // What stands around an event in its answer is at most so much.
+            // The encoding overhead of an event in a response is at most six bytes.
             var more = change.CalculateSize() + 6;
             if (part.Events.Count > 0 && size + more > maxBytes)
             {

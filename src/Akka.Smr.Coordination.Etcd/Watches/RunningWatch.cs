@@ -7,7 +7,7 @@ using StoreWatch = Akka.Smr.Coordination.Watches.Watch;
 
 namespace Akka.Smr.Coordination.Etcd.Watches;
 
-/// <summary>One watch of a client: it reads the store's changes page by page, and tells them.</summary>
+/// <summary>One watch of a client. It reads the store's changes page by page and sends them.</summary>
 internal sealed class RunningWatch : IDisposable
 {
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
@@ -21,12 +21,12 @@ internal sealed class RunningWatch : IDisposable
     private long _toldUpTo;
     private bool _isQuiet;
 
-    /// <param name="front">Where the store is.</param>
-    /// <param name="stream">To which it belongs.</param>
-    /// <param name="id">Its number there.</param>
-    /// <param name="request">What is to be told.</param>
-    /// <param name="revision">The newest revision now.</param>
-    /// <param name="cancellationToken">Ends it with the stream.</param>
+    /// <param name="front">The shared service context.</param>
+    /// <param name="stream">The stream that owns the watch.</param>
+    /// <param name="id">The watch id within the stream.</param>
+    /// <param name="request">The request that created the watch.</param>
+    /// <param name="revision">The store's current revision.</param>
+    /// <param name="cancellationToken">Cancelled when the stream ends.</param>
     public RunningWatch(EtcdServiceContext front, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
     {
         (_front, _stream, Id, _request) = (front, stream, id, request);
@@ -38,19 +38,21 @@ internal sealed class RunningWatch : IDisposable
 
     public long Id { get; }
 
-    /// <summary>The client has been told all that it wants to know up to this revision.</summary>
+    /// <summary>The revision up to which all matching changes have been sent to the client.</summary>
     public long ToldUpTo => Volatile.Read(ref _toldUpTo);
 
-    /// <summary>Completed when it tells nothing more.</summary>
+    /// <summary>Completes when the watch has stopped sending.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
-    /// <summary>The keys that a request means. An empty key stands for the smallest one.</summary>
+    /// <summary>Returns the keys that a request selects. An empty key means the smallest key.</summary>
     public static KeySpan SpanOf(WatchCreateRequest request) =>
         new() { Key = request.Key.IsEmpty ? FirstKey : request.Key, RangeEnd = request.RangeEnd };
 
     public void Start() => Ended = Run(_ended.Token);
 
-    /// <summary>For whoever has taken it from its stream. Without it the stream would remember each watch that it ever had.</summary>
+    /// <summary>
+    /// Called by the code that removes the watch from its stream. Otherwise the stream's cancellation token would retain every watch.
+    /// </summary>
     public void Dispose() => _ended.Dispose();
 
     public async Task Stop()
@@ -59,10 +61,12 @@ internal sealed class RunningWatch : IDisposable
         await Ended.ConfigureAwait(false);
     }
 
-    /// <summary>Whether it is to say how far it is, as it has told nothing since this was asked last.</summary>
+    /// <summary>
+    /// Returns true if a progress notification is due: the client requested them, and nothing was sent since the last call.
+    /// </summary>
     public bool IsToSayProgress() => _request.ProgressNotify && Interlocked.Exchange(ref _isQuiet, true);
 
-    /// <summary>Finds out how far it is where nothing has changed for it: it hears only of what has.</summary>
+    /// <summary>Advances the watch's position over revisions without matching changes, which it does not receive otherwise.</summary>
     public async Task LookAhead(CancellationToken cancellationToken)
     {
         // The last event may be older than the history. The hub has followed the store since then.

@@ -8,12 +8,12 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Watches;
 
 /// <summary>
-/// One client's stream of watches. Each watch reads its next page of changes only when the client has taken the last one, and its requests are read
-/// one by one, so that a slow client costs a page for each watch, and no more.
+/// One client's watch stream. Each watch reads its next page only after the client has accepted the previous one, and requests are read one
+/// at a time. So a slow client costs at most one page per watch.
 /// </summary>
 internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<WatchResponse> client) : IDisposable
 {
-    /// <summary>Stands for no watch, or for all of them.</summary>
+    /// <summary>The watch id that means "no watch" or "all watches".</summary>
     private const long NoWatch = -1;
 
     private readonly SemaphoreSlim _writing = new(1);
@@ -21,7 +21,9 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
     private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastId = -1;
 
-    /// <summary>Ends only by an exception: a client that has nothing more to say still listens.</summary>
+    /// <summary>
+    /// Runs the stream. It ends only with an exception, because a client that has finished sending still receives events.
+    /// </summary>
     public async Task Run(IAsyncStreamReader<WatchRequest> requests, bool needsLeader, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
@@ -38,14 +40,14 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
         }
     }
 
-    /// <summary>Sends an answer once the client has taken the one before.</summary>
+    /// <summary>Sends a response once the client has accepted the previous one.</summary>
     public async Task Tell(WatchResponse answer, CancellationToken cancellationToken)
     {
         answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
         await _writing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // gRPC aborts the whole stream when a write is cancelled: the client would lose its other watches, and not hear why.
+            // gRPC aborts the whole stream when a write is cancelled. The client would lose its other watches without being told why.
             await client.WriteAsync(answer, CancellationToken.None).ConfigureAwait(false);
         }
         finally
@@ -54,7 +56,7 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
         }
     }
 
-    /// <summary>A watch has ended by itself, and said so to the client; or it has failed, and with it the stream.</summary>
+    /// <summary>Removes a watch that has ended on its own and has notified the client. If the watch failed, the stream fails too.</summary>
     public void Leave(RunningWatch watch, Exception? failure)
     {
         if (_watches.TryRemove(watch.Id, out _))
@@ -123,7 +125,9 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
         await Tell(new WatchResponse { Header = new ResponseHeader { Revision = watch.ToldUpTo }, WatchId = id, Canceled = true }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>What all watches together have told: a client that asks wants to know from which revision on it has missed nothing.</summary>
+    /// <summary>
+    /// Answers a progress request with the lowest position of all watches: the revision up to which the client has missed nothing.
+    /// </summary>
     private async Task SayProgressOfAll(CancellationToken cancellationToken)
     {
         var watches = _watches.Values.ToList();

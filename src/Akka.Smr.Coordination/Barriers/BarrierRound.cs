@@ -2,7 +2,7 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Barriers;
 
-/// <summary>One party's round within a barrier.</summary>
+/// <summary>One party's participation in a round of a barrier.</summary>
 public sealed class BarrierRound : IAsyncDisposable
 {
     private readonly WaitQueueEntry _place;
@@ -10,17 +10,25 @@ public sealed class BarrierRound : IAsyncDisposable
 
     internal BarrierRound(WaitQueueEntry place, Func<CancellationToken, Task> waitForOthers) => (_place, _waitForOthers) = (place, waitForOthers);
 
-    /// <summary>Cancelled when it leaves, and, as long as this process runs, before the others go on without it because this node was not heard of.</summary>
+    /// <summary>
+    /// Cancelled when the party leaves. If this node's session expires, it is cancelled before the other parties continue without this one,
+    /// provided that this process is running.
+    /// </summary>
     public CancellationToken Lost => _place.Lost;
 
-    /// <summary>Leaves, and waits until all who were let in with it have left or died, over any failure.</summary>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>: it has left all the same. It may be called again.</param>
+    /// <summary>
+    /// Leaves the barrier and waits until all parties of the same round have left or their sessions have expired. The wait survives node
+    /// and network failures.
+    /// </summary>
+    /// <param name="cancellationToken">
+    /// Cancels the wait with an <see cref="OperationCanceledException"/>. The party has still left, and may call this method again.
+    /// </param>
     public async Task Leave(CancellationToken cancellationToken = default)
     {
         await _place.DisposeAsync().ConfigureAwait(false);
         await _waitForOthers(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Leaves without waiting for the others.</summary>
+    /// <summary>Leaves the barrier without waiting for the other parties.</summary>
     public ValueTask DisposeAsync() => _place.DisposeAsync();
 }

@@ -6,14 +6,17 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Barriers;
 
-/// <summary>Where a number of parties begin together and end together: nobody is let in before all have come, or goes on before all have left.</summary>
+/// <summary>
+/// A double barrier for a fixed number of parties: no party enters before all have arrived, and none continues before all have left.
+/// </summary>
 /// <remarks>
-/// It may be used again and again: whoever comes while others are in belongs to the next round, which begins when all of the one before have left. All
-/// who use it at the same time must agree on how many they are: who comes with another number gets an <see cref="InvalidOperationException"/>.
+/// The barrier is reusable. A party that arrives during a round belongs to the next round, which starts when all parties of the previous
+/// round have left. All concurrent users must specify the same number of parties; a caller that specifies a different number gets an
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 public sealed class ClusterBarrier
 {
-    /// <summary>More parties than this can't be told of each other in one answer.</summary>
+    /// <summary>The maximum number of parties. The keys of more parties would not fit in one reply.</summary>
     public const int MostParties = 256;
 
     private readonly Coordination _coordination;
@@ -22,7 +25,7 @@ public sealed class ClusterBarrier
     private readonly KeyRange _all;
     private readonly string _parties;
 
-    // Up to which token parties were let in. It outlives its round: who comes later has a greater one.
+    // The key that stores the highest token admitted so far. It can outlive its round, because later parties have higher tokens.
     private readonly string _open;
 
     internal ClusterBarrier(Coordination coordination, string name, int parties, SessionQueue line)
@@ -33,15 +36,19 @@ public sealed class ClusterBarrier
         (_parties, _open) = ($"{name}.barrier/in/", $"{name}.barrier/open");
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the barrier.</summary>
     public string Name { get; }
 
-    /// <summary>How many begin together.</summary>
+    /// <summary>The number of parties in a round.</summary>
     public int Parties { get; }
 
-    /// <summary>Waits until all have come. Fails and is cancelled as <see cref="Locks.ClusterLock.Acquire"/>.</summary>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>: this one has not come then.</param>
-    /// <exception cref="InvalidOperationException">Others use it with another number of parties.</exception>
+    /// <summary>
+    /// Waits until all parties have arrived. Failures and cancellation behave as in <see cref="Locks.ClusterLock.Acquire"/>.
+    /// </summary>
+    /// <param name="cancellationToken">
+    /// Cancels the wait with an <see cref="OperationCanceledException"/>. The party then no longer counts as arrived.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The barrier is in use with a different number of parties.</exception>
     public async Task<BarrierRound> Enter(CancellationToken cancellationToken = default)
     {
         var last = 0L;
@@ -55,12 +62,12 @@ public sealed class ClusterBarrier
         return new BarrierRound(place, left => WaitUntilEmpty(last, left));
     }
 
-    /// <returns>The greatest token of those who were let in with it; 0 if the place is lost.</returns>
+    /// <returns>The highest token admitted in this party's round, or 0 if its queue entry was lost.</returns>
     private async Task<long> WaitForAll(WaitQueueEntry place, CancellationToken cancellationToken)
     {
         for (; ; )
         {
-            // Those who are still in, and the next round.
+            // Reads two rounds: the parties that have not left yet, and the next round.
             var view = await Read(2 * Parties, [KeyOperation.Get(place.Key)], cancellationToken).ConfigureAwait(false);
             var here = view.Read[0].Entries;
             var open = view.Read[1].Entries is [var entry] ? entry : null;
@@ -74,14 +81,16 @@ public sealed class ClusterBarrier
             if (here[0].CreateRevision < place.Token)
                 _agreement.Verify(here[0]);
 
-            // The last of those who belong to the round lets all of them in.
+            // The last party of a round admits the whole round.
             if (here.Count >= Parties && here[0].CreateRevision > last && place.IsAt(here[Parties - 1]))
                 await Open(place, here.Take(Parties), open?.ModRevision ?? 0, cancellationToken).ConfigureAwait(false);
             await _coordination.PatientKeys.NextChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Lets them in if they are all there. If not, something has changed, and all look again.</summary>
+    /// <summary>
+    /// Admits the round if all of its parties are still present. Otherwise a key has changed, and all parties read the state again.
+    /// </summary>
     private Task<TransactionResult> Open(WaitQueueEntry place, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.PatientKeys.Insist(
         () => place.Transact(
             [KeyCondition.ModifiedAt(_open, openedAt), .. round.Select(entry => KeyCondition.CreatedAt(entry.Key, entry.CreateRevision))],
@@ -104,7 +113,7 @@ public sealed class ClusterBarrier
         $"The barrier {Name} cannot be used: the key \"{entry.Key}\" is under its prefix \"{_all.Key}\" but was not written by it. " +
         "Delete the key, or give the barrier another name.");
 
-    /// <summary>Reads at one revision who came first, up to where they were let in, and what else is asked for.</summary>
+    /// <summary>Reads the earliest parties, the highest admitted token and any additional keys, all at one revision.</summary>
     private Task<TransactionResult> Read(int limit, KeyOperation[] others, CancellationToken cancellationToken)
     {
         var (key, end) = KeyBytes.Of(KeyRange.Prefix(_parties));

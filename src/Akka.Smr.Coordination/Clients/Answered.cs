@@ -2,7 +2,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>What an actor is told when something that it has asked of the store has an outcome.</summary>
-/// <param name="Question">What the actor has given with it, to know it again.</param>
+/// <summary>The message that an actor receives when its request to the store has an outcome.</summary>
+/// <param name="Question">The correlation object that the actor passed with the request.</param>
 /// <param name="Result">The outcome.</param>
 internal sealed record Answered(object Question, SmrResult<object?> Result) : ILocalMessage;

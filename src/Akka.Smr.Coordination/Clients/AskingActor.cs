@@ -3,7 +3,7 @@ using Akka.Smr.Clients;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>An actor of this node that waits for an answer of the store.</summary>
+/// <summary>Delivers the outcome of a store request to a local actor.</summary>
 internal sealed class AskingActor<TAnswer>(IActorRef asker, object question) : RequestCompletion
     where TAnswer : class
 {

@@ -3,13 +3,13 @@ using Akka.Smr.Coordination.Model;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>A task that waits for an answer of the store, and for what is made of it.</summary>
+/// <summary>Converts the outcome of a store request and completes a task with it.</summary>
 internal sealed class AskingTask<TAnswer, TResult>(Promise<TResult> promise, Func<TAnswer, long, TResult> read) : RequestCompletion
     where TAnswer : class
 {
     public override Type Expected => typeof(TAnswer);
 
-    /// <summary>What is done instead if the store refuses because somebody has cached what was to be written.</summary>
+    /// <summary>Invoked instead of failing the task if the store refuses a write because a node has cached the keys.</summary>
     public Action<Exception>? IfCached { get; init; }
 
     /// <summary>Advanced to the result's index before the task completes.</summary>
@@ -30,7 +30,7 @@ internal sealed class AskingTask<TAnswer, TResult>(Promise<TResult> promise, Fun
         }
         catch (Exception unreadable)
         {
-            // The proxy would not survive it, and whoever waits would wait for ever.
+            // An exception would crash the proxy, and the caller would wait forever.
             promise.Break(unreadable);
         }
     }

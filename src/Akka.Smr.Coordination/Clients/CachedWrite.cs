@@ -4,22 +4,22 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>Writes what somebody has in his cache: has it recalled, waits until nobody has it any more, and writes again.</summary>
+/// <summary>Writes keys that a node has cached: recalls them, waits until no cache holds them, and retries the write.</summary>
 internal static class CachedWrite
 {
-    // A cache whose client lives and yet does not return it is broken. Sessions of caches die much sooner.
+    // A cache that keeps its session alive but does not return the keys for this long is faulty. Cache sessions expire much sooner.
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
 
-    // The store remembers for five seconds that somebody wants to write.
+    // The store remembers a pending write for five seconds.
     private static readonly TimeSpan RecallAgainAfter = TimeSpan.FromSeconds(3);
 
-    /// <summary>Does it, and tells the promise.</summary>
-    /// <param name="store">The store.</param>
-    /// <param name="time">The node's time.</param>
-    /// <param name="command">What the store has refused to do.</param>
-    /// <param name="write">Has it done, and fails as long as it is cached.</param>
-    /// <param name="refusal">What the store has said.</param>
-    /// <param name="promise">Who waits.</param>
+    /// <summary>Runs the write and completes the promise with its outcome.</summary>
+    /// <param name="store">The store client.</param>
+    /// <param name="time">The node's clock.</param>
+    /// <param name="command">The command that the store refused.</param>
+    /// <param name="write">Executes the command. Fails while the keys are cached.</param>
+    /// <param name="refusal">The store's original refusal.</param>
+    /// <param name="promise">The promise that the caller awaits.</param>
     public static async Task Do<T>(StoreClient store, NodeTime time, IMessage command, Func<Task<T>> write, Exception refusal, Promise<T> promise)
     {
         var spans = WrittenBy(command).ToList();
@@ -48,7 +48,7 @@ internal static class CachedWrite
         }
     }
 
-    /// <summary>Where a command writes.</summary>
+    /// <summary>Returns the key spans that a command may write.</summary>
     public static IEnumerable<KeySpan> WrittenBy(IMessage? command) => command switch
     {
         PutRequest put => [new KeySpan { Key = put.Key }],

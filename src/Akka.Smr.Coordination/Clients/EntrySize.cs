@@ -3,10 +3,12 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>How large the keys with their values are that a command puts: each must fit an answer, or it could be written and never read.</summary>
+/// <summary>
+/// Measures the entries (key plus value) that a command puts. Each must fit in a reply, or it could be written but never read.
+/// </summary>
 internal static class EntrySize
 {
-    /// <summary>Of the largest of them, in bytes; zero for a command that puts none.</summary>
+    /// <summary>Returns the size of the largest entry in bytes, or zero if the command puts none.</summary>
     public static int Largest(IMessage command) => command switch
     {
         PutRequest put => put.Key.Length + put.Value.Length,

@@ -4,8 +4,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>
-/// The node's time, and waiting by it. In a simulated actor system time is virtual and there is one
-/// thread: whoever waits there goes on at once, within the event for which he has waited, and never on another thread.
+/// The node's clock and delays. A simulated actor system has virtual time and a single thread, so there continuations run inline, within
+/// the event that they waited for, and never on another thread.
 /// </summary>
 internal sealed class NodeTime
 {
@@ -18,13 +18,13 @@ internal sealed class NodeTime
         _continuations = Continuations.In(system);
     }
 
-    /// <summary>By the monotonic clock.</summary>
+    /// <summary>The current time of the monotonic clock.</summary>
     public TimeSpan Now => _scheduler.MonotonicClock;
 
-    /// <summary>A task that somebody completes. What waits for it does not run on the thread of who does.</summary>
+    /// <summary>Creates a completion source. Outside simulations, its continuations do not run on the completing thread.</summary>
     public TaskCompletionSource<T> Promise<T>() => new(_continuations);
 
-    /// <summary>Waits for some time.</summary>
+    /// <summary>Returns a task that completes after a delay.</summary>
     public Task Delay(TimeSpan time, CancellationToken cancellationToken)
     {
         var waiting = Promise<bool>();
@@ -46,7 +46,7 @@ internal sealed class NodeTime
         }
     }
 
-    /// <summary>Cancels at once. What is to follow from it does not run on this thread.</summary>
+    /// <summary>Cancels the source immediately. Outside simulations, its callbacks do not run on the calling thread.</summary>
     public void Cancel(CancellationTokenSource source)
     {
         if (_continuations == TaskCreationOptions.RunContinuationsAsynchronously)

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>A task that somebody completes, unless whoever waits gives up, or the actor system ends.</summary>
+/// <summary>A completion source that is cancelled when the caller cancels, and fails when the actor system terminates.</summary>
 internal sealed class Promise<T>
 {
     private readonly TaskCompletionSource<T> _source;
@@ -13,13 +13,13 @@ internal sealed class Promise<T>
         _cancellation = cancellation.UnsafeRegister(static (source, token) => ((TaskCompletionSource<T>)source!).TrySetCanceled(token), source);
         _termination = termination.UnsafeRegister(
             static source => ((TaskCompletionSource<T>)source!).TrySetException(
-                new SmrUnknownOutcomeException(UnknownReason.TimedOut, "The actor system ended before the answer came.")),
+                new SmrUnknownOutcomeException(UnknownReason.TimedOut, "The actor system terminated before the reply arrived.")),
             source);
     }
 
     public Task<T> Task => _source.Task;
 
-    /// <summary>False if nobody waits any more.</summary>
+    /// <summary>Completes the task. Returns false if it has already completed, for example because the caller cancelled.</summary>
     public bool Keep(T value)
     {
         Release();

@@ -6,10 +6,10 @@ using Target = Akka.Smr.Coordination.Protos.RangeRequest.Types.SortTarget;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>Reads more keys than fit one answer.</summary>
+/// <summary>Reads a range that does not fit in one reply, page by page.</summary>
 internal static class RangePages
 {
-    /// <summary>Answers as if all had come at once.</summary>
+    /// <summary>Reads all pages and combines them into one response.</summary>
     /// <param name="store">The store.</param>
     /// <param name="request">The range.</param>
     /// <param name="queryFirst">Queries the first page, which decides the revision of all others.</param>
@@ -25,7 +25,7 @@ internal static class RangePages
                 return all;
             try
             {
-                // The others are as of the same revision, which any replica knows that has come so far.
+                // Read the remaining pages at the same revision. Any replica that has reached that revision can serve them.
                 page.Revision = request.Revision > 0 ? request.Revision : all.Header.Revision;
 
                 // A replica sorts the whole span for each descending page, which pays only if a limit keeps the pages few.
@@ -37,12 +37,12 @@ internal static class RangePages
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted && request.Revision <= 0)
             {
-                // So much was written meanwhile that the present of a moment ago is gone.
+                // The first page's revision was compacted during the read. Start again at the current revision.
             }
         }
     }
 
-    /// <summary>Whether a response lacks entries because of its size, as opposed to the request's limit.</summary>
+    /// <summary>Returns true if a response was truncated because of its size, as opposed to the request's limit.</summary>
     public static bool IsCut(RangeRequest request, RangeResponse response) =>
         response.More && (request.Limit <= 0 || response.Kvs.Count < request.Limit);
 

@@ -9,16 +9,20 @@ using Google.Protobuf;
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>
-/// The door to the store for what is built upon it: its own commands and queries, and their answers. A command is sent again until it is answered
-/// or <c>request-timeout</c> is over, and done once.
+/// The low-level client of the store, used by the higher-level primitives to send commands and queries. A command is retried until it is
+/// answered or <c>request-timeout</c> expires, and is applied at most once.
 /// </summary>
 /// <remarks>
-/// The tasks fail with <see cref="StoreRefusedException"/> if the store has refused, with <see cref="Keys.RevisionCompactedException"/>, with
-/// <see cref="SmrRejectedException"/> if certainly nothing was done, and with <see cref="SmrUnknownOutcomeException"/> if nobody here knows.
+/// The tasks fail with <see cref="StoreRefusedException"/> if the store refused the request, with
+/// <see cref="Keys.RevisionCompactedException"/>, with <see cref="SmrRejectedException"/> if the request certainly had no effect, and with
+/// <see cref="SmrUnknownOutcomeException"/> if the outcome is unknown.
 /// </remarks>
 internal sealed class StoreClient
 {
-    /// <summary>A replica that was cut off knows nothing new, and can't tell. This has it ask its leader, or another one be asked.</summary>
+    /// <summary>
+    /// A read bound that prevents stale reads from a partitioned replica, which cannot tell that it is out of date. The replica must check
+    /// with its leader, or the query goes to another replica.
+    /// </summary>
     public static readonly ReadBound Fresh = ReadBound.NoOlderThan(TimeSpan.FromSeconds(2));
 
     private readonly IActorRef _proxy;
@@ -26,11 +30,11 @@ internal sealed class StoreClient
     private readonly CancellationToken _termination;
     private readonly SeenIndex _seen = new();
 
-    // Commands wait until it has ended; see Revision.
+    // Commands are not sent until this task completes; see Revision.
     private Task _before = Task.CompletedTask;
 
     /// <param name="group">The group.</param>
-    /// <param name="time">The node's time.</param>
+    /// <param name="time">The node's clock.</param>
     /// <param name="answerBytes">See <see cref="AnswerBytes"/>.</param>
     public StoreClient(SmrClient group, NodeTime time, int answerBytes)
     {
@@ -40,34 +44,34 @@ internal sealed class StoreClient
         _ = group.System.WhenTerminated.ContinueWith(_ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
-    /// <summary>So many bytes of entries or events fit one answer: what may have more is to be asked for page by page.</summary>
+    /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
     public int AnswerBytes { get; }
 
-    /// <summary>A key with its value has at most so many bytes.</summary>
+    /// <summary>The maximum size of a key plus its value, in bytes.</summary>
     public required int EntryBytes { get; init; }
 
     /// <summary>The limit on the entries that one transaction returns, in bytes.</summary>
     public required int TransactionReplyBytes { get; init; }
 
-    /// <summary>Has a command done once, and gives its answer.</summary>
+    /// <summary>Executes a command exactly once and returns its reply.</summary>
     public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken = default)
         where T : class, IMessage => Execute<T, T>(command, static answer => answer, cancellationToken);
 
-    /// <summary>Has a command done once, and gives what is made of its answer.</summary>
+    /// <summary>Executes a command exactly once and returns its converted reply.</summary>
     public Task<TResult> Execute<TAnswer, TResult>(IMessage command, Func<TAnswer, TResult> read, CancellationToken cancellationToken = default)
         where TAnswer : class, IMessage => Ask<TAnswer, TResult>(command, MessageKind.Command, (answer, _) => read(answer), cancellationToken);
 
-    /// <summary>Asks for what is so now, or was a while ago, by the consistency.</summary>
+    /// <summary>Runs a query at the given consistency level.</summary>
     public Task<T> Query<T>(IMessage query, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
         where T : class, IMessage => Query<T, T>(query, static answer => answer, consistency, cancellationToken);
 
-    /// <summary>As the other one, and gives what is made of the answer.</summary>
+    /// <summary>Runs a query at the given consistency level and returns its converted reply.</summary>
     public Task<TResult> Query<TAnswer, TResult>(
         IMessage query, Func<TAnswer, TResult> read, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
         where TAnswer : class, IMessage =>
         Ask<TAnswer, TResult>(new SmrQuery(query, consistency), MessageKind.Query, (answer, _) => read(answer), cancellationToken);
 
-    /// <summary>Reads keys, all as of one revision, however many there are.</summary>
+    /// <summary>Reads any number of keys at a single revision.</summary>
     public Task<RangeResponse> Range(RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
         RangePages.Read(this, request, page => Query<RangeResponse>(page, consistency, cancellationToken), cancellationToken);
 
@@ -98,19 +102,19 @@ internal sealed class StoreClient
         }
     }
 
-    /// <summary>Asks the nearest replica whose state is new enough. The index says how far in the log that is.</summary>
+    /// <summary>Queries the nearest replica whose state satisfies the bound. Also returns the log index of that state.</summary>
     public Task<(T Answer, long Index)> Query<T>(IMessage query, ReadBound bound, CancellationToken cancellationToken = default)
         where T : class, IMessage => Ask<T, (T, long)>(
             new SmrBoundedQuery(query, bound), MessageKind.Query, static (answer, index) => (answer, index), cancellationToken);
 
-    /// <summary>As the other one. The actor is told an <see cref="Answered"/>.</summary>
+    /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="Answered"/>.</summary>
     public void Query<T>(IMessage query, ReadBound bound, IActorRef asker, object question)
         where T : class, IMessage =>
         _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
 
     /// <summary>
-    /// Waits until the nearest replica has applied more than an index, or nothing has come for a moment. Fails with <see cref="SmrRejectedException"/> if none
-    /// can say.
+    /// Long-polls until the nearest replica has applied an entry after the given index, or the poll times out. Fails with
+    /// <see cref="SmrRejectedException"/> if no replica can answer.
     /// </summary>
     public Task WaitForNews(long index, CancellationToken cancellationToken)
     {
@@ -119,17 +123,17 @@ internal sealed class StoreClient
         return promise.Task;
     }
 
-    /// <summary>As the other one. The actor is told an <see cref="Answered"/>.</summary>
+    /// <summary>Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="Answered"/>.</summary>
     public void WaitForNews(long index, IActorRef asker, object question) =>
         _proxy.Tell(new IndexRequest(index, new AskingActor<IndexKnown>(asker, question)), ActorRefs.NoSender);
 
-    /// <summary>Has a command done once. The actor is told an <see cref="Answered"/>, exactly once while its node lives.</summary>
+    /// <summary>Executes a command exactly once. The actor receives exactly one <see cref="Answered"/>, unless its node stops.</summary>
     public void Execute<T>(IMessage command, IActorRef asker, object question)
         where T : class, IMessage => _proxy.Tell(new ClientRequest(command, MessageKind.Command, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
 
     /// <summary>
-    /// The revision of the store. Commands that this node is given after the call are sent once it is known, so that what they change comes after it: who
-    /// watches from here on, and then writes, sees what he has written.
+    /// Reads the store's current revision. Commands that are submitted on this node after the call are held until the revision is known, so
+    /// their changes come after it. A caller that starts a watch and then writes therefore sees its own write.
     /// </summary>
     public Task<long> Revision(CancellationToken cancellationToken = default)
     {
@@ -144,7 +148,7 @@ internal sealed class StoreClient
         return revision;
     }
 
-    /// <summary>A task that ends at the latest with the actor system.</summary>
+    /// <summary>Creates a promise that completes at the latest when the actor system terminates.</summary>
     public Promise<T> Promise<T>(CancellationToken cancellationToken) => new(_time.Promise<T>(), cancellationToken, _termination);
 
     private Task<TResult> Ask<TAnswer, TResult>(object message, MessageKind intent, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
@@ -156,7 +160,7 @@ internal sealed class StoreClient
         if (isCommand && EntrySize.Largest((IMessage)message) is var size && size > EntryBytes)
         {
             return Task.FromException<TResult>(new SmrRejectedException(
-                SmrRejection.TooLarge, $"A key and its value have {size} bytes, and {EntryBytes} are the most that could be read again; see max-command-bytes."));
+                SmrRejection.TooLarge, $"Cannot write a key and value of {size} bytes: at most {EntryBytes} bytes can be read back. Use a smaller value or raise max-command-bytes."));
         }
 
         var promise = Promise<TResult>(cancellationToken);

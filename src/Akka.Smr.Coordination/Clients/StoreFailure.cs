@@ -2,7 +2,7 @@ using Akka.Smr.Coordination.Model;
 
 namespace Akka.Smr.Coordination.Clients;
 
-/// <summary>Makes the exceptions of outcomes.</summary>
+/// <summary>Converts an unsuccessful result to an exception.</summary>
 internal static class StoreFailure
 {
     public static Exception Of(in SmrResult<object?> result)

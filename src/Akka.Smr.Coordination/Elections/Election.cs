@@ -5,7 +5,9 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Elections;
 
-/// <summary>An election of one leader: who came first leads, and the next one follows when it resigns or dies.</summary>
+/// <summary>
+/// A leader election. The earliest candidate leads, and the next one takes over when the leader resigns or its session expires.
+/// </summary>
 public sealed class Election
 {
     private readonly Coordination _coordination;
@@ -13,28 +15,32 @@ public sealed class Election
 
     internal Election(Coordination coordination, string name, SessionQueue line) => (_coordination, Name, _line) = (coordination, name, line);
 
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the election.</summary>
     public string Name { get; }
 
-    /// <summary>Stands for election, and waits until it leads. Fails and is cancelled as <see cref="Locks.ClusterLock.Acquire"/>.</summary>
-    /// <param name="value">What all are told who ask for the leader, as an address.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>, and the candidacy.</param>
+    /// <summary>
+    /// Becomes a candidate and waits until elected. Failures and cancellation behave as in <see cref="Locks.ClusterLock.Acquire"/>.
+    /// </summary>
+    /// <param name="value">The value that observers see while this candidate leads, such as an address.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the wait with an <see cref="OperationCanceledException"/> and withdraws the candidacy.
+    /// </param>
     public async Task<Leadership> Campaign(string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
         return new Leadership(Name, await _line.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Who leads; null if nobody does.</summary>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Returns the current leader, or null if there is none.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<ElectedLeader?> Leader(CancellationToken cancellationToken = default) =>
         Of(await _line.First(cancellationToken).ConfigureAwait(false));
 
     /// <summary>
-    /// Who leads now, and from then on each who leads or proclaims something new, over any failure; null while nobody does. Whoever reads slowly is not
-    /// told those who lead no more.
+    /// Yields the current leader, and then each change of the leader or its value; null means that there is no leader. The stream survives
+    /// node and network failures. A slow reader skips leaders that have already been replaced.
     /// </summary>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="cancellationToken">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
     public async IAsyncEnumerable<ElectedLeader?> Leaders([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         ElectedLeader? last = null;

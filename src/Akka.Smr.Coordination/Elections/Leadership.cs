@@ -5,7 +5,7 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Elections;
 
-/// <summary>That this one leads, until it resigns by disposing of this.</summary>
+/// <summary>The leadership of an election. Dispose it to resign.</summary>
 public sealed class Leadership : IAsyncDisposable
 {
     private readonly string _election;
@@ -14,25 +14,30 @@ public sealed class Leadership : IAsyncDisposable
 
     internal Leadership(string election, WaitQueueEntry place) => (_election, _place) = (election, place);
 
-    /// <summary>Greater than that of every leader before, so that a storage can refuse what an earlier one still sends.</summary>
+    /// <summary>
+    /// The fencing token. It is greater than that of every earlier leader, so external storage can reject their late writes.
+    /// </summary>
     public long Token => _place.Token;
 
     /// <summary>
-    /// Cancelled when it resigns, and, as long as this process runs, before anybody else can lead because this node was not heard of.
-    /// Also cancelled shortly after another writer deletes or overwrites the leader's key.
+    /// Cancelled when the leader resigns. If this node's session expires, it is cancelled before another candidate can lead, provided that
+    /// this process is running. Also cancelled shortly after another writer deletes or overwrites the leader's key.
     /// </summary>
     public CancellationToken Lost => _place.Lost;
 
-    /// <summary>Whether it leads, by the clock of this moment: after a pause of the whole process this knows at once what <see cref="Lost"/> is about to say.</summary>
+    /// <summary>
+    /// True if this candidate still leads according to the current clock. After a process pause it is false immediately, even before
+    /// <see cref="Lost"/> is cancelled.
+    /// </summary>
     public bool IsHeld => _place.IsAlive;
 
-    /// <summary>For transactions of <see cref="KeyStore"/>: they do nothing if this one does not lead any more.</summary>
+    /// <summary>A condition for <see cref="KeyStore"/> transactions that holds only while this candidate leads.</summary>
     public KeyCondition StillHeld => _place.StillHeld;
 
-    /// <summary>Has another value told to all who ask or listen.</summary>
+    /// <summary>Publishes a new leader value to all observers.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the proclaiming.</param>
-    /// <exception cref="NoLongerHeldException">Another one leads, or may soon.</exception>
+    /// <param name="cancellationToken">Cancels the wait. The value may still be published.</param>
+    /// <exception cref="NoLongerHeldException">The leadership is lost: another candidate leads, or may soon.</exception>
     public async Task Proclaim(string value, CancellationToken cancellationToken = default)
     {
         await _oneAtATime.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -47,6 +52,6 @@ public sealed class Leadership : IAsyncDisposable
         }
     }
 
-    /// <summary>Resigns, after <see cref="Lost"/> is cancelled: the next in line leads.</summary>
+    /// <summary>Cancels <see cref="Lost"/> and then resigns. The next candidate becomes the leader.</summary>
     public ValueTask DisposeAsync() => _place.DisposeAsync();
 }

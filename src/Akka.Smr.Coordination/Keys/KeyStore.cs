@@ -11,13 +11,12 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>Keys with values, in one order of revisions for the whole store.</summary>
+/// <summary>A key-value store in which all changes are ordered by a single, store-wide revision.</summary>
 /// <remarks>
-/// Every call ends within the group's <c>request-timeout</c>, but for long lists, for large transactions, and for writes
-/// that somebody has in his <see cref="KeyCache"/>. It throws
-/// <see cref="StoreRefusedException"/> if the store has refused, <see cref="SmrRejectedException"/> if certainly nothing was done, and
-/// <see cref="SmrUnknownOutcomeException"/> if nobody here knows. Until then it is sent again without being done twice. A key is a text of one character at
-/// least; what is no Unicode is refused with an <see cref="ArgumentException"/>.
+/// Every call completes within the group's <c>request-timeout</c>, except long lists, large transactions and writes to keys that are in a
+/// <see cref="KeyCache"/>. Until then the request is retried, and is never applied twice. A call throws <see cref="StoreRefusedException"/>
+/// if the store refused it, <see cref="SmrRejectedException"/> if it certainly had no effect, and <see cref="SmrUnknownOutcomeException"/>
+/// if the outcome is unknown. A key is a non-empty string. A key that is not valid Unicode causes an <see cref="ArgumentException"/>.
 /// </remarks>
 public sealed class KeyStore
 {
@@ -28,67 +27,67 @@ public sealed class KeyStore
 
     internal KeyStore(StoreClient store, ChangeReader changes, Func<KeyStore, KeyRange, KeyCache> cache) => (_store, _changes, _cache) = (store, changes, cache);
 
-    /// <summary>Reads a key; null if it is not there.</summary>
+    /// <summary>Reads a key, or returns null if it does not exist.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="options">How; null for the present.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="options">The read options; null for a linearizable read of the current revision.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<KeyEntry?> Get(string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new ReadOptions();
         return Read(KeyRange.One(key), options, static read => read.Kvs.Count > 0 ? KeyEntry.Of(read.Kvs[0]) : null, cancellationToken);
     }
 
-    /// <summary>Reads keys, all as of one revision.</summary>
-    /// <param name="keys">Which.</param>
-    /// <param name="options">How; null for the present.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Reads a range of keys at one revision.</summary>
+    /// <param name="keys">The keys to read.</param>
+    /// <param name="options">The read options; null for a linearizable read of the current revision.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<KeyList> List(KeyRange keys, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new ReadOptions();
         return Read(keys, options, static read => KeyList.Of(read, read.Header.Revision), cancellationToken);
     }
 
-    /// <summary>Puts a value, and returns the revision that it made.</summary>
+    /// <summary>Puts a value and returns the new revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="session">With which it goes; null for none.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the putting.</param>
+    /// <param name="session">The session that owns the key, which is deleted when the session ends; null for none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The write may still be applied.</param>
     public Task<long> Put(string key, ReadOnlyMemory<byte> value, Session? session = null, CancellationToken cancellationToken = default) =>
         _store.Execute<PutResponse, long>(KeyOperation.Put(key, value, session).Request.RequestPut, static put => put.Header.Revision, cancellationToken);
 
-    /// <summary>Puts a text, and returns the revision that it made.</summary>
+    /// <summary>Puts a text value and returns the new revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value, as UTF-8.</param>
-    /// <param name="session">With which it goes; null for none.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the putting.</param>
+    /// <param name="session">The session that owns the key, which is deleted when the session ends; null for none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The write may still be applied.</param>
     public Task<long> Put(string key, string value, Session? session = null, CancellationToken cancellationToken = default) =>
         Put(key, Encoding.UTF8.GetBytes(value), session, cancellationToken);
 
-    /// <summary>Creates a key whose name is the prefix and a number of twenty digits, greater than that of all keys before.</summary>
-    /// <param name="prefix">The beginning of its name.</param>
+    /// <summary>Creates a sequential key: the prefix followed by a 20-digit number that is greater than that of all earlier keys.</summary>
+    /// <param name="prefix">The prefix of the key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="session">With which it goes; null for none.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the putting.</param>
+    /// <param name="session">The session that owns the key, which is deleted when the session ends; null for none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The write may still be applied.</param>
     public Task<KeyEntry> PutNext(string prefix, ReadOnlyMemory<byte> value, Session? session = null, CancellationToken cancellationToken = default) =>
         _store.Execute<CreatedKey, KeyEntry>(
             new PutNext { Prefix = prefix.Length > 0 ? KeyBytes.Of(prefix) : ByteString.Empty, Value = ByteString.CopyFrom(value.Span), Lease = session?.Id ?? 0 },
             static created => KeyEntry.Of(created.Kv),
             cancellationToken);
 
-    /// <summary>Deletes keys, and returns how many there were.</summary>
-    /// <param name="keys">Which.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the deletion.</param>
+    /// <summary>Deletes keys and returns the number deleted.</summary>
+    /// <param name="keys">The keys to delete.</param>
+    /// <param name="cancellationToken">Cancels the wait. The deletion may still be applied.</param>
     public Task<long> Delete(KeyRange keys, CancellationToken cancellationToken = default)
     {
         var (key, end) = KeyBytes.Of(keys);
         return _store.Execute<DeleteRangeResponse, long>(new DeleteRangeRequest { Key = key, RangeEnd = end }, static done => done.Deleted, cancellationToken);
     }
 
-    /// <summary>Does one of two lists at once, by whether all conditions hold.</summary>
+    /// <summary>Atomically evaluates the conditions and runs one of two lists of operations.</summary>
     /// <param name="conditions">The conditions.</param>
-    /// <param name="then">What is done if they hold. No key may be changed twice.</param>
-    /// <param name="otherwise">What is done if one does not; null for nothing.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the transaction.</param>
+    /// <param name="then">The operations to run if all conditions hold. No key may be changed twice.</param>
+    /// <param name="otherwise">The operations to run if a condition does not hold; null for none.</param>
+    /// <param name="cancellationToken">Cancels the wait. The transaction may still be applied.</param>
     public Task<TransactionResult> Transact(
         IReadOnlyList<KeyCondition> conditions, IReadOnlyList<KeyOperation> then, IReadOnlyList<KeyOperation>? otherwise = null,
         CancellationToken cancellationToken = default)
@@ -108,12 +107,15 @@ public sealed class KeyStore
     }
 
     /// <summary>
-    /// Tells every change in order, once, without a gap, over any failure. Throws <see cref="RevisionCompactedException"/> if what is next
-    /// is not kept any more. Nothing is read ahead of who is slow, beyond a page of changes.
+    /// Streams every change in order, exactly once and without gaps, across node and network failures. Throws
+    /// <see cref="RevisionCompactedException"/> if the next change is no longer retained. At most one page of changes is read ahead of a
+    /// slow consumer.
     /// </summary>
-    /// <param name="keys">Which.</param>
-    /// <param name="options">From where on; null for what comes after the call, see <see cref="WatchOptions.FromRevision"/>.</param>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="keys">The keys to watch.</param>
+    /// <param name="options">
+    /// The watch options; null to watch the changes after this call. See <see cref="WatchOptions.FromRevision"/>.
+    /// </param>
+    /// <param name="cancellationToken">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
     public IAsyncEnumerable<KeyChange> Watch(KeyRange keys, WatchOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new WatchOptions();
@@ -125,17 +127,17 @@ public sealed class KeyStore
         return Tell(watch, after, cancellationToken);
     }
 
-    /// <summary>Keys that this node keeps in memory, and that are never old all the same. The same keys are kept once.</summary>
-    /// <param name="keys">Which. Few and large spans cost the group less than many small ones.</param>
+    /// <summary>Returns an in-memory cache of keys that is never stale. Calls with the same range return the same cache.</summary>
+    /// <param name="keys">The keys to cache. A few large ranges cost the group less than many small ones.</param>
     public KeyCache Cached(KeyRange keys)
     {
         KeyBytes.Of(keys);
         return _caches.GetOrAdd(keys, range => _cache(this, range));
     }
 
-    /// <summary>Forgets what keys were before a revision. What they were at it is kept.</summary>
+    /// <summary>Discards the history before a revision. The state at that revision is retained.</summary>
     /// <param name="revision">The revision.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the compaction.</param>
+    /// <param name="cancellationToken">Cancels the wait. The compaction may still be applied.</param>
     public async Task Compact(long revision, CancellationToken cancellationToken = default)
     {
         try
@@ -144,7 +146,7 @@ public sealed class KeyStore
         }
         catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
         {
-            // It was forgotten before.
+            // The revision is already compacted.
         }
     }
 

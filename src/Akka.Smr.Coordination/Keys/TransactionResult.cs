@@ -1,9 +1,9 @@
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>What a transaction has done.</summary>
-/// <param name="Succeeded">Whether its conditions held.</param>
-/// <param name="Revision">Of the store after it. All that it changed has this revision.</param>
-/// <param name="Read">What each of its <see cref="KeyOperation.Get"/> has read, in their order.</param>
+/// <summary>The result of a transaction.</summary>
+/// <param name="Succeeded">True if all conditions held.</param>
+/// <param name="Revision">The store's revision after the transaction. All of its changes have this revision.</param>
+/// <param name="Read">The result of each <see cref="KeyOperation.Get"/> operation, in order.</param>
 public sealed record TransactionResult(bool Succeeded, long Revision, IReadOnlyList<KeyList> Read)
 {
     internal static TransactionResult Of(Protos.TxnResponse done) => new(

@@ -1,14 +1,14 @@
 namespace Akka.Smr.Coordination.Leases;
 
-/// <summary>One after the other, in the order in which they have come.</summary>
+/// <summary>An asynchronous mutex that is granted in FIFO order.</summary>
 internal sealed class AsyncLock
 {
     private readonly Lock _change = new();
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _isTaken;
 
-    /// <summary>Waits for its turn. Whoever gets it passes it on.</summary>
-    /// <param name="patience">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
+    /// <summary>Waits for the lock. A caller that acquires it must release it.</summary>
+    /// <param name="patience">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public async Task Take(CancellationToken patience)
     {
         TaskCompletionSource mine;
@@ -28,7 +28,7 @@ internal sealed class AsyncLock
             await mine.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Gives it to the next one that still waits.</summary>
+    /// <summary>Releases the lock to the next waiter that has not cancelled.</summary>
     public void Pass()
     {
         lock (_change)

@@ -5,10 +5,13 @@ using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Leases;
 
-/// <summary>Leases as keys of the coordination service: <c>akka.lease/NAME</c>, whose value is the owner, and which goes with the owner's session.</summary>
+/// <summary>
+/// Stores each lease as the coordination key <c>akka.lease/NAME</c>. The value is the owner's name, and the key is deleted when the owner's
+/// session ends.
+/// </summary>
 internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
 {
-    /// <summary>What the names of all such keys begin with.</summary>
+    /// <summary>The prefix of all lease keys.</summary>
     public const string Prefix = "akka.lease/";
 
     private readonly Lock _loading = new();
@@ -44,7 +47,8 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
     }
 
     /// <summary>
-    /// The service, which the first call starts: beside whoever asks, as that may be an actor on which the start of the cluster waits. What could not be started is tried again.
+    /// Returns the coordination service. The first call starts it on the thread pool, because the caller may be an actor that the cluster's
+    /// start-up is waiting for. A failed start is retried on the next call.
     /// </summary>
     private Task<Coordination> Service()
     {

@@ -1,52 +1,60 @@
 namespace Akka.Smr.Coordination.Leases;
 
 /// <summary>
-/// What the rules of a lease need of the group that keeps it. Each call may throw whatever it likes: only an answer says something. All of them end
+/// The storage operations that a lease needs. Any call may throw any exception, which implies nothing about the outcome. All calls complete
 /// soon after they are cancelled.
 /// </summary>
 internal interface ILeaseStore
 {
-    /// <summary>Who has a lease, by all that was acknowledged before; null for nobody.</summary>
+    /// <summary>Reads the owner of a lease linearizably. Returns null if the lease has no owner.</summary>
     Task<LeaseOwner?> Read(string lease, CancellationToken patience);
 
-    /// <summary>Begins to show signs of life.</summary>
-    /// <param name="timeToLive">How long the group waits for the next one.</param>
-    /// <param name="timeToStop">How long what was claimed stays taken after that.</param>
-    /// <param name="patience">Ends the waiting.</param>
+    /// <summary>Opens a session and starts sending keep-alives.</summary>
+    /// <param name="timeToLive">The time that the group waits for the next keep-alive.</param>
+    /// <param name="timeToStop">The time for which claimed leases remain taken after that.</param>
+    /// <param name="patience">Cancels the wait.</param>
     Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken patience);
 
     /// <summary>
-    /// Takes a lease for as long as a session lives, if nobody has changed it since it was read. Gives the fencing token, which is greater than that
-    /// of all owners before; null if somebody has.
+    /// Claims a lease for the lifetime of a session, provided that the lease has not changed since it was read. Returns the fencing token,
+    /// which is greater than that of all earlier owners, or null if the lease has changed.
     /// </summary>
-    /// <param name="lease">The lease.</param>
-    /// <param name="owner">Who takes it.</param>
-    /// <param name="readAt">The <see cref="LeaseOwner.Revision"/> that was read; 0 if nobody had it.</param>
+    /// <param name="lease">The name of the lease.</param>
+    /// <param name="owner">The name of the new owner.</param>
+    /// <param name="readAt">The <see cref="LeaseOwner.Revision"/> that was read; 0 if the lease had no owner.</param>
     /// <param name="session">The session.</param>
-    /// <param name="patience">Ends the waiting, not the claim.</param>
+    /// <param name="patience">Cancels the wait. The claim may still be applied.</param>
     Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken patience);
 
-    /// <summary>Ends when a claim does not stand any more although its session lives: somebody has come under the same name, or has deleted it by hand.</summary>
-    /// <param name="lease">The lease.</param>
-    /// <param name="token">What the claim gave.</param>
-    /// <param name="patience">Ends the waiting by an exception.</param>
+    /// <summary>
+    /// Completes when a claim is lost although its session is alive: another process claimed the lease under the same owner name, or the
+    /// key was deleted manually.
+    /// </summary>
+    /// <param name="lease">The name of the lease.</param>
+    /// <param name="token">The fencing token that the claim returned.</param>
+    /// <param name="patience">Cancels the wait with an exception.</param>
     Task Overtaken(string lease, long token, CancellationToken patience);
 }
 
-/// <summary>Who has a lease.</summary>
+/// <summary>The owner of a lease.</summary>
 /// <param name="Name">The owner's name.</param>
-/// <param name="Revision">Of the claim.</param>
+/// <param name="Revision">The revision of the claim.</param>
 internal sealed record LeaseOwner(string Name, long Revision);
 
-/// <summary>Signs of life of this process, under which it may have a lease.</summary>
+/// <summary>A session of this process, under which it can hold a lease.</summary>
 internal interface ILeaseSession
 {
-    /// <summary>Whether the group certainly takes it for alive, now and by this process's clock, after any pause as well.</summary>
+    /// <summary>
+    /// True if, according to this process's current clock, the group certainly considers the session alive. Also correct after a process
+    /// pause.
+    /// </summary>
     bool IsAlive { get; }
 
-    /// <summary>Cancelled when <see cref="IsAlive"/> ends, as soon as this process runs.</summary>
+    /// <summary>Cancelled when <see cref="IsAlive"/> becomes false, as soon as this process is running.</summary>
     CancellationToken Ended { get; }
 
-    /// <summary>Ends it, and with it what was claimed. Throws if the group has not said so; it ends by itself then, when its time is over.</summary>
+    /// <summary>
+    /// Closes the session, which releases its claims. Throws if the group did not confirm; the session then expires on its own.
+    /// </summary>
     Task Close();
 }

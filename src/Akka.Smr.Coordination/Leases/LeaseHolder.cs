@@ -4,31 +4,32 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Leases;
 
-/// <summary>One lease as this process has it, or not: the rules, whoever keeps it.</summary>
+/// <summary>Acquires, monitors and releases one lease for this process, independently of how the lease is stored.</summary>
 /// <remarks>
-/// It never says yes before the group has acknowledged the claim, and no only if the group has said that another owner has it. All else is a
-/// <see cref="LeaseException"/>.
+/// Acquiring returns true only after the group has acknowledged the claim, and false only if the group has reported another owner. Every
+/// other outcome is a <see cref="LeaseException"/>.
 /// </remarks>
 internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, ILeaseStore door, TimeProvider clock)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
-    // Akka's singletons and shards learn that they have the lease by a message to themselves. A loss that came before it would mean nothing to them.
+    // Akka's singletons and shards learn that they hold the lease through a message to themselves. They would ignore a loss that is
+    // reported before that message arrives.
     private static readonly TimeSpan AnswerArrives = TimeSpan.FromMilliseconds(100);
 
     private readonly AsyncLock _turns = new();
     private readonly Lock _change = new();
     private volatile Held? _held;
 
-    /// <summary>Whether it is certainly had at this moment.</summary>
+    /// <summary>True if the lease is certainly held now.</summary>
     public bool IsHeld => _held is { Session.IsAlive: true };
 
-    /// <summary>The fencing token; null unless the lease is certainly had.</summary>
+    /// <summary>The fencing token; null unless the lease is certainly held.</summary>
     public long? Token => _held is { Session.IsAlive: true } held ? held.Token : null;
 
-    /// <summary>Tries to have it. Had already, it is had on, and the new callback counts.</summary>
-    /// <param name="lost">Told once if it is lost, and not if it is given back.</param>
+    /// <summary>Tries to acquire the lease. If it is already held, it stays held and the new callback replaces the old one.</summary>
+    /// <param name="lost">Invoked once if the lease is lost. Not invoked if it is released.</param>
     public async Task<bool> Acquire(Action<Exception>? lost)
     {
         using var patience = new CancellationTokenSource(times.Acquire, clock);
@@ -48,13 +49,15 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         catch (Exception fault) when (fault is not LeaseException && patience.IsCancellationRequested)
         {
             throw new LeaseTimeoutException(
-                $"Nobody could say within {times.Acquire.TotalSeconds} s whether {owner} may have the lease \"{lease}\". {tries.Last?.Message ?? "No answer came."}",
+                $"Could not determine within {times.Acquire.TotalSeconds} s whether {owner} can acquire the lease \"{lease}\". {tries.Last?.Message ?? "No answer came."}",
                 tries.Last ?? fault);
         }
     }
 
-    /// <summary>Gives it back. Once this is called it is not had any more, whatever comes of it.</summary>
-    /// <exception cref="LeaseException">The group has not said so in time: others can have it after <c>heartbeat-timeout</c> at the latest.</exception>
+    /// <summary>Releases the lease. After this call the lease is no longer held, whatever the outcome.</summary>
+    /// <exception cref="LeaseException">
+    /// The group did not confirm in time. Other owners can acquire the lease after <c>heartbeat-timeout</c> at the latest.
+    /// </exception>
     public async Task<bool> Release()
     {
         try
@@ -65,14 +68,14 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         catch (Exception fault)
         {
             throw new LeaseException(
-                $"{owner} has given up the lease \"{lease}\", and the group has not heard of it yet. Others can have it after {(times.TimeToLive + times.TimeToStop).TotalSeconds} s at the latest. {fault.Message}",
+                $"{owner} has released the lease \"{lease}\", but the group has not confirmed it. Other owners can acquire it after {(times.TimeToLive + times.TimeToStop).TotalSeconds} s at the latest. {fault.Message}",
                 fault);
         }
     }
 
     private async Task GiveBack()
     {
-        // Whoever is about to have it shall have it first, or it would be had for ever by somebody who does not want it.
+        // Let a pending acquisition finish first. Otherwise it could succeed after this release and hold the lease forever.
         await _turns.Take(CancellationToken.None).ConfigureAwait(false);
         Held? held;
         lock (_change)
@@ -110,10 +113,10 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
                 {
                     tries.Last = fault;
                     if (fault is ConfigurationException or SmrRejectedException { Reason: SmrRejection.NodeLeaving })
-                        throw new LeaseException($"{owner} can't have the lease \"{lease}\": {fault.Message}", fault);
+                        throw new LeaseException($"{owner} cannot acquire the lease \"{lease}\": {fault.Message}", fault);
                 }
 
-                // One that has ended meanwhile is of no use any more.
+                // A session that has ended in the meantime cannot be reused.
                 if (session is { IsAlive: false })
                     session = Forget(session);
                 await Task.Delay(pause, clock, patience).ConfigureAwait(false);
@@ -121,7 +124,8 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
         finally
         {
-            // A claim whose answer was lost may have been done, or may yet be: it ends with its session, and is in nobody's way.
+            // A claim whose reply was lost may have been applied, or may be applied later. Closing its session removes it, so it blocks no
+            // other owner.
             Forget(session);
         }
     }
@@ -137,7 +141,7 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
 
         session.Ended.UnsafeRegister(
-            _ => End(held, $"the group has not acknowledged its signs of life in time. Nobody else can have it for {times.TimeToStop.TotalSeconds} s."), null);
+            _ => End(held, $"the group has not acknowledged its keep-alives in time. No other owner can acquire it for {times.TimeToStop.TotalSeconds} s."), null);
         _ = Watch(held);
         return true;
     }
@@ -161,7 +165,8 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
         catch (Exception)
         {
-            // It was lost with its session, or given back. Where nobody watches any more, the session still says how long it is had.
+            // The lease was lost with its session, or released. If only the watch failed, the session still determines how long the lease
+            // is held.
             return;
         }
 
@@ -169,7 +174,7 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
             await held.Session.Close().ConfigureAwait(false);
     }
 
-    /// <summary>Whether this is what ends it.</summary>
+    /// <summary>Marks the lease as lost. Returns false if it had already been lost or released.</summary>
     private bool End(Held held, string reason)
     {
         Action<Exception>? lost;
@@ -199,14 +204,14 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         return null;
     }
 
-    /// <summary>What a lease is had by.</summary>
+    /// <summary>The session and fencing token of a held lease.</summary>
     private sealed record Held(ILeaseSession Session, long Token)
     {
-        /// <summary>Changed and read under the lock.</summary>
+        /// <summary>The loss callback. Guarded by the lock.</summary>
         public Action<Exception>? Lost { get; set; }
     }
 
-    /// <summary>What has gone wrong so far.</summary>
+    /// <summary>Records the last failure of an acquisition.</summary>
     private sealed class Tries
     {
         public Exception? Last { get; set; }

@@ -4,18 +4,20 @@ using Akka.Event;
 namespace Akka.Smr.Coordination.Leases;
 
 /// <summary>
-/// Tries, as soon as a node is there that wants leases, whether it could have one: whoever finds out on the day of a split that a setting is wrong loses the whole
-/// cluster.
+/// Checks at start-up that a node that uses leases could acquire one. Otherwise a wrong setting would be discovered only during a network
+/// partition, and the whole cluster would be downed.
 /// </summary>
 internal sealed class LeaseStartupProbe(ILeaseStore door, LeaseTimes times, ILoggingAdapter log, TimeProvider clock)
 {
-    /// <summary>Members start one after the other, and found their group when most of them are there.</summary>
+    /// <summary>
+    /// The delay before the first warning. Members start one after another, and bootstrap their group once a majority is up.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Reminder = TimeSpan.FromMinutes(5);
 
-    /// <summary>Ends when it has worked, when it never will, or when the node ends.</summary>
+    /// <summary>Completes when the check succeeds, when it fails permanently, or when the node stops.</summary>
     public async Task Run(CancellationToken ended)
     {
         var started = clock.GetTimestamp();
@@ -25,16 +27,16 @@ internal sealed class LeaseStartupProbe(ILeaseStore door, LeaseTimes times, ILog
             Exception reason;
             try
             {
-                // A write that leaves nothing behind. It needs all that a lease needs.
+                // Opening and closing a session leaves no state, and needs everything that a lease needs.
                 var session = await door.Open(times.TimeToLive, times.TimeToStop, ended).ConfigureAwait(false);
                 await session.Close().ConfigureAwait(false);
                 if (due > Patience)
-                    log.Info("Leases can be had now.");
+                    log.Info("Leases can be acquired now.");
                 return;
             }
             catch (ConfigurationException wrong)
             {
-                log.Error(wrong, "No lease can be had on this node, and a split brain resolver that needs one would down it: {0}", wrong.Message);
+                log.Error(wrong, "No lease can be acquired on this node, so a split brain resolver that needs one would down the node: {0}", wrong.Message);
                 return;
             }
             catch (Exception fault)
@@ -45,7 +47,7 @@ internal sealed class LeaseStartupProbe(ILeaseStore door, LeaseTimes times, ILog
             if (clock.GetElapsedTime(started) >= due)
             {
                 log.Warning(
-                    "No lease could be had for {0} s, since this node has started. A split brain resolver that needs one would down it. Are the members of the group up, and their addresses right? {1}",
+                    "No lease could be acquired for {0} s since this node started. A split brain resolver that needs one would down the node. Check that the members of the group are up and that their addresses are correct. {1}",
                     (long)clock.GetElapsedTime(started).TotalSeconds,
                     reason.Message);
                 due += Reminder;

@@ -4,23 +4,25 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Leases;
 
-/// <summary>How long things may take that concern one lease.</summary>
-/// <param name="TimeToLive">How long the group waits for the owner's next sign of life.</param>
-/// <param name="TimeToStop">How long the lease stays taken after that.</param>
-/// <param name="Acquire">How long an owner tries to have it.</param>
-/// <param name="Release">How long it waits for the word that it is given back. That goes on by itself.</param>
+/// <summary>The timeouts of one lease.</summary>
+/// <param name="TimeToLive">The time that the group waits for the owner's next keep-alive.</param>
+/// <param name="TimeToStop">The time for which the lease remains taken after that.</param>
+/// <param name="Acquire">The timeout for acquiring the lease.</param>
+/// <param name="Release">The time to wait for the confirmation of a release. The release itself continues in the background.</param>
 internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, TimeSpan Acquire, TimeSpan Release)
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
 
     private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(1);
 
-    // A shard that stops blocks a thread until its lease is given back.
+    // A stopping shard blocks a thread until its lease is released.
     private static readonly TimeSpan LongestRelease = TimeSpan.FromSeconds(2);
 
-    /// <summary>Judges what stands in the lease's section. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
-    /// <param name="settings">The lease's.</param>
-    /// <param name="config">The actor system's, for the resolver's plans.</param>
+    /// <summary>
+    /// Reads and validates the lease's configuration section. Throws a <see cref="ConfigurationException"/> that names the invalid key.
+    /// </summary>
+    /// <param name="settings">The lease settings.</param>
+    /// <param name="config">The actor system's configuration, for the settings of the split brain resolver.</param>
     /// <param name="system">The actor system's name.</param>
     public static LeaseTimes Create(LeaseSettings settings, Config config, string system)
     {
@@ -28,16 +30,17 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
         var stop = new SettingsReader(settings.LeaseConfig.WithFallback(SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath)), SmrLease.ConfigPath).Time("time-to-stop");
         var acquire = settings.TimeoutSettings.OperationTimeout;
         if (heard < 2 * ShortestLife)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.heartbeat-timeout = {heard}: 2 s are the least.");
+            throw new ConfigurationException($"{SmrLease.ConfigPath}.heartbeat-timeout = {heard}: it must be at least 2 s.");
         if (stop > heard / 2)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.time-to-stop = {stop}: half of heartbeat-timeout, {heard}, is the most.");
+            throw new ConfigurationException($"{SmrLease.ConfigPath}.time-to-stop = {stop}: it must be at most half of heartbeat-timeout, which is {heard}.");
         if (acquire <= TimeSpan.Zero)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.lease-operation-timeout = {acquire}: it must be more than nothing.");
+            throw new ConfigurationException($"{SmrLease.ConfigPath}.lease-operation-timeout = {acquire}: it must be greater than zero.");
 
         if (StableAfter(settings.LeaseName, config, system) is { } stable)
         {
-            // The resolver decides when nothing has changed for so long. An owner that died before must be out of the way by then, and it must have its
-            // answer before it downs everything, which it does three quarters of that time after it should have decided, a delay for minorities included.
+            // The resolver decides once the cluster has been unchanged for stable-after. The lease of an owner that crashed earlier must
+            // have expired by then. The resolver also needs its answer before it downs all nodes, which it does three quarters of
+            // stable-after later, including the delay for minorities.
             heard = Min(heard, Max(stable, 2 * ShortestLife));
             stop = Min(stop, heard / 4);
             acquire = Min(acquire, stable * 2 / 5);
@@ -46,7 +49,7 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
         return new LeaseTimes(heard - stop, stop, acquire, Min(acquire, LongestRelease));
     }
 
-    /// <summary>When the split brain resolver decides, if this is its lease.</summary>
+    /// <summary>Returns the split brain resolver's <c>stable-after</c> if this is the resolver's lease; otherwise null.</summary>
     private static TimeSpan? StableAfter(string lease, Config config, string system)
     {
         if (config.GetString($"{Resolver}.active-strategy", "") != "lease-majority")

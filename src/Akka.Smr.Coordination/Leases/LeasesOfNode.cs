@@ -4,7 +4,10 @@ using Akka.Event;
 
 namespace Akka.Smr.Coordination.Leases;
 
-/// <summary>The leases that Akka has made on this node. It loads nothing, and waits for nobody: the resolver makes its lease while the cluster is still starting.</summary>
+/// <summary>
+/// The registry of the leases that Akka has created on this node. It loads no other extension and never blocks, because the split brain
+/// resolver creates its lease while the cluster is still starting.
+/// </summary>
 internal sealed class LeasesOfNode : IExtension
 {
     private readonly ExtendedActorSystem _system;
@@ -21,7 +24,7 @@ internal sealed class LeasesOfNode : IExtension
 
     public static LeasesOfNode Get(ActorSystem system) => system.WithExtension<LeasesOfNode, Provider>();
 
-    /// <summary>Remembers a lease. The first one has it tried whether any can be had.</summary>
+    /// <summary>Registers a lease. The first registration starts the <see cref="LeaseStartupProbe"/>.</summary>
     public void Add(SmrLease lease, LeaseTimes times)
     {
         _leases[lease.Settings.LeaseName] = lease;
@@ -29,7 +32,7 @@ internal sealed class LeasesOfNode : IExtension
             _ = new LeaseStartupProbe(Door, times, Logging.GetLogger(_system, typeof(SmrLease)), TimeProvider.System).Run(Ended());
     }
 
-    /// <summary>The lease of the singleton or the shard at or above a path, by the names that Akka.NET gives them.</summary>
+    /// <summary>Finds the lease of the singleton or shard at or above a path, using Akka.NET's naming scheme for leases.</summary>
     public SmrLease? Guarding(ActorPath path)
     {
         for (var at = path; at.Depth > 0; at = at.Parent)

@@ -5,20 +5,26 @@ using Akka.Coordination;
 namespace Akka.Smr.Coordination.Leases;
 
 /// <summary>
-/// Akka's lease, kept by a replicated group of the cluster's own nodes: for <c>lease-majority</c> of the split brain resolver, and <c>use-lease</c> of
-/// singletons and shards. Akka makes it where <c>lease-implementation = "akka.coordination.lease.smr"</c> stands.
+/// An Akka lease that is stored in a replicated group on the cluster's own nodes. Use it for the split brain resolver's
+/// <c>lease-majority</c> and for <c>use-lease</c> of singletons and shards. Akka creates it when <c>lease-implementation =
+/// "akka.coordination.lease.smr"</c> is configured.
 /// </summary>
 public sealed class SmrLease : Lease
 {
-    /// <summary>The section that names this class: what <c>lease-implementation</c> and <c>use-lease</c> say.</summary>
+    /// <summary>
+    /// The path of this lease's configuration section, and the value for <c>lease-implementation</c> and <c>use-lease</c>.
+    /// </summary>
     public const string ConfigPath = "akka.coordination.lease.smr";
 
     private readonly LeaseHolder _holding;
 
-    /// <summary>Made by Akka's <see cref="LeaseProvider"/>. It returns at once, however early that is, and tries whether the group answers from then on.</summary>
-    /// <param name="settings">What stands in the lease's section, and whose lease it is.</param>
+    /// <summary>
+    /// Called by Akka's <see cref="LeaseProvider"/>. Returns immediately, even during start-up, and checks in the background that the group
+    /// is reachable.
+    /// </summary>
+    /// <param name="settings">The lease's configuration section, name and owner.</param>
     /// <param name="system">The actor system.</param>
-    /// <exception cref="ConfigurationException">The section makes no sense; the message names the key.</exception>
+    /// <exception cref="ConfigurationException">A setting is invalid. The message names the key.</exception>
     public SmrLease(LeaseSettings settings, ExtendedActorSystem system)
         : base(settings)
     {
@@ -30,17 +36,20 @@ public sealed class SmrLease : Lease
         leases.Add(this, times);
     }
 
-    /// <summary>Lay it under your own configuration, unless Akka.Hosting does: it says what <see cref="ConfigPath"/> is.</summary>
+    /// <summary>
+    /// The defaults of the <see cref="ConfigPath"/> section. Add them as a fallback to your configuration, unless you use Akka.Hosting,
+    /// which does so.
+    /// </summary>
     public static Config DefaultConfiguration { get; } = ConfigurationFactory.FromResource<SmrLease>("Akka.Smr.Coordination.lease.conf");
 
     /// <summary>
-    /// Greater than that of every owner before; null unless the lease is certainly held. A storage that refuses whoever comes with a smaller one than it has seen
-    /// is safe from an owner that was stopped for so long that another has taken its place, and does not know it yet.
+    /// The fencing token, which is greater than that of every earlier owner; null unless the lease is certainly held. Storage that rejects
+    /// tokens lower than the highest it has seen is safe from an owner that was paused, has been replaced, and does not know it yet.
     /// </summary>
     public long? FencingToken => _holding.Token;
 
-    /// <summary>The lease under which an actor runs: that of the singleton or of the shard that it is, or is in. Null if there is none.</summary>
-    /// <param name="context">The actor's.</param>
+    /// <summary>Returns the lease of the singleton or shard that is, or contains, the given actor. Returns null if there is none.</summary>
+    /// <param name="context">The actor's context.</param>
     public static SmrLease? Guarding(IActorContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
@@ -51,17 +60,23 @@ public sealed class SmrLease : Lease
     public override Task<bool> Acquire() => _holding.Acquire(lost: null);
 
     /// <summary>
-    /// True once a majority of the group has it on disk that this owner has the lease, and false only if another has it. It tries on through elections.
+    /// Acquires the lease, retrying during leader elections. Returns true once a majority of the group has durably stored the claim, and
+    /// false only if another owner holds the lease.
     /// </summary>
     /// <param name="leaseLostCallback">
-    /// Told once if the lease is lost, which is <c>time-to-stop</c> before anybody else can have it, while this process runs. The last one given counts.
+    /// Invoked once if the lease is lost. While this process is running, that happens <c>time-to-stop</c> before another owner can acquire
+    /// it. Only the most recently passed callback is used.
     /// </param>
-    /// <exception cref="LeaseTimeoutException">Nobody knows, and <c>lease-operation-timeout</c> is over. The message says what was in the way.</exception>
-    /// <exception cref="LeaseException">It can't be had on this node, as things are.</exception>
+    /// <exception cref="LeaseTimeoutException">
+    /// The outcome is still unknown after <c>lease-operation-timeout</c>. The message gives the cause.
+    /// </exception>
+    /// <exception cref="LeaseException">This node cannot acquire the lease in its current state or configuration.</exception>
     public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => _holding.Acquire(leaseLostCallback);
 
-    /// <summary>Gives the lease back. It is not held from this moment on, whatever comes of it.</summary>
-    /// <exception cref="LeaseException">The group has not heard of it: others can have the lease after <c>heartbeat-timeout</c> at the latest.</exception>
+    /// <summary>Releases the lease. After this call the lease is no longer held, whatever the outcome.</summary>
+    /// <exception cref="LeaseException">
+    /// The group did not confirm the release. Other owners can acquire the lease after <c>heartbeat-timeout</c> at the latest.
+    /// </exception>
     public override Task<bool> Release() => _holding.Release();
 
     /// <summary>True only if this owner certainly holds the lease now.</summary>

@@ -3,10 +3,10 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Locks;
 
-/// <summary>A number of permits, each of which one at a time holds.</summary>
+/// <summary>A semaphore with a fixed number of permits, each of which has at most one holder at a time.</summary>
 /// <remarks>
-/// All who use it at the same time must agree on how many there are: who comes with another number than those who are there gets an
-/// <see cref="InvalidOperationException"/>. While nobody uses it, the number may change.
+/// All concurrent users must specify the same number of permits; a caller that specifies a different number gets an
+/// <see cref="InvalidOperationException"/>. The number may change while the semaphore is unused.
 /// </remarks>
 public sealed class ClusterSemaphore
 {
@@ -17,8 +17,8 @@ public sealed class ClusterSemaphore
     private readonly string _all;
     private readonly string _held;
 
-    // A caller in the line takes a permit only if holders and predecessors together leave one free. So there are never too many holders:
-    // the one that joined last has counted all the others. Acquire first waits for its predecessors, so that a release wakes one waiter.
+    // A queued caller takes a permit only if holders and predecessors together leave one free. So there are never too many holders: the
+    // holder that joined last has counted all the others. Acquire first waits for its predecessors, so that a release wakes one waiter.
     internal ClusterSemaphore(Coordination coordination, string name, int permits, SessionQueue line)
     {
         (_coordination, Name, Permits, _line) = (coordination, name, permits, line);
@@ -27,21 +27,23 @@ public sealed class ClusterSemaphore
         (_all, _held) = ($"{name}.permits/", $"{name}.permits/held/");
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the semaphore.</summary>
     public string Name { get; }
 
-    /// <summary>How many hold it at most.</summary>
+    /// <summary>The maximum number of concurrent holders.</summary>
     public int Permits { get; }
 
-    /// <summary>Waits for a permit, in the order in which all have come. Fails and is cancelled as <see cref="ClusterLock.Acquire"/>.</summary>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="InvalidOperationException">Others use it with another number of permits.</exception>
+    /// <summary>
+    /// Waits for a permit. Callers are served in FIFO order. Failures and cancellation behave as in <see cref="ClusterLock.Acquire"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="InvalidOperationException">The semaphore is in use with a different number of permits.</exception>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
         new(await _line.Enter(_intent with { Purpose = (place, ended) => Take(place, ended) }, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Takes a permit if more are free than earlier callers need; otherwise returns null without waiting.</summary>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>. Nothing stays behind.</param>
-    /// <exception cref="InvalidOperationException">Others use it with another number of permits.</exception>
+    /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
+    /// <exception cref="InvalidOperationException">The semaphore is in use with a different number of permits.</exception>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default)
     {
         if (!(await HasRoom(_all, long.MaxValue, cancellationToken).ConfigureAwait(false)).IsFree)
@@ -50,7 +52,7 @@ public sealed class ClusterSemaphore
         return await _line.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
     }
 
-    /// <returns>Whether the first in the line has become a holder.</returns>
+    /// <returns>True if the head of the queue has become a holder.</returns>
     private async Task<bool> Take(WaitQueueEntry place, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
@@ -83,7 +85,7 @@ public sealed class ClusterSemaphore
             list = await _coordination.Keys.List(range, cancellationToken: cancellationToken).ConfigureAwait(false);
         var counted = list.Entries.Where(entry => IsParticipant(entry) && (IsHolder(entry) || entry.CreateRevision < token)).ToList();
 
-        // All of them have the same number, and one is enough to know it.
+        // All participants have the same permit count, so checking one is enough.
         if (counted.Count > 0)
             _agreement.Verify(counted[0]);
         return (counted.Count < Permits, list.Revision);

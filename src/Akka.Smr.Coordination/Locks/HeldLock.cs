@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Locks;
 
-/// <summary>A lock, or a permit of a semaphore, that is held until this is disposed of.</summary>
+/// <summary>An acquired lock or semaphore permit. Dispose it to release it.</summary>
 public sealed class HeldLock : IAsyncDisposable
 {
     private readonly WaitQueueEntry _place;
@@ -11,25 +11,30 @@ public sealed class HeldLock : IAsyncDisposable
     internal HeldLock(WaitQueueEntry place) => _place = place;
 
     /// <summary>
-    /// Greater than that of everybody who held it before. A storage that remembers the greatest it has seen, and refuses smaller ones, is safe from a
-    /// holder that was paused and does not know yet that it has lost the lock.
+    /// The fencing token, which is greater than that of every earlier holder. Storage that rejects tokens lower than the highest it has
+    /// seen is safe from a holder that was paused and does not know yet that it has lost the lock.
     /// </summary>
     public long Token => _place.Token;
 
     /// <summary>
-    /// Cancelled when it is released, and, as long as this process runs, before anybody else can get it because this node was not heard of.
-    /// Also cancelled when another writer deletes or overwrites the lock's key. The next holder may have started by then.
+    /// Cancelled when the lock is released. If this node's session expires, it is cancelled before another caller can acquire the lock,
+    /// provided that this process is running. Also cancelled when another writer deletes or overwrites the lock's key; in that case the
+    /// next holder may already have started.
     /// </summary>
     public CancellationToken Lost => _place.Lost;
 
-    /// <summary>Whether it is held, by the clock of this moment: after a pause of the whole process this knows at once what <see cref="Lost"/> is about to say.</summary>
+    /// <summary>
+    /// True if the lock is still held according to the current clock. After a process pause it is false immediately, even before
+    /// <see cref="Lost"/> is cancelled.
+    /// </summary>
     public bool IsHeld => _place.IsAlive;
 
-    /// <summary>For transactions of <see cref="KeyStore"/>: they do nothing if the lock is not held any more.</summary>
+    /// <summary>A condition for <see cref="KeyStore"/> transactions that holds only while the lock is held.</summary>
     public KeyCondition StillHeld => _place.StillHeld;
 
     /// <summary>
-    /// Releases it, after <see cref="Lost"/> is cancelled. Where the group can't be reached it is free when the session has died, its lock delay included.
+    /// Cancels <see cref="Lost"/> and then releases the lock. If the group is unreachable, the lock becomes free once the session has
+    /// expired and its lock delay has passed.
     /// </summary>
     public ValueTask DisposeAsync() => _place.DisposeAsync();
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>What is configured for caches.</summary>
-/// <param name="TimeToLive">Of the session in whose name a node has keys in memory.</param>
-/// <param name="KeepFor">So long they stay there without being read.</param>
+/// <summary>The cache settings.</summary>
+/// <param name="TimeToLive">The time to live of the session under which a node caches keys.</param>
+/// <param name="KeepFor">The time for which keys stay cached without being read.</param>
 internal sealed record CacheLimits(TimeSpan TimeToLive, TimeSpan KeepFor);

@@ -11,7 +11,7 @@ internal sealed record CoordinationSettings
 {
     private const string Path = "akka.smr.coordination";
 
-    /// <summary>The embedded reference configuration, and what binds the store's messages to their serializer.</summary>
+    /// <summary>The embedded reference configuration, with the serializer bindings of the store's messages.</summary>
     public static Config Reference { get; } =
         ConfigurationFactory.FromResource<CoordinationSettings>("Akka.Smr.Coordination.reference.conf").WithFallback(StoreSerializer.Bindings);
 
@@ -35,7 +35,10 @@ internal sealed record CoordinationSettings
     /// <inheritdoc cref="MaxHistoryRevisions"/>
     public long? MaxHistoryBytes { get; init; }
 
-    /// <summary>Reads a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
+    /// <summary>
+    /// Reads the settings from a root configuration, with the reference as fallback. Throws a <see cref="ConfigurationException"/> that
+    /// names the invalid key.
+    /// </summary>
     public static CoordinationSettings Create(Config config)
     {
         var whole = ByteOrderMark.Over(config, Reference);
@@ -72,7 +75,7 @@ internal sealed record CoordinationSettings
         _ => throw new ConfigurationException($"{Path}.replica = \"{text}\": it must be auto, on or off."),
     };
 
-    // What is no number is out of bounds, too.
+    // Text that is not a number becomes NaN, which fails the range check.
     private static double ReadPart(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var part) ? part : double.NaN;
 
@@ -82,7 +85,7 @@ internal sealed record CoordinationSettings
         var complaints = new ValidationErrors($"{Path}.session");
         complaints.Between("time-to-live", Session.TimeToLive, SessionOptions.ShortestTimeToLive, SessionOptions.LongestTimeToLive);
         complaints.Between("lock-delay", Session.LockDelay, TimeSpan.Zero, SessionOptions.LongestLockDelay);
-        complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a part between 0.01 and 0.5");
+        complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a fraction between 0.01 and 0.5");
         complaints.Throw();
         complaints = new ValidationErrors(Path);
         complaints.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);

@@ -4,23 +4,23 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>Keys and spans of keys as the store has them: in UTF-8.</summary>
+/// <summary>Converts keys and key ranges to the store's representation, which is UTF-8.</summary>
 internal static class KeyBytes
 {
-    // Two texts that are no Unicode would otherwise become the same key.
+    // Without strict encoding, two strings that are not valid Unicode could map to the same key.
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>As a key the least there is, and as the end of a span all keys from there on.</summary>
+    /// <summary>A single zero byte. As a key it is the smallest possible key; as a range end it means "no upper bound".</summary>
     public static readonly ByteString Zero = ByteString.CopyFrom(0);
 
-    /// <summary>Throws <see cref="ArgumentException"/> for what can't be a key.</summary>
+    /// <summary>Encodes a key. Throws <see cref="ArgumentException"/> if the key is empty or not valid Unicode.</summary>
     public static ByteString Of(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         return ByteString.CopyFrom(key, Strict);
     }
 
-    /// <summary>The first key of a span, and the first behind it, as <c>store.proto</c> has them.</summary>
+    /// <summary>Returns the first key of a range and its exclusive end, as defined in <c>store.proto</c>.</summary>
     public static (ByteString Key, ByteString RangeEnd) Of(KeyRange keys)
     {
         if (!keys.IsPrefix)
@@ -32,7 +32,7 @@ internal static class KeyBytes
         return (first, EndOf(first));
     }
 
-    /// <summary>The first key behind all that begin so; <see cref="Zero"/> if there is none.</summary>
+    /// <summary>Returns the first key after all keys with the prefix, or <see cref="Zero"/> if there is none.</summary>
     public static ByteString EndOf(ByteString prefix)
     {
         var end = prefix.Span.TrimEnd(byte.MaxValue).ToArray();
@@ -42,7 +42,7 @@ internal static class KeyBytes
         return UnsafeByteOperations.UnsafeWrap(end);
     }
 
-    /// <summary>Whether a key lies in a span.</summary>
+    /// <summary>Returns true if a key is within a span.</summary>
     public static bool IsWithin(ByteString key, ByteString first, ByteString rangeEnd)
     {
         if (rangeEnd.IsEmpty)

@@ -8,22 +8,24 @@ public sealed class KeyEntry
     /// <summary>The key.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Its value; empty for a deleted one.</summary>
+    /// <summary>The value; empty for a deleted key.</summary>
     public required ReadOnlyMemory<byte> Value { get; init; }
 
     /// <summary>The value as UTF-8 text.</summary>
     public string Text => Encoding.UTF8.GetString(Value.Span);
 
-    /// <summary>The revision that created it.</summary>
+    /// <summary>The revision at which the key was created.</summary>
     public long CreateRevision { get; init; }
 
-    /// <summary>The revision that changed it last, or deleted it. As it grows with every change, it is a fencing token.</summary>
+    /// <summary>
+    /// The revision at which the key was last modified or deleted. It increases with every change, so it can serve as a fencing token.
+    /// </summary>
     public long ModRevision { get; init; }
 
-    /// <summary>How often it was put since it was created; 0 for a deleted one.</summary>
+    /// <summary>The number of puts since the key was created; 0 for a deleted key.</summary>
     public long Version { get; init; }
 
-    /// <summary>The session with which it goes; 0 for none.</summary>
+    /// <summary>The id of the session that owns the key; 0 for none.</summary>
     public long Session { get; init; }
 
     internal static KeyEntry Of(Protos.KeyValue found) => new()

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>Which keys: one, those with a prefix, or all. A string is the one key.</summary>
+/// <summary>Selects a single key, all keys with a prefix, or all keys. A string converts implicitly to a single key.</summary>
 public readonly record struct KeyRange
 {
     private KeyRange(string key, bool isPrefix) => (Key, IsPrefix) = (key, isPrefix);
@@ -8,7 +8,7 @@ public readonly record struct KeyRange
     /// <summary>The key, or the prefix.</summary>
     public string Key { get; }
 
-    /// <summary>Whether all keys are meant that begin so.</summary>
+    /// <summary>True if <see cref="Key"/> is a prefix.</summary>
     public bool IsPrefix { get; }
 
     /// <summary>All keys.</summary>
@@ -18,8 +18,8 @@ public readonly record struct KeyRange
     /// <param name="key">The key.</param>
     public static KeyRange One(string key) => new(key, isPrefix: false);
 
-    /// <summary>All keys that begin so.</summary>
-    /// <param name="prefix">The beginning.</param>
+    /// <summary>All keys with a prefix.</summary>
+    /// <param name="prefix">The prefix.</param>
     public static KeyRange Prefix(string prefix) => new(prefix, isPrefix: true);
 
     /// <summary>One key.</summary>

@@ -3,13 +3,16 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>Whether this node is one of the members of a group.</summary>
+/// <summary>Determines whether this node is a member of a group.</summary>
 internal static class Membership
 {
-    /// <summary>Judges by settings alone. The cluster may still be starting, and even wait for this answer, when a split brain resolver needs a lease.</summary>
+    /// <summary>
+    /// Decides from the settings alone. The cluster may still be starting, and may even be waiting for this result if a split brain
+    /// resolver needs a lease.
+    /// </summary>
     public static bool IsMember(ExtendedActorSystem system, GroupSettings group)
     {
-        // A node that nobody can reach is a group of its own.
+        // A node without remoting forms a single-member group.
         if (system.Provider.DefaultAddress.Host is null || group.Bootstrap == BootstrapMode.Join)
             return true;
         if (group.BootstrapExpect > 0)

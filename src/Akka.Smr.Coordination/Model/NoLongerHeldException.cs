@@ -1,12 +1,14 @@
 namespace Akka.Smr.Coordination.Locks;
 
-/// <summary>What was to be done only by its holder was not done: the lock, the leadership or the item is not held any more.</summary>
+/// <summary>
+/// Thrown when an operation requires a lock, leadership or queue item that is no longer held. The operation had no effect.
+/// </summary>
 public sealed class NoLongerHeldException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="what">What was held, for people.</param>
+    /// <param name="what">A human-readable description of the lock, leadership or item.</param>
     public NoLongerHeldException(string what)
-        : base($"{what} is not held any more, and nothing was done.")
+        : base($"{what} is not held any more. The operation had no effect.")
     {
     }
 }

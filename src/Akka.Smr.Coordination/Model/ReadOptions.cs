@@ -1,17 +1,17 @@
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>How keys are read.</summary>
+/// <summary>Options for reading keys.</summary>
 public sealed record ReadOptions
 {
-    /// <summary>The state as it was at this revision; 0 for the present.</summary>
+    /// <summary>The revision to read at; 0 for the current revision.</summary>
     public long Revision { get; init; }
 
-    /// <summary>How many entries at most; 0 for all.</summary>
+    /// <summary>The maximum number of entries; 0 for no limit.</summary>
     public int Limit { get; init; }
 
-    /// <summary>Whether to leave the values out.</summary>
+    /// <summary>If true, values are omitted.</summary>
     public bool KeysOnly { get; init; }
 
-    /// <summary>How new the state must be; null for all that was acknowledged before.</summary>
+    /// <summary>The consistency level; null for a linearizable read.</summary>
     public ReadConsistency? Consistency { get; init; }
 }

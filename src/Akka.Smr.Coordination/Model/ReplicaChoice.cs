@@ -1,14 +1,14 @@
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>Whether a node keeps a copy of the store.</summary>
+/// <summary>Specifies whether a node hosts a replica of the store.</summary>
 internal enum ReplicaChoice
 {
-    /// <summary>If it is one of the group's members.</summary>
+    /// <summary>Hosts a replica if the node is a member of the group.</summary>
     Auto,
 
-    /// <summary>It does.</summary>
+    /// <summary>Always hosts a replica.</summary>
     On,
 
-    /// <summary>It does not.</summary>
+    /// <summary>Never hosts a replica.</summary>
     Off,
 }

@@ -1,18 +1,18 @@
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>What was asked for is so old that it is not kept any more. Read what there is now, and go on from its revision.</summary>
+/// <summary>Thrown when the requested revision is no longer retained. Read the current keys and continue from their revision.</summary>
 public sealed class RevisionCompactedException : Exception
 {
-    /// <summary>Says from where on there is history.</summary>
+    /// <summary>Creates the exception for the oldest retained revision.</summary>
     /// <param name="firstRevision">See <see cref="FirstRevision"/>.</param>
     public RevisionCompactedException(long firstRevision)
-        : base($"Revisions before {firstRevision} are compacted: read the keys as they are now, and go on from that revision.") =>
+        : base($"Revisions before {firstRevision} are compacted: read the current keys and continue from their revision.") =>
         FirstRevision = firstRevision;
 
     private RevisionCompactedException(long firstRevision, string message)
         : base(message) => FirstRevision = firstRevision;
 
-    /// <summary>The first revision that is left. For a watch with previous values, the revision after the one that lacks them.</summary>
+    /// <summary>The oldest retained revision. For a watch with previous values, the revision after the one that lacks them.</summary>
     public long FirstRevision { get; }
 
     internal static RevisionCompactedException OfPreviousValue(string key, long revision) => new(

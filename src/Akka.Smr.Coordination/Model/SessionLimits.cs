@@ -1,7 +1,7 @@
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>What is configured for sessions.</summary>
-/// <param name="TimeToLive">Where whoever opens one does not say.</param>
-/// <param name="LockDelay">Where whoever opens one does not say.</param>
-/// <param name="Margin">By which part of its time to live a session ends earlier for its holder than for the group.</param>
+/// <summary>The session settings.</summary>
+/// <param name="TimeToLive">The default time to live.</param>
+/// <param name="LockDelay">The default lock delay.</param>
+/// <param name="Margin">The fraction of the time to live by which a session ends earlier for its holder than for the group.</param>
 internal sealed record SessionLimits(TimeSpan TimeToLive, TimeSpan LockDelay, double Margin);

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>How a session lives and dies.</summary>
+/// <summary>Options that control when a session expires.</summary>
 public sealed record SessionOptions
 {
     internal static readonly TimeSpan ShortestTimeToLive = TimeSpan.FromSeconds(1);
@@ -8,14 +8,15 @@ public sealed record SessionOptions
     internal static readonly TimeSpan LongestLockDelay = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// How long it lives without a sign of life, by the group's clock: a second to a day; null for what is configured. The shorter, the sooner others go on
-    /// after its holder's death, and the sooner it is lost in a pause or without a leader.
+    /// The time that the session survives without a keep-alive, on the group's clock: from 1 second to 1 day; null for the configured
+    /// default. A shorter time lets other nodes take over sooner after a crash, but the session is also lost sooner during a process pause
+    /// or while the group has no leader.
     /// </summary>
     public TimeSpan? TimeToLive { get; init; }
 
     /// <summary>
-    /// How long its keys outlive it when it has died without being closed, so that what its holder has sent may arrive before somebody else begins: at most
-    /// an hour; null for what is configured.
+    /// The time for which the session's keys remain after it expires without being closed, so that the holder's in-flight requests can
+    /// arrive before a new holder starts. At most 1 hour; null for the configured default.
     /// </summary>
     public TimeSpan? LockDelay { get; init; }
 }

@@ -3,54 +3,56 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Akka.Smr.Coordination.Model;
 
-/// <summary>Why the store refuses. It goes back as the text <c>code: sentence</c>; the codes stay as they are, the sentences are for people.</summary>
-/// <param name="Code">One of the codes here.</param>
-/// <param name="Sentence">For people.</param>
+/// <summary>
+/// The reason why the store refuses a request. It is returned as the text <c>code: sentence</c>, and the codes are stable.
+/// </summary>
+/// <param name="Code">One of the constants of this type.</param>
+/// <param name="Sentence">A human-readable description.</param>
 internal sealed record StoreError(string Code, string Sentence)
 {
-    /// <summary>The revision is older than the history that is kept.</summary>
+    /// <summary>The revision is older than the retained history.</summary>
     public const string Compacted = "compacted";
 
-    /// <summary>The revision has not been yet.</summary>
+    /// <summary>The revision does not exist yet.</summary>
     public const string FutureRevision = "future-revision";
 
-    /// <summary>There is no such session, or it is dead.</summary>
+    /// <summary>The session does not exist or has expired.</summary>
     public const string SessionNotFound = "session-not-found";
 
-    /// <summary>The id that the caller has chosen for a session is another's.</summary>
+    /// <summary>The session id that the caller chose is already in use.</summary>
     public const string SessionExists = "session-exists";
 
-    /// <summary>A session can't live that long.</summary>
+    /// <summary>The session's time to live or lock delay is too large.</summary>
     public const string TimeToLiveTooLarge = "time-to-live-too-large";
 
-    /// <summary>A put was to keep what is there, and nothing is.</summary>
+    /// <summary>A put asked to keep the existing value or session, but the key does not exist.</summary>
     public const string KeyNotFound = "key-not-found";
 
     /// <summary>A transaction would change one key twice.</summary>
     public const string DuplicateKey = "duplicate-key";
 
-    /// <summary>A key has at least one byte.</summary>
+    /// <summary>The key is empty.</summary>
     public const string EmptyKey = "empty-key";
 
-    /// <summary>A put was to keep the value, and brought one.</summary>
+    /// <summary>A put asked to keep the existing value, but also supplied a value.</summary>
     public const string ValueProvided = "value-provided";
 
-    /// <summary>A put was to keep the session, and named one.</summary>
+    /// <summary>A put asked to keep the existing session, but also specified a session.</summary>
     public const string LeaseProvided = "lease-provided";
 
-    /// <summary>A living session has it cached: recall it.</summary>
+    /// <summary>A live session has cached the key. The writer must recall it first.</summary>
     public const string Cached = "cached";
 
-    /// <summary>Somebody is about to write there: read it without caching, and try again later.</summary>
+    /// <summary>A write to the range is pending. Read it without caching, and retry later.</summary>
     public const string Recalled = "recalled";
 
-    /// <summary>The store has as many of them as it takes.</summary>
+    /// <summary>A limit on the number of cached, recalled or deleted spans has been reached.</summary>
     public const string TooMany = "too-many";
 
     /// <summary>A request would examine too many keys, or its reply would be too large.</summary>
     public const string TooExpensive = "too-expensive";
 
-    /// <summary>The message makes no sense, as one of a newer version might.</summary>
+    /// <summary>The request is invalid, for example because it comes from a newer version.</summary>
     public const string Invalid = "invalid";
 
     private const string Separator = ": ";
@@ -62,9 +64,9 @@ internal sealed record StoreError(string Code, string Sentence)
     /// <summary>See <see cref="SessionNotFound"/>.</summary>
     public static StoreError OfMissingSession(long id) => new(SessionNotFound, $"There is no living session {id}.");
 
-    /// <summary>Reads a refusal's text; false for a failure that is not the store's.</summary>
-    /// <param name="text">The message of the failure, as it came.</param>
-    /// <param name="error">What it says.</param>
+    /// <summary>Parses the text of a refusal. Returns false if the failure did not come from the store.</summary>
+    /// <param name="text">The failure message as received.</param>
+    /// <param name="error">The parsed error.</param>
     public static bool TryParse(string? text, [NotNullWhen(true)] out StoreError? error)
     {
         error = null;

@@ -2,19 +2,21 @@ using Akka.Smr.Coordination.Model;
 
 namespace Akka.Smr.Coordination;
 
-/// <summary>The store has refused what was asked for, and nothing has changed. Asked again it says the same, until something else changes.</summary>
+/// <summary>
+/// Thrown when the store refuses a request. Nothing was changed, and a retry gets the same result until the store's state changes.
+/// </summary>
 public sealed class StoreRefusedException : Exception
 {
-    /// <summary>The session has ended, or never was.</summary>
+    /// <summary>The session has ended or never existed.</summary>
     public const string SessionNotFound = StoreError.SessionNotFound;
 
     /// <summary>A transaction would change a key twice.</summary>
     public const string DuplicateKey = StoreError.DuplicateKey;
 
-    /// <summary>The revision that was asked for has not been yet.</summary>
+    /// <summary>The requested revision does not exist yet.</summary>
     public const string FutureRevision = StoreError.FutureRevision;
 
-    /// <summary>Others keep what was to be written in their caches, and have not let go of it in time.</summary>
+    /// <summary>The keys to be written are cached, and were not evicted from all caches in time.</summary>
     public const string Cached = StoreError.Cached;
 
     /// <summary>A transaction would examine too many keys, or return too much data.</summary>
@@ -22,12 +24,12 @@ public sealed class StoreRefusedException : Exception
 
     internal const string Compacted = StoreError.Compacted;
 
-    /// <summary>Says what and why.</summary>
+    /// <summary>Creates the exception.</summary>
     /// <param name="code">See <see cref="Code"/>.</param>
-    /// <param name="message">A sentence for people.</param>
+    /// <param name="message">A human-readable description.</param>
     public StoreRefusedException(string code, string message)
         : base(message) => Code = code;
 
-    /// <summary>What it is about, for programs: one of the constants here, or another word.</summary>
+    /// <summary>The machine-readable reason: one of the constants of this class, or another code.</summary>
     public string Code { get; }
 }

@@ -1,11 +1,12 @@
 namespace Akka.Smr.Coordination.Keys;
 
-/// <summary>What a watch tells.</summary>
+/// <summary>Options for a watch.</summary>
 public sealed record WatchOptions
 {
     /// <summary>
-    /// The first revision to tell of; 0 for what comes after the call. That is whatever this node writes after it, and what others write once the group has been
-    /// asked how far it is. To miss nothing of theirs, list the keys and begin at the revision behind <see cref="KeyList.Revision"/>.
+    /// The first revision to deliver; 0 for the changes after the call. With 0, the watch delivers everything that this node writes after
+    /// the call, and what other nodes write once the group's current revision has been read. To miss none of their writes, list the keys
+    /// and start at the revision after <see cref="KeyList.Revision"/>.
     /// </summary>
     public long FromRevision { get; init; }
 

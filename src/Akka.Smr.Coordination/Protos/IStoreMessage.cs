@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Protos;
 
-/// <summary>Marks what the store's own serializer makes bytes of: commands, queries, answers and parts of snapshots.</summary>
+/// <summary>Marks the messages that the store's serializer handles: commands, queries, replies and snapshot parts.</summary>
 internal interface IStoreMessage : IMessage;
 
 internal partial class RangeRequest : IStoreMessage;

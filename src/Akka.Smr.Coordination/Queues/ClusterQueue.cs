@@ -6,12 +6,13 @@ using Akka.Smr.Coordination.WaitQueues;
 namespace Akka.Smr.Coordination.Queues;
 
 /// <summary>
-/// A queue of work. Items are given out by priority, and in the order in which they were added. One that was taken is hidden while its taker lives; it is
-/// gone when the taker has completed it, and back in its place when the taker gives it back or dies.
+/// A work queue. Items are delivered by priority, and then in the order in which they were added. A taken item is hidden from other
+/// consumers. It is removed when its consumer completes it, and returns to its position if the consumer releases it or its session expires.
 /// </summary>
 /// <remarks>
-/// Nothing is lost, and no two do the same at once that are alive and mind <see cref="QueueItem.Lost"/>. An item whose taker has died may have been done in
-/// part, or wholly: what it does must bear to be done again. It is for work that is worth some writes to a majority of disks, not for messages.
+/// No item is lost, and no two live consumers process the same item concurrently, provided that they observe <see cref="QueueItem.Lost"/>.
+/// A consumer that crashed may have processed its item partly or completely, so processing must be idempotent. Each item costs several
+/// durable writes on a majority of members: use the queue for work items, not for messaging.
 /// </remarks>
 public sealed class ClusterQueue
 {
@@ -20,32 +21,32 @@ public sealed class ClusterQueue
     private readonly string _waiting;
     private readonly string _taken;
 
-    // Takers stand in a line, and only the first takes: a new item wakes only that one, and nobody fights for it.
-    // TryTake may overtake if it leaves an item for each predecessor. The key under taken/ makes the claim exclusive.
+    // Consumers wait in a FIFO queue and only its head takes an item, so a new item wakes one consumer and there is no contention. TryTake
+    // may overtake if it leaves an item for each predecessor. The key under taken/ makes the claim exclusive.
     internal ClusterQueue(Coordination coordination, string name, SessionQueue takers)
     {
         (_coordination, Name, _takers) = (coordination, name, takers);
         (_waiting, _taken) = ($"{name}.queue/waiting/", $"{name}.queue/taken/");
     }
 
-    /// <summary>The highest number of a priority, which is given out last.</summary>
+    /// <summary>The highest priority number. Items with this priority are delivered last.</summary>
     public const int LastPriority = 9;
 
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the queue.</summary>
     public string Name { get; }
 
     /// <summary>Adds an item.</summary>
-    /// <param name="value">What is to be done, as UTF-8.</param>
-    /// <param name="priority">From 0, given out first, to <see cref="LastPriority"/>.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the adding.</param>
-    /// <exception cref="SmrUnknownOutcomeException">Nobody here knows whether it was added: added again, it may be there twice.</exception>
+    /// <param name="value">The item, stored as UTF-8.</param>
+    /// <param name="priority">From 0, delivered first, to <see cref="LastPriority"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait. The item may still be added.</param>
+    /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the item was added. A retry may add a duplicate.</exception>
     public Task Add(string value, int priority = 5, CancellationToken cancellationToken = default) => Add(Encoding.UTF8.GetBytes(value), priority, cancellationToken);
 
     /// <summary>Adds an item.</summary>
-    /// <param name="value">What is to be done.</param>
-    /// <param name="priority">From 0, given out first, to <see cref="LastPriority"/>.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the adding.</param>
-    /// <exception cref="SmrUnknownOutcomeException">Nobody here knows whether it was added: added again, it may be there twice.</exception>
+    /// <param name="value">The item.</param>
+    /// <param name="priority">From 0, delivered first, to <see cref="LastPriority"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait. The item may still be added.</param>
+    /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the item was added. A retry may add a duplicate.</exception>
     public Task Add(ReadOnlyMemory<byte> value, int priority = 5, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(priority);
@@ -54,9 +55,10 @@ public sealed class ClusterQueue
     }
 
     /// <summary>
-    /// Takes the first item that nobody has, or waits for one, in the order in which all have come. Fails and is cancelled as <see cref="Locks.ClusterLock.Acquire"/>.
+    /// Takes the first free item, waiting for one if necessary. Callers are served in FIFO order. Failures and cancellation behave as in
+    /// <see cref="Locks.ClusterLock.Acquire"/>.
     /// </summary>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>: nothing is taken then.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>. No item is taken.</param>
     public async Task<QueueItem> Take(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
@@ -66,7 +68,7 @@ public sealed class ClusterQueue
     }
 
     /// <summary>Takes a free item without waiting. Returns null if there is none, or if earlier callers need all free items.</summary>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>: nothing is taken then.</param>
+    /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>. No item is taken.</param>
     public async Task<QueueItem?> TryTake(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
@@ -78,12 +80,12 @@ public sealed class ClusterQueue
         return await _takers.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new QueueItem(Name, item!, place) : null;
     }
 
-    /// <summary>How many items are not completed, those included that somebody has taken.</summary>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Returns the number of uncompleted items, including those that are currently taken.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<long> Count(CancellationToken cancellationToken = default) =>
         (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false)).Count;
 
-    /// <returns>The item that was taken; null if there is none, or the place is lost.</returns>
+    /// <returns>The item that was taken; null if there is none, or if the caller's queue entry was lost.</returns>
     private async Task<KeyEntry?> Take(WaitQueueEntry place, bool waits, CancellationToken cancellationToken)
     {
         var keys = _coordination.PatientKeys;
@@ -97,7 +99,7 @@ public sealed class ClusterQueue
             var free = waiting.Entries.Where(entry => !hidden.Contains(entry.Key[_waiting.Length..])).ToList();
             if (free.Count > predecessors)
             {
-                // After a collision, concurrent takers spread over the items by their position in the line.
+                // After a collision, concurrent consumers spread over the items by their position in the wait queue.
                 if (await Take(place, free[hasCollided ? predecessors : 0].Key, cancellationToken).ConfigureAwait(false) is { } item)
                     return item;
                 if (!await keys.Insist(() => place.IsThere(cancellationToken), cancellationToken).ConfigureAwait(false))

@@ -5,7 +5,10 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Queues;
 
-/// <summary>An item that was taken, and that nobody else has until this is disposed of. What was not completed then is back in its place.</summary>
+/// <summary>
+/// An item that was taken from a queue and is held exclusively until it is disposed. If it was not completed by then, it returns to its
+/// position in the queue.
+/// </summary>
 public sealed class QueueItem : IAsyncDisposable
 {
     private readonly string _queue;
@@ -14,31 +17,39 @@ public sealed class QueueItem : IAsyncDisposable
 
     internal QueueItem(string queue, KeyEntry item, WaitQueueEntry place) => (_queue, _item, _place) = (queue, item, place);
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The content of the item.</summary>
     public ReadOnlyMemory<byte> Value => _item.Value;
 
     /// <summary>The value as UTF-8 text.</summary>
     public string Text => Encoding.UTF8.GetString(Value.Span);
 
-    /// <summary>Names the item among all that the queue has ever had: the same when it is taken again.</summary>
+    /// <summary>Identifies the item among all items that the queue has ever held. It stays the same when the item is redelivered.</summary>
     public long Id => _item.CreateRevision;
 
-    /// <summary>Greater than that of everybody who has taken it before, so that a storage can refuse what an earlier one still sends.</summary>
+    /// <summary>
+    /// The fencing token. It is greater than that of every earlier consumer of this item, so external storage can reject their late writes.
+    /// </summary>
     public long Token => _place.Token;
 
-    /// <summary>Cancelled when it is completed or given back, and, as long as this process runs, before anybody else can take it because this node was not heard of.</summary>
+    /// <summary>
+    /// Cancelled when the item is completed or released. If this node's session expires, it is cancelled before another consumer can take
+    /// the item, provided that this process is running.
+    /// </summary>
     public CancellationToken Lost => _place.Lost;
 
-    /// <summary>Whether nobody else can have it, by the clock of this moment: after a pause of the whole process this knows at once what <see cref="Lost"/> is about to say.</summary>
+    /// <summary>
+    /// True if the item is still held exclusively according to the current clock. After a process pause it is false immediately, even
+    /// before <see cref="Lost"/> is cancelled.
+    /// </summary>
     public bool IsHeld => _place.IsAlive;
 
-    /// <summary>Says that it is done: it is gone from the queue. After a <see cref="SmrRejectedException"/> it may be called again.</summary>
-    /// <param name="cancellationToken">Ends the waiting, not the completion.</param>
-    /// <exception cref="NoLongerHeldException">Somebody else has it, or will have it.</exception>
-    /// <exception cref="SmrUnknownOutcomeException">It was lost before anybody here knew whether it was completed.</exception>
+    /// <summary>Marks the item as done and removes it from the queue. May be retried after a <see cref="SmrRejectedException"/>.</summary>
+    /// <param name="cancellationToken">Cancels the wait. The item may still be completed.</param>
+    /// <exception cref="NoLongerHeldException">The item is no longer held: another consumer has it or will get it.</exception>
+    /// <exception cref="SmrUnknownOutcomeException">The item was lost before the outcome of the completion was known.</exception>
     public async Task Complete(CancellationToken cancellationToken = default)
     {
-        // The completion deletes the taker's own key. That must not cancel Lost, which the caller may have passed as the token.
+        // The completion deletes the consumer's own key. That must not cancel Lost, which the caller may have passed as the token.
         _place.StopMonitoringKey();
         try
         {
@@ -53,7 +64,7 @@ public sealed class QueueItem : IAsyncDisposable
         await _place.Leave(isKeyGone: true).ConfigureAwait(false);
     }
 
-    /// <summary>Gives it back, after <see cref="Lost"/> is cancelled, unless it is completed.</summary>
+    /// <summary>Cancels <see cref="Lost"/> and then returns the item to the queue, unless it was completed.</summary>
     public ValueTask DisposeAsync() => _place.DisposeAsync();
 
     private async Task Delete(CancellationToken cancellationToken)
@@ -61,10 +72,10 @@ public sealed class QueueItem : IAsyncDisposable
         var result = await _place.Transact(
             [_place.StillHeld], [KeyOperation.Delete(_item.Key), KeyOperation.Delete(_place.Key)], [KeyOperation.Get(_item.Key)], cancellationToken).ConfigureAwait(false);
 
-        // While it was held nobody else could complete it: if it is gone, an earlier attempt was done of which nobody had heard.
+        // No other consumer can complete a held item. So if it is gone, an earlier attempt succeeded and its reply was lost.
         var isGone = result.Succeeded || result.Read[0].Count == 0;
         if (isGone && !result.Succeeded && !_place.IsAlive)
-            throw new SmrUnknownOutcomeException(UnknownReason.TimedOut, $"An item of {_queue} was completed by this taker, or by another after this one had lost it.");
+            throw new SmrUnknownOutcomeException(UnknownReason.TimedOut, $"An item of {_queue} was completed, but it is unknown whether by this consumer or by another one after this consumer lost the item.");
         if (!isGone)
             throw new NoLongerHeldException($"An item of {_queue}");
     }

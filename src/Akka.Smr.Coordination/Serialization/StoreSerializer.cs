@@ -9,8 +9,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Coordination.Serialization;
 
 /// <summary>
-/// Makes bytes of the store's messages. Logs and snapshots hold them: a manifest is never given a new meaning, and a field that a newer version has added
-/// is kept by an older one that only passes it on.
+/// Serializes the store's messages. They are stored in logs and snapshots, so a manifest must never change its meaning. A field that a
+/// newer version added is preserved by an older version that only forwards the message.
 /// </summary>
 internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -54,8 +54,8 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         Forms.ToFrozenDictionary(form => form.Manifest, form => form.Parser, StringComparer.Ordinal);
 
     /// <summary>
-    /// Binds each message by its own type. Akka.Remote has a serializer for all that protobuf has made, and of two that fit by an interface Akka takes
-    /// either.
+    /// Binds each message by its concrete type. Akka.Remote has a serializer for all protobuf messages, and Akka's choice between two
+    /// matching interface bindings is arbitrary.
     /// </summary>
     public static Config Bindings { get; } = ConfigurationFactory.ParseString($$"""
         akka.actor {
@@ -66,7 +66,7 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         }
         """);
 
-    /// <summary>Stands in every log, and stays.</summary>
+    /// <summary>Stored in every log. Must never change.</summary>
     public override int Identifier => 4120;
 
     /// <inheritdoc />
@@ -79,14 +79,14 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!Parsers.TryGetValue(manifest, out var parser))
-            throw new SerializationException($"No message of the store is known by the manifest '{manifest}': a newer version may have written it.");
+            throw new SerializationException($"Unknown manifest '{manifest}' for a coordination store message: a newer version may have written it.");
         try
         {
             return parser.ParseFrom(bytes);
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
-            throw new SerializationException($"What came as '{manifest}' makes no sense: {failure.Message}", failure);
+            throw new SerializationException($"Cannot parse the coordination store message with manifest '{manifest}': {failure.Message}", failure);
         }
     }
 
@@ -95,5 +95,5 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
 
     private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
 
-    private static SerializationException Unknown(object? message) => new($"{message?.GetType().ToString() ?? "null"} is no message of the store.");
+    private static SerializationException Unknown(object? message) => new($"{message?.GetType().ToString() ?? "null"} is not a coordination store message.");
 }

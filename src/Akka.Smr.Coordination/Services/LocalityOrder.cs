@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>Puts instances into the order in which a node should call them.</summary>
+/// <summary>Sorts service instances in the order in which a node should prefer them.</summary>
 /// <param name="node">The node's address.</param>
 /// <param name="zone">The node's zone; empty for none.</param>
 internal sealed class LocalityOrder(string node, string zone)
@@ -15,7 +15,7 @@ internal sealed class LocalityOrder(string node, string zone)
         _ => 2,
     };
 
-    // FNV-1a over both, with a last mixing, as similar ids would stand in the same order on all nodes.
+    // FNV-1a over the node address and the id. Without the final mixing step, similar ids would sort the same way on all nodes.
     private uint Lot(string id)
     {
         var hash = 2166136261u;

@@ -5,7 +5,7 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>Which services there are, where, and how they are.</summary>
+/// <summary>The service registry: service instances, their addresses and their health.</summary>
 public sealed class ServiceDirectory
 {
     private readonly Coordination _coordination;
@@ -19,7 +19,7 @@ public sealed class ServiceDirectory
         (_coordination, _node, _zone) = (coordination, coordination.Host.Provider.DefaultAddress.ToString(), coordination.Settings.Zone);
         _nearness = new LocalityOrder(_node, _zone);
 
-        // Callers must hear that a node leaves before it takes no requests any more.
+        // Deregister first, so that clients learn that the node is leaving before it stops accepting requests.
         CoordinatedShutdown.Get(coordination.Host).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-coordination-services", async () =>
         {
             await Task.WhenAll(_registered.Keys.Select(registration => registration.DisposeAsync().AsTask())).ConfigureAwait(false);
@@ -28,13 +28,15 @@ public sealed class ServiceDirectory
     }
 
     /// <summary>
-    /// Registers an instance. It is there until the registration is disposed of, or this node leaves or dies. If the group has not heard of this node for too long, the
-    /// instance is gone, and comes back by itself once the group is reached.
+    /// Registers an instance. It stays registered until the registration is disposed, or this node leaves or crashes. If this node's
+    /// session expires, the instance is removed, and is registered again automatically once the group is reachable.
     /// </summary>
     /// <param name="instance">The instance.</param>
-    /// <param name="options">How it is kept; null for as it is configured.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>: it is not registered then.</param>
-    /// <exception cref="SmrRejectedException">The group can't be reached, and nothing is registered.</exception>
+    /// <param name="options">The registration options; null for the configured defaults.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the wait with an <see cref="OperationCanceledException"/>. The instance is then not registered.
+    /// </param>
+    /// <exception cref="SmrRejectedException">The group is unreachable. Nothing was registered.</exception>
     public async Task<ServiceRegistration> Register(ServiceInstance instance, ServiceOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(instance);
@@ -46,22 +48,23 @@ public sealed class ServiceDirectory
         return registration;
     }
 
-    /// <summary>The instances of a service, the nearest first.</summary>
+    /// <summary>Returns the instances of a service, nearest first.</summary>
     /// <param name="service">The service's name.</param>
-    /// <param name="query">Which of them; null for all.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="query">A filter; null for all instances.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<ServiceList> Find(string service, ServiceQuery? query = null, CancellationToken cancellationToken = default) =>
         Select(service, query, await List(service, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
-    /// The instances of a service as soon as they differ from what they were at a revision, or when the time is over. It goes on over any failure.
+    /// Long-polls for the instances of a service: returns as soon as they differ from those at a revision, or when the timeout expires. The
+    /// wait survives node and network failures.
     /// </summary>
     /// <param name="service">The service's name.</param>
-    /// <param name="revision">That of the list which the caller has.</param>
-    /// <param name="patience">How long it waits for a difference.</param>
-    /// <param name="query">Which instances; null for all. What changes with others is no difference.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>The present list. If the revision is so old that it is not kept any more, this is at once.</returns>
+    /// <param name="revision">The revision of the list that the caller has.</param>
+    /// <param name="patience">The maximum time to wait for a change.</param>
+    /// <param name="query">A filter; null for all instances. Changes to other instances are ignored.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The current list. It is returned immediately if the revision is no longer retained.</returns>
     public async Task<ServiceList> FindNext(
         string service, long revision, TimeSpan patience, ServiceQuery? query = null, CancellationToken cancellationToken = default)
     {
@@ -84,10 +87,13 @@ public sealed class ServiceDirectory
         }
     }
 
-    /// <summary>The instances of a service as they are, and again whenever they differ, over any failure. Whoever reads slowly is not told every state.</summary>
+    /// <summary>
+    /// Yields the current instances of a service, and again whenever they change. The stream survives node and network failures. A slow
+    /// reader skips intermediate states.
+    /// </summary>
     /// <param name="service">The service's name.</param>
-    /// <param name="query">Which of them; null for all.</param>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="query">A filter; null for all instances.</param>
+    /// <param name="cancellationToken">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
     public async IAsyncEnumerable<ServiceList> Follow(
         string service, ServiceQuery? query = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -103,8 +109,8 @@ public sealed class ServiceDirectory
         }
     }
 
-    /// <summary>The names of all services that have an instance, in order.</summary>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Returns the sorted names of all services that have an instance.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<IReadOnlyList<string>> Names(CancellationToken cancellationToken = default)
     {
         var all = await _coordination.Keys.List(ServiceRecord.All, new ReadOptions { KeysOnly = true }, cancellationToken).ConfigureAwait(false);
@@ -122,7 +128,7 @@ public sealed class ServiceDirectory
         }
         catch (Exception gone) when (gone is RevisionCompactedException or StoreRefusedException)
         {
-            // Compacted, or of a store that was restored from an older backup since.
+            // The revision is compacted, or the store has since been restored from an older backup.
             return null;
         }
     }

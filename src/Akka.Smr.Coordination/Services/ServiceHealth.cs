@@ -1,14 +1,14 @@
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>How an instance of a service says that it is, the best first.</summary>
+/// <summary>The health that a service instance reports, from best to worst.</summary>
 public enum ServiceHealth
 {
-    /// <summary>It works.</summary>
+    /// <summary>The instance is healthy.</summary>
     Passing = 0,
 
-    /// <summary>It works, and somebody should look after it.</summary>
+    /// <summary>The instance works, but needs attention.</summary>
     Warning = 1,
 
-    /// <summary>It does not work, or has not said in time that it does.</summary>
+    /// <summary>The instance is failing, or has not reported its health in time.</summary>
     Critical = 2,
 }

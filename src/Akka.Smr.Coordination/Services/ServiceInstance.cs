@@ -1,32 +1,36 @@
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>One instance of a service, as it is registered and found.</summary>
+/// <summary>An instance of a service, as it is registered and returned by lookups.</summary>
 public sealed record ServiceInstance
 {
-    /// <summary>The service's name, without a slash.</summary>
+    /// <summary>The name of the service. Must not contain a slash.</summary>
     public required string Service { get; init; }
 
-    /// <summary>Names the instance among all of the service, without a slash. Whoever registers the same later takes its place.</summary>
+    /// <summary>
+    /// Identifies the instance within the service. Must not contain a slash. A later registration with the same id replaces this one.
+    /// </summary>
     public required string Id { get; init; }
 
-    /// <summary>Where it is reached, in whatever form its callers know.</summary>
+    /// <summary>The address of the instance, in any format that its clients understand.</summary>
     public required string Address { get; init; }
 
-    /// <summary>What it can be found by.</summary>
+    /// <summary>Tags by which lookups can filter.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
-    /// <summary>Where it stands, as a data centre. When it is registered, empty means the zone of its node.</summary>
+    /// <summary>The instance's location, such as a data centre. If it is empty at registration, the node's zone is used.</summary>
     public string Zone { get; init; } = string.Empty;
 
-    /// <summary>Whatever else its callers should know.</summary>
+    /// <summary>Additional information for clients.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>How it is; when it is registered, how it begins.</summary>
+    /// <summary>The instance's health. At registration, its initial health.</summary>
     public ServiceHealth Health { get; init; }
 
-    /// <summary>What it says about its health, for people.</summary>
+    /// <summary>A human-readable note about the instance's health.</summary>
     public string Note { get; init; } = string.Empty;
 
-    /// <summary>The address of the actor system that has registered it, and with which it goes. Set by the registration.</summary>
+    /// <summary>
+    /// The address of the actor system that registered the instance, and with which it is removed. Set by the registration.
+    /// </summary>
     public string Node { get; init; } = string.Empty;
 }

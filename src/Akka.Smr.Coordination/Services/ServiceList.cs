@@ -1,13 +1,13 @@
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>The instances of a service that were asked for, at one revision.</summary>
+/// <summary>The matching instances of a service at one revision.</summary>
 /// <param name="Instances">
-/// The nearest first: those of the same node, then those of the same zone, then the others. Those that are equally near stand in an order that differs from node
-/// to node, so that not all call the same one.
+/// The instances, nearest first: those on the same node, then those in the same zone, then the rest. Equally near instances are ordered
+/// differently on each node, which spreads the load.
 /// </param>
-/// <param name="Revision">Of the store, when this was so.</param>
+/// <param name="Revision">The store's revision at which the list was read.</param>
 public sealed record ServiceList(IReadOnlyList<ServiceInstance> Instances, long Revision)
 {
-    /// <summary>The revisions at which the instances were changed, by which two lists are told apart.</summary>
+    /// <summary>The revision at which each instance was last modified. Used to compare two lists.</summary>
     internal IReadOnlyList<long> Changes { get; init; } = [];
 }

@@ -2,15 +2,17 @@ using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>How an instance of a service is kept.</summary>
+/// <summary>Options for the registration of a service instance.</summary>
 public sealed record ServiceOptions
 {
     /// <summary>
-    /// Within which time the instance must report again. If it does not, it is told to be critical until it does; null for one whose health is what it has
-    /// reported last.
+    /// The maximum time between health reports. An instance that misses it is marked critical until it reports again. If null, the last
+    /// reported health stays valid.
     /// </summary>
     public TimeSpan? ReportWithin { get; init; }
 
-    /// <summary>How soon it is gone when its node is not heard of; null for what is configured.</summary>
+    /// <summary>
+    /// Session options that determine how soon the instance of an unresponsive node is removed; null for the configured defaults.
+    /// </summary>
     public SessionOptions? Session { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>Which instances of a service are wanted.</summary>
+/// <summary>A filter for the instances of a service.</summary>
 public sealed record ServiceQuery
 {
-    /// <summary>Only those with this tag; null for all.</summary>
+    /// <summary>Selects only instances with this tag; null for all.</summary>
     public string? Tag { get; init; }
 
-    /// <summary>Only those that are no worse than this; all, if nothing is said.</summary>
+    /// <summary>Selects only instances whose health is no worse than this. The default selects all.</summary>
     public ServiceHealth Worst { get; init; } = ServiceHealth.Critical;
 }

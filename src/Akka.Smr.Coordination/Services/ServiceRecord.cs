@@ -4,7 +4,10 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>An instance as the value of its key, as JSON that people and other tools can read. Its name and id stand in the key.</summary>
+/// <summary>
+/// The stored value of a service instance, as JSON that people and other tools can read. The service name and instance id are part of the
+/// key.
+/// </summary>
 internal sealed record ServiceRecord(
     string Address, IReadOnlyList<string>? Tags, string? Zone, IReadOnlyDictionary<string, string>? Metadata, ServiceHealth Health, string? Note, string? Node)
 {
@@ -19,18 +22,18 @@ internal sealed record ServiceRecord(
     /// <summary>The keys of all services.</summary>
     public static KeyRange All => KeyRange.Prefix(Root);
 
-    /// <summary>The beginning of the keys of one service.</summary>
+    /// <summary>Returns the key prefix of one service.</summary>
     public static string PrefixOf(string service) => $"{Root}{Checked(service)}/";
 
     public static string KeyOf(ServiceInstance instance) => PrefixOf(instance.Service) + Checked(instance.Id);
 
-    /// <summary>The name in a key of <see cref="All"/>.</summary>
+    /// <summary>Extracts the service name from a key in <see cref="All"/>.</summary>
     public static string ServiceIn(string key) => key[Root.Length..].Split('/')[0];
 
     public static ReadOnlyMemory<byte> Write(ServiceInstance instance) => JsonSerializer.SerializeToUtf8Bytes(
         new ServiceRecord(instance.Address, instance.Tags, instance.Zone, instance.Metadata, instance.Health, instance.Note, instance.Node), Json);
 
-    /// <summary>Null for what somebody else has put there, and is none.</summary>
+    /// <summary>Parses an entry. Returns null if another writer has stored a value that is not a service record.</summary>
     public static ServiceInstance? Read(string service, KeyEntry entry)
     {
         try
@@ -59,6 +62,6 @@ internal sealed record ServiceRecord(
     private static string Checked(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return name.Contains('/') ? throw new ArgumentException($"\"{name}\": names and ids of services have no slash.", nameof(name)) : name;
+        return name.Contains('/') ? throw new ArgumentException($"Service names and instance ids must not contain a slash, but \"{name}\" does.", nameof(name)) : name;
     }
 }

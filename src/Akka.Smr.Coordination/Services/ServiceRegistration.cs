@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.WaitQueues;
 
 namespace Akka.Smr.Coordination.Services;
 
-/// <summary>An instance of a service that is registered until this is disposed of.</summary>
+/// <summary>The registration of a service instance. Dispose it to deregister the instance.</summary>
 public sealed class ServiceRegistration : IAsyncDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
@@ -14,7 +14,8 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private readonly ServiceOptions _options;
     private readonly CancellationTokenSource _left = new();
 
-    // Under the gate: what the instance has reported, until when that holds, who waits until all know, and what wakes the one who tells them.
+    // Guarded by the lock: the last report, its deadline, the task that Report callers await, and the signal that wakes the publishing
+    // loop.
     private ServiceInstance _instance;
     private TimeSpan _reportDue;
     private TaskCompletionSource<bool>? _told;
@@ -28,7 +29,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         Ended = Keep(place, instance);
     }
 
-    /// <summary>The instance, with the health that it has reported last.</summary>
+    /// <summary>The instance, with its last reported health.</summary>
     public ServiceInstance Instance
     {
         get
@@ -38,17 +39,17 @@ public sealed class ServiceRegistration : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends when the instance is off the list for good.</summary>
+    /// <summary>Completes when the instance is permanently deregistered.</summary>
     internal Task Ended { get; }
 
     /// <summary>
-    /// Says how the instance is. What is as before costs the group nothing. If the group can't be reached, it is told later: the latest of all reports.
+    /// Reports the instance's health. An unchanged report causes no write. If the group is unreachable, the latest report is written later.
     /// </summary>
-    /// <param name="health">How it is.</param>
-    /// <param name="note">A note for people.</param>
-    /// <param name="cancellationToken">Ends the waiting until the group knows, not the report.</param>
-    /// <exception cref="NoLongerHeldException">Somebody else has registered the same instance since, or this one has left.</exception>
-    /// <exception cref="SmrRejectedException">The group won't have it, as a note that is too long.</exception>
+    /// <param name="health">The instance's health.</param>
+    /// <param name="note">A human-readable note.</param>
+    /// <param name="cancellationToken">Cancels the wait for the group's acknowledgement. The report is still published.</param>
+    /// <exception cref="NoLongerHeldException">Another registration has replaced this instance, or this registration has ended.</exception>
+    /// <exception cref="SmrRejectedException">The group rejected the report, for example because the note is too long.</exception>
     public Task Report(ServiceHealth health, string note = "", CancellationToken cancellationToken = default)
     {
         ObjectDisposedException.ThrowIf(_left.IsCancellationRequested, this);
@@ -68,7 +69,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         return told.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Takes the instance off the list.</summary>
+    /// <summary>Deregisters the instance.</summary>
     public async ValueTask DisposeAsync()
     {
         _coordination.Time.Cancel(_left);
@@ -82,7 +83,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private static Task<WaitQueueEntry> Claim(Coordination coordination, ServiceInstance instance, ServiceOptions options, CancellationToken cancellationToken) =>
         WaitQueueEntry.Claim(coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
 
-    /// <summary>Tells the group what there is to tell, until the instance is taken off the list or over.</summary>
+    /// <summary>Publishes the instance's reports until it is deregistered or replaced.</summary>
     private async Task Keep(WaitQueueEntry place, ServiceInstance known)
     {
         var turn = new Turn(known, null, TimeSpan.Zero, _news.Token);
@@ -105,7 +106,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
                 }
                 catch (Exception refused) when (refused is SmrRejectedException or StoreRefusedException && !_left.IsCancellationRequested)
                 {
-                    // The group won't have it, as a note that is too long. The next report may be better.
+                    // The group rejected the report, for example because the note is too long. The next report may succeed.
                     turn.Told?.TrySetException(refused);
                     rest = AfterRefusal;
                 }
@@ -118,7 +119,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         }
         catch (Exception) when (_left.IsCancellationRequested || _coordination.Host.WhenTerminated.IsCompleted)
         {
-            // It has left, or its actor system has ended, and the instance goes with that.
+            // The registration was disposed, or the actor system has terminated. The instance is removed in both cases.
         }
 
         TaskCompletionSource<bool>? pending;
@@ -129,8 +130,10 @@ public sealed class ServiceRegistration : IAsyncDisposable
         await place.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Registers the instance anew if its session has died or its entry was deleted, and else tells what is new.</summary>
-    /// <returns>Where it stands now; null if somebody else has taken its place.</returns>
+    /// <summary>
+    /// Registers the instance again if its session has expired or its entry was deleted. Otherwise writes it if it has changed.
+    /// </summary>
+    /// <returns>The instance's current entry; null if another registration has replaced it.</returns>
     private async Task<WaitQueueEntry?> Tell(WaitQueueEntry place, ServiceInstance instance, bool isNew)
     {
         var keys = _coordination.PatientKeys;
@@ -168,6 +171,6 @@ public sealed class ServiceRegistration : IAsyncDisposable
 
     private TimeSpan NextReport() => _options.ReportWithin is { } within ? _coordination.Time.Now + within : TimeSpan.MaxValue;
 
-    /// <summary>What is to be known now, who waits for it, and when there may be something else.</summary>
+    /// <summary>One iteration of the publishing loop: the state to publish, the waiting callers, and when to run again.</summary>
     private sealed record Turn(ServiceInstance Instance, TaskCompletionSource<bool>? Told, TimeSpan Rest, CancellationToken News);
 }

@@ -2,7 +2,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>To the keeper, from the node's shutdown: nobody needs its sessions any more. It answers when the group knows.</summary>
+/// <summary>Asks the session manager to close all sessions during the node's shutdown. It replies when the group has confirmed.</summary>
 internal sealed record CloseAllSessions : ILocalMessage
 {
     public static readonly CloseAllSessions Instance = new();

@@ -3,11 +3,11 @@ using Akka.Smr.Coordination.Clients;
 
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>Says that somebody lives. Keys that were put with it go when it ends.</summary>
+/// <summary>A session that signals that its owner is alive. Keys written with the session are deleted when it ends.</summary>
 /// <remarks>
-/// As long as this process runs it ends here before it can end for the group, by the monotonic clock and with a margin for clocks that drift. What a process
-/// has sent before it was stopped for a while may still arrive later: what must not be done by a late one is to be guarded by a
-/// <see cref="Keys.KeyEntry.ModRevision"/> as fencing token.
+/// While this process is running, the session ends locally before the group can expire it, according to the monotonic clock and with a
+/// margin for clock drift. A request that was sent before a process pause may still arrive later. Guard operations that a former holder
+/// must not perform with a <see cref="Keys.KeyEntry.ModRevision"/> as fencing token.
 /// </remarks>
 public sealed class Session : IAsyncDisposable
 {
@@ -24,25 +24,29 @@ public sealed class Session : IAsyncDisposable
         Ended = _ended.Token;
     }
 
-    /// <summary>Its number, which no other session ever has.</summary>
+    /// <summary>The session id, which is never reused.</summary>
     public long Id { get; }
 
-    /// <summary>How long it lives without a sign of life.</summary>
+    /// <summary>The time that the session survives without a keep-alive.</summary>
     public TimeSpan TimeToLive { get; }
 
-    /// <summary>How long its keys outlive it when it has died without being closed.</summary>
+    /// <summary>The time for which the session's keys remain after it expires without being closed.</summary>
     public TimeSpan LockDelay { get; }
 
     /// <summary>
-    /// Cancelled when the session is closed, and, while this process runs, before the group may take it for dead: nobody else has by then what was held by it.
-    /// After a pause of the whole process it takes a moment until it is cancelled; <see cref="IsAlive"/> knows at once.
+    /// Cancelled when the session is closed. While this process is running, it is also cancelled before the group can expire the session,
+    /// and thus before another holder can acquire what the session held. After a process pause the cancellation takes a moment, whereas
+    /// <see cref="IsAlive"/> is false immediately.
     /// </summary>
     public CancellationToken Ended { get; }
 
-    /// <summary>Whether the group certainly still has it, by the clock of this moment.</summary>
+    /// <summary>True if, according to the current clock, the group certainly still has the session.</summary>
     public bool IsAlive => !Ended.IsCancellationRequested && _time.Now < EndsAt;
 
-    /// <summary>When it ends for its holder, by the node's monotonic clock, unless the group is heard before. Written by the keeper alone.</summary>
+    /// <summary>
+    /// The time at which the session ends locally unless a keep-alive is acknowledged first, on the node's monotonic clock. Written only by
+    /// the session manager.
+    /// </summary>
     internal TimeSpan EndsAt
     {
         get => new(Volatile.Read(ref _endsAt));
@@ -50,8 +54,8 @@ public sealed class Session : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes it: its keys go at once. It ends when the group knows, and never fails. If the group can't be told for twice the time to live it ends, too; then
-    /// the session dies by itself, which without a leader takes until there is one again.
+    /// Closes the session, which deletes its keys immediately. Completes when the group confirms, and never fails. It also completes if the
+    /// group is unreachable for twice the time to live; the session then expires on its own, which requires the group to have a leader.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -64,10 +68,10 @@ public sealed class Session : IAsyncDisposable
         }
         catch (SmrUnknownOutcomeException)
         {
-            // The actor system has ended, and the session will.
+            // The actor system has terminated. The session will expire.
         }
     }
 
-    /// <summary>It is over for its holder, whatever the group says.</summary>
+    /// <summary>Ends the session locally, regardless of its state in the group.</summary>
     internal void End() => _time.Cancel(_ended);
 }

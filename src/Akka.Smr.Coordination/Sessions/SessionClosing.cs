@@ -3,7 +3,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>To the keeper: a session's holder has done with it.</summary>
-/// <param name="Session">The session, which has ended for its holder.</param>
-/// <param name="Closed">Who waits until the group knows, or takes it for dead; null for nobody.</param>
+/// <summary>Asks the session manager to close a session.</summary>
+/// <param name="Session">The session, which has already ended locally.</param>
+/// <param name="Closed">Completed when the group confirms or the manager stops retrying; null if no caller waits.</param>
 internal sealed record SessionClosing(Session Session, Promise<bool>? Closed) : ILocalMessage;

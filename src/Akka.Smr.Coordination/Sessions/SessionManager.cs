@@ -7,12 +7,13 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Coordination.Sessions;
 
 /// <summary>
-/// Opens, keeps alive and closes all sessions of a node. Those that are due at about the same time go into one command, so that a thousand of them cost the
-/// group no more than one. Whatever it hears, it first ends what is overdue: after a pause of the process, the group may have gone on without it.
+/// Opens, keeps alive and closes all sessions of a node. Keep-alives that are due at about the same time are batched into one command, so a
+/// thousand sessions cost the group no more commands than one. Before handling any message it ends overdue sessions, because the group may
+/// have expired them during a process pause.
 /// </summary>
 internal sealed class SessionManager : UntypedActor
 {
-    // Ten bytes for each id at most, in a command that must fit a frame.
+    // Each id takes at most ten bytes, and the command must fit in a frame.
     private const int MostAtOnce = 4096;
 
     private readonly ActorTimers _timers = new(Context);
@@ -22,7 +23,7 @@ internal sealed class SessionManager : UntypedActor
     private readonly NodeTime _time;
     private readonly double _margin;
 
-    // No session ends, and none is due, before this time. They need not be exact.
+    // Lower bounds on the next expiry and the next keep-alive. They need not be exact.
     private TimeSpan _endsNext = TimeSpan.MaxValue;
     private TimeSpan _dueNext = TimeSpan.MaxValue;
     private TimeSpan _wakesAt = TimeSpan.MaxValue;
@@ -77,7 +78,7 @@ internal sealed class SessionManager : UntypedActor
         }
     }
 
-    /// <summary>Nobody keeps them alive any more, be it that the system ends, or that this actor has failed.</summary>
+    /// <summary>Ends all sessions locally. They get no more keep-alives, whether the system is stopping or this actor has failed.</summary>
     protected override void PostStop()
     {
         _timers.CancelAll();
@@ -93,7 +94,7 @@ internal sealed class SessionManager : UntypedActor
             return;
         foreach (var kept in _sessions.Values.Where(kept => kept.Session.EndsAt <= now).ToList())
         {
-            _log.Warning("Session {0} has ended: for {1} the group has not answered that it is alive.", kept.Session.Id, kept.Session.TimeToLive);
+            _log.Warning("Session {0} has ended: the group has not acknowledged a keep-alive for {1}.", kept.Session.Id, kept.Session.TimeToLive);
             End(kept);
         }
 
@@ -127,7 +128,7 @@ internal sealed class SessionManager : UntypedActor
         var kept = new SessionState(session, asked.At, _margin);
         if (session.EndsAt <= _time.Now)
         {
-            // The answer was so long on its way that the session may be dead again.
+            // The reply took so long that the session may already have expired.
             Close(new SessionClosing(session, Closed: null));
             Open(asked.What);
             return;
@@ -142,7 +143,9 @@ internal sealed class SessionManager : UntypedActor
         Close(new SessionClosing(session, Closed: null));
     }
 
-    /// <summary>Those that are due soon go with those that are due now, and from then on they are due together.</summary>
+    /// <summary>
+    /// Sends the keep-alives that are due, together with those that are due soon. From then on they are due at the same time.
+    /// </summary>
     private void KeepAlive()
     {
         var now = _time.Now;
@@ -178,13 +181,13 @@ internal sealed class SessionManager : UntypedActor
             }
             else
             {
-                _log.Warning("Session {0} has ended: the group does not have it any more.", kept.Session.Id);
+                _log.Warning("Session {0} has ended: it no longer exists in the group.", kept.Session.Id);
                 End(kept);
             }
         }
     }
 
-    /// <summary>Others need not wait until they die.</summary>
+    /// <summary>Closes all sessions, so that other nodes need not wait for them to expire.</summary>
     private void CloseAll(IActorRef asker)
     {
         var closings = new List<Task>();
@@ -203,7 +206,10 @@ internal sealed class SessionManager : UntypedActor
 
     private void Close(SessionClosing closing) => _store.Execute<Protos.Sessions>(new Protos.CloseSession { Id = closing.Session.Id }, Self, closing);
 
-    /// <summary>Done as well if the group has refused, for then it does not have it. A node that leaves can't say it any more.</summary>
+    /// <summary>
+    /// Retries the close while the session may be alive. A refusal counts as success, because the group does not have the session. A
+    /// leaving node cannot retry.
+    /// </summary>
     private void OnClosed(SessionClosing closing, in SmrResult<object?> result)
     {
         var mayLive = result.Outcome is SmrOutcome.Rejected or SmrOutcome.Unknown && result.Rejection != SmrRejection.NodeLeaving;

@@ -4,21 +4,21 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>To the keeper: somebody wants a session.</summary>
-/// <param name="TimeToLive">How long it lives without a sign of life.</param>
-/// <param name="LockDelay">How long its keys outlive it.</param>
-/// <param name="Opened">Who waits for it.</param>
+/// <summary>Asks the session manager to open a session.</summary>
+/// <param name="TimeToLive">The time that the session survives without a keep-alive.</param>
+/// <param name="LockDelay">The time for which its keys remain after it expires.</param>
+/// <param name="Opened">Completed with the new session.</param>
 internal sealed record SessionOpening(TimeSpan TimeToLive, TimeSpan LockDelay, Promise<Session> Opened) : ILocalMessage
 {
-    /// <summary>Throws <see cref="ArgumentException"/> for a time out of its bounds.</summary>
+    /// <summary>Applies the defaults. Throws <see cref="ArgumentException"/> if a duration is out of range.</summary>
     public static SessionOpening Of(SessionOptions asked, SessionLimits configured, Promise<Session> opened)
     {
         var timeToLive = asked.TimeToLive ?? configured.TimeToLive;
         if (timeToLive < SessionOptions.ShortestTimeToLive || timeToLive > SessionOptions.LongestTimeToLive)
-            throw new ArgumentException($"A session lives for a second to a day without a sign of life, and not for {timeToLive}.", nameof(asked));
+            throw new ArgumentException($"The session's TimeToLive (how long it survives without a keep-alive) must be between 1 second and 1 day, but was {timeToLive}.", nameof(asked));
         var lockDelay = asked.LockDelay ?? configured.LockDelay;
         if (lockDelay < TimeSpan.Zero || lockDelay > SessionOptions.LongestLockDelay)
-            throw new ArgumentException($"The keys of a session outlive it by an hour at most, and not by {lockDelay}.", nameof(asked));
+            throw new ArgumentException($"The session's LockDelay (how long its keys remain after it expires) must be between zero and 1 hour, but was {lockDelay}.", nameof(asked));
         return new SessionOpening(timeToLive, lockDelay, opened);
     }
 }

@@ -1,14 +1,14 @@
 namespace Akka.Smr.Coordination.Sessions;
 
-/// <summary>A session as its keeper sees it. All times are those of the node's monotonic clock.</summary>
+/// <summary>The session manager's state for one session. All times are on the node's monotonic clock.</summary>
 internal sealed class SessionState
 {
     private readonly TimeSpan _life;
 
-    /// <summary>Of one that the group has opened.</summary>
-    /// <param name="session">What its holder has.</param>
-    /// <param name="askedAt">When it was asked for: the group can have begun to count no earlier.</param>
-    /// <param name="margin">By which part of its time to live it ends earlier for its holder.</param>
+    /// <summary>Starts tracking a session that the group has opened.</summary>
+    /// <param name="session">The holder's handle.</param>
+    /// <param name="askedAt">The time at which the session was requested. The group cannot have started its time to live earlier.</param>
+    /// <param name="margin">The fraction of the time to live by which the session ends earlier for its holder.</param>
     public SessionState(Session session, TimeSpan askedAt, double margin)
     {
         Session = session;
@@ -20,13 +20,13 @@ internal sealed class SessionState
 
     public Session Session { get; }
 
-    /// <summary>How often the group is to be told that its holder lives.</summary>
+    /// <summary>The interval between keep-alives.</summary>
     public TimeSpan Interval { get; }
 
-    /// <summary>When the group is to be told next.</summary>
+    /// <summary>The time of the next keep-alive.</summary>
     public TimeSpan DueAt { get; set; }
 
-    /// <summary>The group has answered what was sent then.</summary>
+    /// <summary>Extends the session after the group has acknowledged a keep-alive that was sent at the given time.</summary>
     public void Heard(TimeSpan sentAt)
     {
         if (sentAt + _life > Session.EndsAt)

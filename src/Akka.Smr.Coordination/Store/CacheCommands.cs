@@ -4,13 +4,16 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>Sessions take spans of keys into their clients' caches, and return them. Each command returns the next state, and the answer or a <see cref="StoreError"/>.</summary>
+/// <summary>
+/// The commands by which sessions acquire key spans for their clients' caches and return them. Each returns the next state, and the reply
+/// or a <see cref="StoreError"/>.
+/// </summary>
 internal static class CacheCommands
 {
-    /// <summary>So long the writer has to write, once all have returned what he has recalled, before it is given out anew.</summary>
+    /// <summary>The duration of a recall. It gives the writer time to write before the span can be cached again.</summary>
     private const long RecallTicks = 5 * TimeSpan.TicksPerSecond;
 
-    /// <summary>Reads a span for a client that will keep it: from now on nobody changes it before it is returned.</summary>
+    /// <summary>Reads a span for a client that will cache it. The span cannot be changed until it is returned.</summary>
     public static (StoreState Next, object Reply) Take(StoreState state, TakeCache request, in CommandContext now)
     {
         if (!state.Sessions.IsAlive(request.Session, now.Ticks))
@@ -29,7 +32,7 @@ internal static class CacheCommands
         return (reply is StoreError ? state : state with { Caches = state.Caches.Take(request.Session, bounds) }, reply);
     }
 
-    /// <summary>Somebody wants to write. The answer says who must return something first.</summary>
+    /// <summary>Recalls spans for a pending write. The reply lists the sessions that must return a span first.</summary>
     public static (StoreState Next, object Reply) Recall(StoreState state, RecallCache request, in CommandContext now)
     {
         var caches = state.Caches.At(now.Ticks);
@@ -47,7 +50,7 @@ internal static class CacheCommands
         return (next, Holders(next, request.Spans, now));
     }
 
-    /// <summary>A client has forgotten what it had.</summary>
+    /// <summary>Returns spans that a client has evicted from its cache.</summary>
     public static (StoreState Next, object Reply) Return(StoreState state, ReturnCache request, in CommandContext now)
     {
         var caches = request.Spans.Count == 0
@@ -57,7 +60,7 @@ internal static class CacheCommands
         return (next, Holders(next, request.Spans, now));
     }
 
-    /// <summary>Recalls those of these keys that somebody has cached.</summary>
+    /// <summary>Recalls those of the given keys that are cached.</summary>
     public static CacheTable Recall(StoreState state, IEnumerable<ByteString> keys, in CommandContext now)
     {
         var caches = state.Caches.At(now.Ticks);
@@ -70,14 +73,14 @@ internal static class CacheCommands
         return caches;
     }
 
-    /// <summary>Answers who has cached something there.</summary>
+    /// <summary>Lists the sessions that have cached keys in the given spans.</summary>
     public static CacheHolders List(StoreState state, GetCacheHolders request, in CommandContext now) => Holders(state, request.Spans, now);
 
-    /// <summary>What a session is to return.</summary>
+    /// <summary>Lists the spans that a session must return.</summary>
     public static IEnumerable<KeySpan> RecalledFrom(StoreState state, long session, CommandContext now) =>
         state.Caches.Of(session).Where(cached => state.Caches.IsRecalled(cached, now.Ticks)).Select(cached => cached.ToMessage());
 
-    /// <summary>Why these changes can't be; null if they can.</summary>
+    /// <summary>Returns an error if a live session has cached a key that would change; otherwise null.</summary>
     public static StoreError? Check(StoreState state, IReadOnlyList<Protos.Event> changes, in CommandContext now)
     {
         foreach (var change in changes)

@@ -4,18 +4,18 @@ using Google.Protobuf;
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>
-/// What clients of sessions have cached, and what they are to return since somebody wants to write there. It never changes: a change gives another
-/// one. Whether a session lives is not known here.
+/// The spans that each session's client has cached, and the spans that are recalled for pending writes. Immutable. It does not know whether
+/// a session is alive.
 /// </summary>
 internal sealed record CacheTable
 {
-    /// <summary>So many different spans of more than one key may be cached: each is held against every write.</summary>
+    /// <summary>The maximum number of distinct cached multi-key spans. Every write is checked against each of them.</summary>
     private const int MostRanges = 1024;
 
-    /// <summary>So many spans may one session have cached.</summary>
+    /// <summary>The maximum number of spans that one session may cache.</summary>
     private const int MostOfSession = 65_536;
 
-    /// <summary>So many spans may be recalled at a time.</summary>
+    /// <summary>The maximum number of concurrent recalls.</summary>
     private const int MostRecalls = 1024;
 
     private static readonly Comparer<ByteString> Order = Comparer<ByteString>.Create(KeyBounds.Compare);
@@ -30,42 +30,42 @@ internal sealed record CacheTable
     {
     }
 
-    /// <summary>Nothing is cached.</summary>
+    /// <summary>The empty table.</summary>
     public static CacheTable Empty { get; } = new();
 
-    /// <summary>What is recalled, and until when (ticks of the group's clock).</summary>
+    /// <summary>The recalled spans, and when each recall expires, in ticks of the group's clock.</summary>
     public ImmutableList<(KeyBounds Bounds, long Until)> Recalls { get; private init; } = [];
 
-    /// <summary>Whether nothing is cached, nor recalled.</summary>
+    /// <summary>True if nothing is cached or recalled.</summary>
     public bool IsEmpty => _ofSessions.IsEmpty && Recalls.IsEmpty;
 
-    /// <summary>Whether no more spans can be recalled.</summary>
+    /// <summary>True if no more spans can be recalled.</summary>
     public bool IsFullOfRecalls => Recalls.Count >= MostRecalls;
 
-    /// <summary>All that is cached, in the order of sessions and spans.</summary>
+    /// <summary>All cached spans, ordered by session and span.</summary>
     public IEnumerable<(long Session, KeyBounds Bounds)> All => _ofSessions.SelectMany(session => session.Value.Select(bounds => (session.Key, bounds)));
 
-    /// <summary>What a session has cached.</summary>
+    /// <summary>Returns the spans that a session has cached.</summary>
     public ImmutableSortedSet<KeyBounds> Of(long session) => _ofSessions.GetValueOrDefault(session) ?? Nothing;
 
-    /// <summary>Who has cached a key, alone or with others.</summary>
+    /// <summary>Returns the sessions that have cached a key, alone or as part of a range.</summary>
     public IEnumerable<long> HoldersOf(ByteString key) =>
         (_keys.GetValueOrDefault(key) ?? []).Concat(_ranges.Where(range => range.Key.Contains(key)).SelectMany(range => range.Value));
 
-    /// <summary>Who has cached something in a span.</summary>
+    /// <summary>Returns the sessions that have cached any key in a span.</summary>
     public IEnumerable<long> HoldersIn(KeyBounds bounds) =>
         bounds.IsOne
             ? HoldersOf(bounds.From)
             : _ofSessions.Where(session => session.Value.Any(cached => cached.Intersects(bounds))).Select(session => session.Key);
 
-    /// <summary>Whether something in a span is recalled.</summary>
+    /// <summary>Returns true if any key in a span is recalled.</summary>
     public bool IsRecalled(KeyBounds bounds, long ticks) => Recalls.Exists(recall => recall.Until > ticks && recall.Bounds.Intersects(bounds));
 
-    /// <summary>Whether a session can take one more span.</summary>
+    /// <summary>Returns true if a session can cache another span.</summary>
     public bool HasRoomFor(long session, KeyBounds bounds) =>
         Of(session).Count < MostOfSession && (bounds.IsOne || _ranges.Count < MostRanges || _ranges.ContainsKey(bounds));
 
-    /// <summary>A session takes a span.</summary>
+    /// <summary>Adds a span to a session.</summary>
     public CacheTable Take(long session, KeyBounds bounds)
     {
         var next = this with { };
@@ -77,7 +77,7 @@ internal sealed record CacheTable
         return next;
     }
 
-    /// <summary>A session returns a span, whether it has it or not.</summary>
+    /// <summary>Removes a span from a session. Does nothing if the session does not have it.</summary>
     public CacheTable Return(long session, KeyBounds bounds)
     {
         var rest = Of(session);
@@ -93,16 +93,16 @@ internal sealed record CacheTable
         return next;
     }
 
-    /// <summary>A session returns all that it has.</summary>
+    /// <summary>Removes all spans of a session.</summary>
     public CacheTable ReturnAll(long session) => Of(session).Aggregate(this, (caches, bounds) => caches.Return(session, bounds));
 
-    /// <summary>A span is recalled until a time.</summary>
+    /// <summary>Recalls a span until the given time.</summary>
     public CacheTable Recall(KeyBounds bounds, long until) => this with { Recalls = Recalls.RemoveAll(recall => recall.Bounds == bounds).Add((bounds, until)) };
 
-    /// <summary>Without the recalls whose time is over.</summary>
+    /// <summary>Removes the expired recalls.</summary>
     public CacheTable At(long ticks) => Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => recall.Until <= ticks) };
 
-    /// <summary>What was recalled for the sake of these keys is not any more: they are written.</summary>
+    /// <summary>Removes the recalls that cover keys that have now been written.</summary>
     public CacheTable Written(IReadOnlyList<Protos.Event> changes) =>
         Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => changes.Any(change => recall.Bounds.Contains(change.Kv.Key))) };
 

@@ -3,12 +3,12 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>The conditions of transactions, as etcd understands them.</summary>
+/// <summary>Evaluates transaction conditions with etcd's semantics.</summary>
 internal static class Conditions
 {
     private static readonly KeyValue Missing = new();
 
-    /// <summary>Whether all hold. One over a span holds if it does for every key in it.</summary>
+    /// <summary>Returns true if all conditions hold. A condition on a span holds if it holds for every key in the span.</summary>
     public static bool Hold(KeyTree keys, IEnumerable<Compare> conditions)
     {
         foreach (var condition in conditions)
@@ -37,10 +37,10 @@ internal static class Conditions
         return isAny || HoldsWithoutKey(condition);
     }
 
-    // What is not there has no value, not even an empty one; its numbers are 0.
+    // A missing key has no value, not even an empty one. Its numeric fields are 0.
     private static bool HoldsWithoutKey(Compare condition) => condition.Target != Compare.Types.CompareTarget.Value && Holds(Missing, condition);
 
-    // A number that the message has of another kind than it compares is none: 0.
+    // If the operand in the message does not match the compare target, it counts as 0.
     private static bool Holds(KeyValue entry, Compare condition)
     {
         var order = condition.Target switch

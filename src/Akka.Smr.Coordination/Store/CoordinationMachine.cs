@@ -5,17 +5,19 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>The store as a replicated actor: it takes the messages of store.proto, and leaves to <see cref="StoreState"/> what they do.</summary>
+/// <summary>
+/// The store as a replicated actor. It receives the messages of store.proto and applies them to a <see cref="StoreState"/>.
+/// </summary>
 [StateMachineVersion(2, Since = 1)]
 internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 {
     private const string SessionTimer = "sessions";
 
-    /// <summary>Only an actor system creates actors.</summary>
+    /// <summary>Called by the actor system.</summary>
     public CoordinationMachine()
         : base(StoreState.Initial)
     {
-        // The log can't be read without this package's serializer, and nobody may have asked for its client here yet.
+        // The log cannot be read without this package's serializer, and the extension may not have been started on this node yet.
         ActorBase.Context.System.Settings.InjectTopLevelFallback(CoordinationSettings.Reference);
 
         Change<PutRequest>(KeyCommands.Put);
@@ -49,7 +51,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 
     private CommandContext Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
 
-    // Members that run version 1 do not know the limits, so no member applies them before version 2 is in force.
+    // Members that run version 1 do not know the limits, so no member applies them before version 2 is active.
     private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now) =>
         KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
 
@@ -63,7 +65,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private void Read<T>(Reading<T> query)
         where T : IStoreMessage => Query<T>((state, message) => query(state, message, Now) is var reply && reply is StoreError error ? Fail(error.ToString()) : reply);
 
-    // Sessions that are kept alive are due later and later: the timer stays as it is, finds nothing to do, and is set anew.
+    // Keep-alives postpone expiry without moving the timer. When it fires early, it finds nothing to expire and is set again.
     private StoreState WithTimer(StoreState state)
     {
         if (state.Sessions.Next is not { } next || (state.TimerAt != 0 && state.TimerAt <= next.EndsAt))

@@ -5,7 +5,7 @@ namespace Akka.Smr.Coordination.Store;
 /// <summary>Deletes keys, alone or in a transaction.</summary>
 internal static class Deletion
 {
-    /// <summary>Does it. The answer has no header yet.</summary>
+    /// <summary>Applies a deletion. The response has no header yet.</summary>
     public static DeleteRangeResponse Do(WriteBatch draft, DeleteRangeRequest request, RequestBudget budget)
     {
         var gone = draft.Delete(KeyBounds.Of(request.Key, request.RangeEnd));

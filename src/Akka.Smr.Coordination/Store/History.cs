@@ -2,39 +2,39 @@ using System.Collections.Immutable;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What each revision has changed, from the first that is kept to the last. It never changes: what is added or dropped gives another one.</summary>
+/// <summary>The changes of each revision, from the oldest retained revision to the latest. Immutable.</summary>
 internal sealed class History
 {
-    /// <summary>So many revisions lie together. A new one copies at most as many references.</summary>
+    /// <summary>The number of revisions in a chunk. Appending a revision copies at most this many references.</summary>
     private const int ChunkRevisions = 32;
 
-    // An event, its array and its places in trees take about so much beside its key and value.
+    // The approximate memory overhead of an event, its array and its tree nodes, excluding its key and value.
     public const int EventBytes = 300;
 
-    /// <summary>Of every so many revisions the keys are kept as they were.</summary>
+    /// <summary>The interval, in revisions, between checkpoints of the key tree.</summary>
     private const int LandmarkRevisions = 1024;
 
     private readonly ImmutableList<ImmutableArray<Protos.Event[]>> _chunks;
     private readonly ImmutableArray<Protos.Event[]> _newest;
     private readonly long _begin;
 
-    // The keys as of each revision that can be divided by so many, from the first that is kept on.
+    // The key tree at each retained revision that is a multiple of the checkpoint interval.
     private readonly ImmutableList<KeyTree> _landmarks;
 
     private History(
         long begin, long first, ImmutableList<ImmutableArray<Protos.Event[]>> chunks, ImmutableArray<Protos.Event[]> newest, ImmutableList<KeyTree> landmarks, long bytes) =>
         (_begin, First, _chunks, _newest, _landmarks, Bytes) = (begin, first, chunks, newest, landmarks, bytes);
 
-    /// <summary>The first revision that is kept, or will be if there is none.</summary>
+    /// <summary>The oldest retained revision, or the next revision if the history is empty.</summary>
     public long First { get; }
 
     /// <summary>The last revision.</summary>
     public long Last => _begin + ((long)_chunks.Count * ChunkRevisions) + _newest.Length - 1;
 
-    /// <summary>About how much memory it takes.</summary>
+    /// <summary>The approximate memory usage in bytes.</summary>
     public long Bytes { get; }
 
-    /// <summary>What a revision that is kept has changed, in the order in which it did.</summary>
+    /// <summary>The changes of a retained revision, in the order in which they were applied.</summary>
     public ReadOnlySpan<Protos.Event> this[long revision]
     {
         get
@@ -44,12 +44,12 @@ internal sealed class History
         }
     }
 
-    /// <summary>A history that begins with this revision.</summary>
+    /// <summary>Creates an empty history that starts at the given revision.</summary>
     public static History From(long revision) => new(revision, revision, [], [], [], 0);
 
-    /// <summary>With the next revision.</summary>
-    /// <param name="changes">What it has changed.</param>
-    /// <param name="keys">The keys after it.</param>
+    /// <summary>Appends the next revision.</summary>
+    /// <param name="changes">The changes of the revision.</param>
+    /// <param name="keys">The keys after the revision.</param>
     public History Add(Protos.Event[] changes, KeyTree keys)
     {
         var bytes = Bytes + SizeOf(changes);
@@ -60,9 +60,9 @@ internal sealed class History
             : new History(_begin, First, _chunks.Add(newest), [], landmarks, bytes);
     }
 
-    /// <summary>With more that the last revision has changed.</summary>
-    /// <param name="changes">They.</param>
-    /// <param name="keys">The keys after them.</param>
+    /// <summary>Appends more changes to the last revision.</summary>
+    /// <param name="changes">The additional changes.</param>
+    /// <param name="keys">The keys after these changes.</param>
     public History AddToLast(Protos.Event[] changes, KeyTree keys)
     {
         var landmarks = Last % LandmarkRevisions == 0 ? _landmarks.SetItem(_landmarks.Count - 1, keys) : _landmarks;
@@ -73,7 +73,7 @@ internal sealed class History
             : new History(_begin, First, _chunks, _newest.SetItem(_newest.Length - 1, all), landmarks, bytes);
     }
 
-    /// <summary>Without what is older than a revision, which must be at most the one after the last.</summary>
+    /// <summary>Drops the revisions before the given one, which must be at most the one after the last.</summary>
     public History DropBefore(long revision)
     {
         if (revision <= First)
@@ -90,7 +90,10 @@ internal sealed class History
         return new History(begin, revision, at == 0 ? rest : rest.SetItem(0, Forget(rest[0], at)), _newest, landmarks, bytes);
     }
 
-    /// <summary>The first revision, from a given one on, with which the rest has at most so many bytes; the last revision if none has.</summary>
+    /// <summary>
+    /// Returns the first revision, not before the given one, from which the remaining history fits in the given bytes. Returns the last
+    /// revision if there is none.
+    /// </summary>
     public long FirstWithin(long first, long bytes)
     {
         var rest = Bytes;
@@ -104,7 +107,9 @@ internal sealed class History
         return Last;
     }
 
-    /// <summary>The next revision from a given one on of which the keys are kept as they were; null if that is the present.</summary>
+    /// <summary>
+    /// Returns the first checkpoint at or after a revision; null if there is none, in which case the caller uses the current keys.
+    /// </summary>
     public (long Revision, KeyTree Keys)? LandmarkFrom(long revision)
     {
         var at = LandmarksBefore(revision);
@@ -116,7 +121,7 @@ internal sealed class History
     private int LandmarksBefore(long revision) =>
         (int)Math.Min(_landmarks.Count, Math.Max(0, ((revision + LandmarkRevisions - 1) / LandmarkRevisions) - FirstLandmark));
 
-    // Their places stay, so that revisions can be counted off.
+    // Keeps empty slots for the dropped revisions, so that a revision's offset in the chunk stays valid.
     private static ImmutableArray<Protos.Event[]> Forget(ImmutableArray<Protos.Event[]> chunk, int count) => [.. Enumerable.Repeat(Array.Empty<Protos.Event>(), count), .. chunk.AsSpan()[count..]];
 
     private static long SizeOf(ReadOnlySpan<Protos.Event> changes)

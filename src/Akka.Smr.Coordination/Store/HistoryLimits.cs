@@ -1,14 +1,17 @@
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>How much history is kept at the most. When there is more, its oldest sixteenth is compacted at once, so that it is not done with every command.</summary>
-/// <param name="Revisions">At least 1.</param>
-/// <param name="Bytes">About so much memory. The last revision is kept whatever it takes.</param>
+/// <summary>
+/// The limits on the retained history. When one is exceeded, the oldest sixteenth is compacted in one step, so that not every command has
+/// to compact.
+/// </summary>
+/// <param name="Revisions">The maximum number of revisions, at least 1.</param>
+/// <param name="Bytes">The approximate maximum memory usage. The last revision is retained regardless of its size.</param>
 internal sealed record HistoryLimits(long Revisions, long Bytes)
 {
-    /// <summary>What counts until a command says otherwise.</summary>
+    /// <summary>The limits that apply until a command changes them.</summary>
     public static HistoryLimits Default { get; } = new(100_000, 64L << 20);
 
-    /// <summary>The history, within the limits.</summary>
+    /// <summary>Trims a history to the limits.</summary>
     public History Trim(History history)
     {
         if (history.Last - history.First + 1 <= Revisions && history.Bytes <= Bytes)

@@ -2,18 +2,23 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>Tells what has changed after a revision: whole revisions in order, none left out, or that what is next is compacted.</summary>
+/// <summary>
+/// Reads the changes after a revision: whole revisions, in order and without gaps. Reports if the next revision is compacted.
+/// </summary>
 internal static class HistoryReader
 {
     private const int DefaultBytes = 1 << 20;
 
-    /// <summary>So many revisions are gone through at one go; the answer then says how far it got.</summary>
+    /// <summary>The maximum number of revisions that one query scans. The reply states how far the scan got.</summary>
     private const int MostRevisions = 20_000;
 
-    /// <summary>What an event takes beside itself.</summary>
+    /// <summary>The encoding overhead of an event in a reply.</summary>
     private const int BytesAround = 8;
 
-    /// <summary>Answers. With neither events nor a compacted revision, and everything told up to the present, there is nothing new.</summary>
+    /// <summary>
+    /// Answers a query for changes. There is nothing new if the reply has no events, reports no compaction and reaches the current
+    /// revision.
+    /// </summary>
     public static Changes Read(StoreState state, ReadChanges request, in CommandContext now)
     {
         var after = Math.Max(0, request.AfterRevision);
@@ -55,7 +60,7 @@ internal static class HistoryReader
         return answer;
     }
 
-    /// <summary>Ends the answer before a revision for which there is no room, or within it if there is nothing else to tell.</summary>
+    /// <summary>Ends the reply before a revision that does not fit, or within that revision if the reply has no earlier events.</summary>
     private static Changes Cut(Changes answer, long revision, int begins, int known)
     {
         answer.UpToRevision = revision - 1;
@@ -80,7 +85,7 @@ internal static class HistoryReader
         return false;
     }
 
-    // What was before the first revision that is left is compacted.
+    // The previous values of the oldest retained revision are compacted.
     private static Protos.Event Tell(Protos.Event change, bool withPrevious, int most) =>
         change.PrevKv is null || (withPrevious && change.CalculateSize() <= most) ? change : new Protos.Event { Type = change.Type, Kv = change.Kv };
 }

@@ -6,7 +6,10 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What changes keys. Each returns the next state, and the answer or a <see cref="StoreError"/>; with an error the state stays as it is.</summary>
+/// <summary>
+/// The commands that change keys. Each returns the next state, and the reply or a <see cref="StoreError"/>. An error leaves the state
+/// unchanged.
+/// </summary>
 internal static class KeyCommands
 {
     /// <summary>Puts a value.</summary>
@@ -33,7 +36,7 @@ internal static class KeyCommands
         return reply is StoreError ? (state, reply) : draft.Finish(reply, now);
     }
 
-    /// <summary>Does a transaction.</summary>
+    /// <summary>Runs a transaction.</summary>
     public static (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now)
     {
         var draft = new WriteBatch(state);
@@ -50,8 +53,8 @@ internal static class KeyCommands
     }
 
     /// <summary>
-    /// Creates a key that has the number of the revision by which it is made. So all are different and in order, also after a backup was restored, and
-    /// nothing has to be remembered.
+    /// Creates a key whose suffix is the revision that creates it. This makes the keys unique and ordered, even after a restore from a
+    /// backup, without storing a counter.
     /// </summary>
     public static (StoreState Next, object Reply) PutNext(StoreState state, PutNext request, in CommandContext now)
     {
@@ -67,7 +70,7 @@ internal static class KeyCommands
         return draft.Finish(new CreatedKey { Header = now.Header(draft.Revision), Kv = entry }, now);
     }
 
-    /// <summary>Forgets what keys were before a revision.</summary>
+    /// <summary>Discards the history before a revision.</summary>
     public static (StoreState Next, object Reply) Compact(StoreState state, CompactionRequest request, in CommandContext now)
     {
         if (request.Revision <= state.Compacted)

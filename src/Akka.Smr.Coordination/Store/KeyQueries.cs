@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What reads keys and changes nothing. Each returns the answer, or a <see cref="StoreError"/>.</summary>
+/// <summary>The queries that read keys. Each returns the reply or a <see cref="StoreError"/>.</summary>
 internal static class KeyQueries
 {
     /// <summary>Reads keys, now or at a past revision.</summary>
@@ -16,7 +16,7 @@ internal static class KeyQueries
         return budget?.Settle(response) ?? response;
     }
 
-    /// <summary>Reads several things at one revision.</summary>
+    /// <summary>Runs a read-only transaction at one revision.</summary>
     public static object Transact(StoreState state, ReadTxn request, in CommandContext now) =>
         request.Txn is null || !TransactionRules.IsReadOnly(request.Txn)
             ? new StoreError(StoreError.Invalid, "Only a transaction that can't change anything is a query.")

@@ -6,12 +6,12 @@ using Google.Protobuf;
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>
-/// Keys with what they hold, in order. It never changes: a change gives another tree, which shares all but some twenty nodes with this one. As its
-/// branches know how many keys they have, keys are counted without being visited.
+/// An immutable sorted map of keys to entries. A change returns a new tree that shares all but about twenty nodes with the old one. Each
+/// node stores the size of its subtree, so keys can be counted without visiting them.
 /// </summary>
 /// <remarks>
-/// Balanced by weight: no side of a node has more than three times the other's weight, that is its keys and one. (Hirai and Yamamoto, "Balancing
-/// weight-balanced trees", show that 3 and 2 are the pair of numbers that works.)
+/// The tree is weight-balanced: neither side of a node has more than three times the weight of the other, where the weight is the number of
+/// keys plus one. Hirai and Yamamoto, "Balancing weight-balanced trees", show that 3 and 2 are the parameters that work.
 /// </remarks>
 internal readonly struct KeyTree
 {
@@ -22,13 +22,13 @@ internal readonly struct KeyTree
 
     private KeyTree(Node? root) => _root = root;
 
-    /// <summary>How many keys there are.</summary>
+    /// <summary>The number of keys.</summary>
     public int Count => CountOf(_root);
 
     /// <summary>All keys, in order.</summary>
     public IEnumerable<KeyValue> All => In(KeyBounds.All);
 
-    /// <summary>What a key holds; null if it is not there.</summary>
+    /// <summary>Returns the entry of a key, or null if it does not exist.</summary>
     public KeyValue? Find(ByteString key)
     {
         var bytes = key.Span;
@@ -43,20 +43,22 @@ internal readonly struct KeyTree
         return null;
     }
 
-    /// <summary>With this key, in place of what it held.</summary>
+    /// <summary>Adds an entry, or replaces the existing entry of its key.</summary>
     public KeyTree Set(KeyValue entry) => new(Set(_root, entry.Key.Span, entry));
 
-    /// <summary>With another entry for a key, which must be there. It takes half of what <see cref="Set(KeyValue)"/> does, as nothing gets out of balance.</summary>
+    /// <summary>
+    /// Replaces the entry of a key that must exist. It costs half as much as <see cref="Set(KeyValue)"/>, because no rebalancing is needed.
+    /// </summary>
     public KeyTree Replace(KeyValue entry) => new(Replace(_root, entry.Key.Span, entry));
 
-    /// <summary>Without a key, which must be there.</summary>
+    /// <summary>Removes a key that must exist.</summary>
     public KeyTree Remove(ByteString key) => new(Remove(_root, key.Span));
 
-    /// <summary>With keys that come after all that are there, in their order. It takes much less than adding them one by one.</summary>
+    /// <summary>Appends sorted keys that come after all existing keys. It is much cheaper than adding them one by one.</summary>
     public KeyTree Append(IReadOnlyList<KeyValue> later) =>
         later.Count == 0 ? this : new KeyTree(Link(BytesOf(later[0].Key), later[0], _root, Build(later, 1, later.Count)));
 
-    /// <summary>How many keys there are within bounds.</summary>
+    /// <summary>Counts the keys within bounds.</summary>
     public int CountIn(in KeyBounds bounds) =>
         bounds.IsOne ? Find(bounds.From) is null ? 0 : 1
             : Math.Max(0, (bounds.End is null ? Count : CountBefore(bounds.End.Span)) - CountBefore(bounds.From.Span));
@@ -119,7 +121,7 @@ internal readonly struct KeyTree
     private static Node Replace(Node? node, ReadOnlySpan<byte> key, KeyValue entry)
     {
         if (node is null)
-            throw new ArgumentException("The key is not there.", nameof(key));
+            throw new ArgumentException("The key does not exist in the tree.", nameof(key));
         var order = key.SequenceCompareTo(node.Key);
         return order == 0 ? new Node(node, entry, node.Left, node.Right)
             : order < 0 ? new Node(node, node.Entry, Replace(node.Left, key, entry), node.Right)
@@ -129,7 +131,7 @@ internal readonly struct KeyTree
     private static Node? Remove(Node? node, ReadOnlySpan<byte> key)
     {
         if (node is null)
-            throw new ArgumentException("The key is not there.", nameof(key));
+            throw new ArgumentException("The key does not exist in the tree.", nameof(key));
         var order = key.SequenceCompareTo(node.Key);
         return order == 0 ? Join(node.Left, node.Right)
             : order < 0 ? Balance(node.Key, node.Entry, Remove(node.Left, key), node.Right)
@@ -174,7 +176,7 @@ internal readonly struct KeyTree
         return new Node(BytesOf(entries[middle].Key), entries[middle], Build(entries, begin, middle), Build(entries, middle + 1, end));
     }
 
-    /// <summary>Puts a key between two trees of any weight: it goes down the heavier one to where the other fits.</summary>
+    /// <summary>Joins two trees of any weight with a key between them. Descends the heavier tree until the lighter one fits.</summary>
     private static Node Link(byte[] key, KeyValue entry, Node? left, Node? right) =>
         IsTooHeavy(right, left) ? Balance(right.Key, right.Entry, Link(key, entry, left, right.Left), right.Right)
             : IsTooHeavy(left, right) ? Balance(left.Key, left.Entry, left.Left, Link(key, entry, left.Right, right))
@@ -206,7 +208,7 @@ internal readonly struct KeyTree
     private static byte[] BytesOf(ByteString key) =>
         MemoryMarshal.TryGetArray(key.Memory, out var segment) && segment.Offset == 0 && segment.Count == segment.Array!.Length ? segment.Array : key.ToByteArray();
 
-    /// <summary>It has the key's bytes at hand: the way through the entry would be two more places in memory for each comparison.</summary>
+    /// <summary>A tree node. It references the key's bytes directly, which saves two memory indirections per comparison.</summary>
     private sealed class Node
     {
         public readonly byte[] Key;
@@ -218,7 +220,7 @@ internal readonly struct KeyTree
         public Node(byte[] key, KeyValue entry, Node? left, Node? right) =>
             (Key, Entry, Left, Right, Count) = (key, entry, left, right, CountOf(left) + CountOf(right) + 1);
 
-        /// <summary>In place of another, with as many keys as that: so its branches need not be visited.</summary>
+        /// <summary>Creates a replacement for a node with the same key count, so its children need not be visited.</summary>
         public Node(Node other, KeyValue entry, Node? left, Node? right) => (Key, Entry, Left, Right, Count) = (other.Key, entry, left, right, other.Count);
     }
 }

@@ -3,23 +3,23 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>Reads keys as etcd does: filters, order, limit and count.</summary>
+/// <summary>Reads keys with etcd's semantics for filters, order, limit and count.</summary>
 internal static class RangeReader
 {
-    // What an entry takes in an answer beside itself.
+    // The encoding overhead of an entry in a reply.
     private const int BytesAround = 8;
 
-    /// <summary>Why the message makes no sense, whatever the store holds; null if it does.</summary>
+    /// <summary>Validates the request independently of the store's state. Returns null if it is valid.</summary>
     public static StoreError? Check(RangeRequest request) =>
         request.Key.IsEmpty ? StoreError.OfEmptyKey
             : !Enum.IsDefined(request.SortOrder) || !Enum.IsDefined(request.SortTarget) ? new StoreError(StoreError.Invalid, "Keys can't be sorted so.")
             : null;
 
-    /// <summary>Reads what <see cref="Check"/> and <see cref="StoreState.Check"/> have nothing against.</summary>
-    /// <param name="state">The state before the command; for a query, the present one.</param>
-    /// <param name="keys">The keys as they are.</param>
-    /// <param name="request">What is asked for.</param>
-    /// <param name="header">What the answer begins with.</param>
+    /// <summary>Runs a request that has passed <see cref="Check"/> and <see cref="StoreState.Check"/>.</summary>
+    /// <param name="state">The state before the command; for a query, the current state.</param>
+    /// <param name="keys">The current keys.</param>
+    /// <param name="request">The range request.</param>
+    /// <param name="header">The header of the response.</param>
     /// <param name="budget">Charged for the work and the entries; null for a read that is bounded otherwise.</param>
     public static RangeResponse Read(StoreState state, KeyTree keys, RangeRequest request, ResponseHeader header, RequestBudget? budget)
     {
@@ -52,7 +52,7 @@ internal static class RangeReader
         return response;
     }
 
-    /// <summary>Whether the request asks for ascending keys.</summary>
+    /// <summary>Returns true if the request asks for ascending keys.</summary>
     public static bool IsInOrder(RangeRequest request) =>
         request.SortTarget == RangeRequest.Types.SortTarget.Key && request.SortOrder != RangeRequest.Types.SortOrder.Descend;
 
@@ -76,7 +76,7 @@ internal static class RangeReader
         return IsInOrder(request) ? entries : Sort(entries, request);
     }
 
-    /// <summary>Adds entries until one would be too much. The first always fits.</summary>
+    /// <summary>Adds entries until the next one would exceed a limit. The first entry always fits.</summary>
     private static void Fill(
         RangeResponse response, IEnumerable<KeyValue> entries, RangeRequest request, RequestBudget? budget, long revision)
     {
@@ -114,7 +114,7 @@ internal static class RangeReader
         && (request.MinCreateRevision == 0 || entry.CreateRevision >= request.MinCreateRevision)
         && (request.MaxCreateRevision == 0 || entry.CreateRevision <= request.MaxCreateRevision);
 
-    // Where two are equal, the order of their keys stays: replicas must not differ.
+    // The sort is stable, so ties stay in key order and all replicas return the same result.
     private static IOrderedEnumerable<KeyValue> Sort(IEnumerable<KeyValue> entries, RangeRequest request)
     {
         Comparison<KeyValue> compare = request.SortTarget switch

@@ -36,13 +36,13 @@ internal sealed class RequestBudget
     private RequestBudget(long inlineBytes, long totalBytes, long maxKeys) =>
         (_inlineBytes, _totalBytes, _maxKeys) = (inlineBytes, totalBytes, maxKeys);
 
-    /// <summary>Whether the client reads omitted entries from the history.</summary>
+    /// <summary>True if the client reads omitted entries from the history.</summary>
     public bool IsPaged { get; private init; }
 
     /// <summary>The size of all entries charged so far.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Whether the request will be refused, so that further work is pointless.</summary>
+    /// <summary>True if the request will be refused, so that further work is pointless.</summary>
     public bool IsExhausted => Bytes > _totalBytes || _keys > _maxKeys;
 
     /// <summary>The oldest revision that the client needs to read the omitted entries.</summary>

@@ -4,22 +4,24 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>Sessions open, live and end. Each command returns the next state, and the answer or a <see cref="StoreError"/>.</summary>
+/// <summary>
+/// The commands that open, keep alive and end sessions. Each returns the next state, and the reply or a <see cref="StoreError"/>.
+/// </summary>
 internal static class SessionCommands
 {
-    /// <summary>The shortest time to live, and what is taken for less.</summary>
+    /// <summary>The minimum time to live. Smaller values are raised to it.</summary>
     private const long ShortestTimeToLiveMs = 1000;
 
-    /// <summary>That of etcd.</summary>
+    /// <summary>The maximum time to live, the same as in etcd.</summary>
     private const long LongestTimeToLiveMs = 9_000_000_000_000;
 
-    /// <summary>Ids that the store chooses have this bit. Those that callers choose seldom do.</summary>
+    /// <summary>The bit that is set in generated ids. Ids that callers choose rarely have it.</summary>
     private const long OwnIds = 1L << 62;
 
-    /// <summary>How long the end of a session waits for others to return what they have cached of its keys, before it looks again.</summary>
+    /// <summary>The delay before retrying to end a session whose keys are cached by other sessions.</summary>
     private const long PatienceTicks = 200 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>So many sessions end at one go; then others have their turn.</summary>
+    /// <summary>The maximum number of sessions that one command ends, so that other commands can run in between.</summary>
     private const int MostEndedAtOnce = 256;
 
     /// <summary>Opens a session.</summary>
@@ -28,7 +30,7 @@ internal static class SessionCommands
         if (request.TimeToLiveMs > LongestTimeToLiveMs || request.LockDelayMs > LongestTimeToLiveMs)
             return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"{LongestTimeToLiveMs} ms is the longest."));
 
-        // No other command has this one's place in the log, before or after a restore: so no id is given out again.
+        // The log index is unique, even across a restore, so a generated id is never reused.
         var id = request.Id != 0 ? request.Id : OwnIds + now.Index;
         if (state.Sessions.Find(id) is not null)
             return (state, new StoreError(StoreError.SessionExists, $"There is a session {id} already."));
@@ -37,7 +39,7 @@ internal static class SessionCommands
         return (state with { Sessions = state.Sessions.Set(session) }, Answer(state, [session], now));
     }
 
-    /// <summary>Notes that sessions live. The answer has those that do.</summary>
+    /// <summary>Renews sessions. The reply lists those that are alive.</summary>
     public static (StoreState Next, object Reply) KeepAlive(StoreState state, KeepAlive request, in CommandContext now)
     {
         var sessions = state.Sessions;
@@ -55,8 +57,8 @@ internal static class SessionCommands
     }
 
     /// <summary>
-    /// Ends a session at once, also one that is dead and whose keys wait for their delay. If others have some of them cached, the answer has the session,
-    /// which is dead then, and its keys go as soon as they can.
+    /// Ends a session immediately, even an expired one whose keys are waiting for the lock delay. If other sessions have cached some of its
+    /// keys, the session is marked as expired and included in the reply, and its keys are deleted as soon as possible.
     /// </summary>
     public static (StoreState Next, object Reply) Close(StoreState state, CloseSession request, in CommandContext now)
     {
@@ -66,7 +68,7 @@ internal static class SessionCommands
         return (next, Answer(next, next.Sessions.Find(session.Id) is { } waiting ? [waiting] : [], now));
     }
 
-    /// <summary>Ends those whose time is over, each under a revision of its own. Some may be left, which are due at once.</summary>
+    /// <summary>Ends the sessions that are due, each in its own revision. Any that exceed the batch limit remain due.</summary>
     public static StoreState EndDue(StoreState state, in CommandContext now)
     {
         for (var ended = 0; ended < MostEndedAtOnce && state.Sessions.Next is { } session && session.EndsAt <= now.Ticks; ended++)
@@ -74,7 +76,7 @@ internal static class SessionCommands
         return state;
     }
 
-    /// <summary>Answers which sessions there are.</summary>
+    /// <summary>Lists sessions.</summary>
     public static Protos.Sessions List(StoreState state, GetSessions request, in CommandContext now)
     {
         var sessions = request.Ids.Count == 0 ? state.Sessions.All : request.Ids.Select(state.Sessions.Find).OfType<StoreSession>();
@@ -112,7 +114,7 @@ internal static class SessionCommands
         if (reply is not StoreError)
             return next;
 
-        // Nobody else can recall them: the session does, and tries again in a moment.
+        // No writer will recall these keys, so the session recalls them itself and retries shortly.
         var waiting = session with { DiesAt = Math.Min(session.DiesAt, now.Ticks), EndsAt = now.Ticks + PatienceTicks };
         return state with { Sessions = state.Sessions.Set(waiting), Caches = CacheCommands.Recall(state, session.Keys, now) };
     }

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>All sessions that have not ended. It never changes: a change gives another one.</summary>
+/// <summary>All sessions that have not ended. Immutable.</summary>
 internal sealed class SessionTable
 {
     private readonly ImmutableSortedDictionary<long, StoreSession> _byId;
@@ -14,22 +14,22 @@ internal sealed class SessionTable
     /// <summary>No sessions.</summary>
     public static SessionTable Empty { get; } = new(ImmutableSortedDictionary<long, StoreSession>.Empty, []);
 
-    /// <summary>How many there are, with the dead ones whose keys are still there.</summary>
+    /// <summary>The number of sessions, including expired ones whose keys still exist.</summary>
     public int Count => _byId.Count;
 
-    /// <summary>They, in the order of their ids.</summary>
+    /// <summary>All sessions, ordered by id.</summary>
     public IEnumerable<StoreSession> All => _byId.Values;
 
-    /// <summary>The one whose keys go next, unless it is heard again; null without any.</summary>
+    /// <summary>The session whose keys are deleted next unless it is renewed; null if there are no sessions.</summary>
     public StoreSession? Next => _byEnd.IsEmpty ? null : _byId[_byEnd.Min.Id];
 
-    /// <summary>A session, dead or alive; null if there is none.</summary>
+    /// <summary>Returns a session, whether alive or expired; null if it does not exist.</summary>
     public StoreSession? Find(long id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>Whether there is one, and it is not dead.</summary>
+    /// <summary>Returns true if the session exists and has not expired.</summary>
     public bool IsAlive(long id, long ticks) => Find(id)?.LivesAt(ticks) == true;
 
-    /// <summary>With this session, in place of what it was.</summary>
+    /// <summary>Adds or replaces a session.</summary>
     public SessionTable Set(StoreSession session)
     {
         var ends = _byEnd;
@@ -40,10 +40,10 @@ internal sealed class SessionTable
         return new SessionTable(_byId.SetItem(session.Id, session), ends);
     }
 
-    /// <summary>Without a session, which must be there.</summary>
+    /// <summary>Removes a session that must exist.</summary>
     public SessionTable Remove(StoreSession session) => new(_byId.Remove(session.Id), _byEnd.Remove((session.EndsAt, session.Id)));
 
-    /// <summary>With a key that changes hands. 0 is nobody.</summary>
+    /// <summary>Moves a key from one session to another. Id 0 means no session.</summary>
     public SessionTable Move(ByteString key, long from, long to)
     {
         if (from == to)

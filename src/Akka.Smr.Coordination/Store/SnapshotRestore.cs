@@ -3,7 +3,7 @@ using Google.Protobuf.Collections;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>A part of a snapshot becomes state again. Changes are done once more, and find by it what was before them.</summary>
+/// <summary>Rebuilds the state from a snapshot part. Changes are replayed, which also recovers their previous values.</summary>
 internal sealed class SnapshotRestore(StoreState state)
 {
     private KeyTree _keys = state.Keys;
@@ -12,17 +12,17 @@ internal sealed class SnapshotRestore(StoreState state)
     private CacheTable _caches = state.Caches;
     private long _keyBytes = state.KeyBytes;
 
-    /// <summary>A session, without its keys.</summary>
+    /// <summary>Adds a session, without its keys.</summary>
     public void Add(StoredSession session) =>
         _sessions = _sessions.Set(new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
 
-    /// <summary>A span that a session has cached.</summary>
+    /// <summary>Adds a span that a session has cached.</summary>
     public void Add(StoredCache cache) => _caches = _caches.Take(cache.Session, KeyBounds.Of(cache.Span));
 
-    /// <summary>A span that is recalled.</summary>
+    /// <summary>Adds a recalled span.</summary>
     public void Add(StoredRecall recall) => _caches = _caches.Recall(KeyBounds.Of(recall.Span), recall.Until);
 
-    /// <summary>The next keys as they were at the first revision that is left.</summary>
+    /// <summary>Adds the next keys, as of the oldest retained revision.</summary>
     public void Add(RepeatedField<KeyValue> keys)
     {
         _keys = _keys.Append(keys);
@@ -33,7 +33,7 @@ internal sealed class SnapshotRestore(StoreState state)
         }
     }
 
-    /// <summary>What was changed next. It may belong to the revision with which the part before has ended.</summary>
+    /// <summary>Replays the next changes. They may belong to the revision with which the previous part ended.</summary>
     public void Add(RepeatedField<Protos.Event> changes)
     {
         var together = new List<Protos.Event>();
@@ -49,7 +49,7 @@ internal sealed class SnapshotRestore(StoreState state)
             Close(together);
     }
 
-    /// <summary>The state with all of it.</summary>
+    /// <summary>Returns the state with everything that was added.</summary>
     public StoreState Finish() =>
         state with { Keys = _keys, KeyBytes = _keyBytes, Sessions = _sessions, Caches = _caches, History = _history };
 
@@ -58,7 +58,7 @@ internal sealed class SnapshotRestore(StoreState state)
         var before = _keys.Find(change.Kv.Key);
         if (change.Kv.ModRevision == _history.First)
         {
-            // The keys have it already.
+            // The keys already include this change.
             change.Kv = before ?? change.Kv;
             return;
         }

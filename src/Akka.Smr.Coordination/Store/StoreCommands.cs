@@ -3,10 +3,10 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What is about the store itself.</summary>
+/// <summary>The commands and queries that administer the store.</summary>
 internal static class StoreCommands
 {
-    /// <summary>Says how much history is kept, and compacts what is more.</summary>
+    /// <summary>Sets the history limits and compacts any excess.</summary>
     public static (StoreState Next, object Reply) Limit(StoreState state, LimitHistory request, in CommandContext now)
     {
         if (request.MaxRevisions < 0 || request.MaxBytes < 0)
@@ -17,7 +17,7 @@ internal static class StoreCommands
         return (next, Describe(next, now));
     }
 
-    /// <summary>Answers how large it is.</summary>
+    /// <summary>Reports the size of the store.</summary>
     public static StoreStatus Status(StoreState state, GetStoreStatus request, in CommandContext now) => Describe(state, now);
 
     private static StoreStatus Describe(StoreState state, in CommandContext now) => new()

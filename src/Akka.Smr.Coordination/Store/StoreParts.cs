@@ -6,14 +6,14 @@ using Google.Protobuf.Collections;
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>
-/// A state in parts of some tens of kilobytes, and the state again. First come the keys as they were at the first revision
-/// that is left, and then what has changed since.
+/// Splits a state into snapshot parts of some tens of kilobytes, and rebuilds it from them. The keys as of the oldest retained revision
+/// come first, followed by the changes since then.
 /// </summary>
 internal static class StoreParts
 {
     private const int PartBytes = 64 << 10;
 
-    /// <summary>The parts of a state, each made when it is asked for.</summary>
+    /// <summary>Lazily produces the parts of a state.</summary>
     public static IEnumerable<StorePart> Take(StoreState state)
     {
         var part = new StorePart
@@ -37,7 +37,7 @@ internal static class StoreParts
                 StoredSession session => Add(part.Sessions, session),
                 StoredCache cache => Add(part.Caches, cache),
                 StoredRecall recall => Add(part.Recalls, recall),
-                _ => throw new NotSupportedException($"{item.GetType()} is no part of a state."),
+                _ => throw new NotSupportedException($"{item.GetType()} cannot be stored in a snapshot of the coordination store."),
             };
             if (bytes < PartBytes)
                 continue;
@@ -75,7 +75,7 @@ internal static class StoreParts
         return restoring.Finish();
     }
 
-    /// <summary>The canonical form of a state: its parts, which depend on nothing but what it knows.</summary>
+    /// <summary>Writes the canonical form of a state for its digest: its parts, which depend only on its logical content.</summary>
     public static void Write(StoreState state, IBufferWriter<byte> to)
     {
         foreach (var part in Take(state))

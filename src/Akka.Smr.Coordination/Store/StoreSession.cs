@@ -3,22 +3,22 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>Somebody who says now and then that he lives, and the keys that go with him. Times are ticks of the group's clock.</summary>
-/// <param name="Id">Its number.</param>
-/// <param name="TimeToLiveMs">How long it lives without a sign of life.</param>
-/// <param name="LockDelayMs">How long its keys outlive it.</param>
-/// <param name="DiesAt">From then on it is dead.</param>
-/// <param name="EndsAt">From then on its keys go.</param>
-/// <param name="Keys">What goes with it, in order.</param>
+/// <summary>A session in the replicated state, with the keys that it owns. Times are ticks of the group's clock.</summary>
+/// <param name="Id">The session id.</param>
+/// <param name="TimeToLiveMs">The time that the session survives without a keep-alive.</param>
+/// <param name="LockDelayMs">The time for which its keys remain after it expires.</param>
+/// <param name="DiesAt">The time at which the session expires.</param>
+/// <param name="EndsAt">The time at which its keys are deleted.</param>
+/// <param name="Keys">The keys that it owns, in order.</param>
 internal sealed record StoreSession(long Id, long TimeToLiveMs, long LockDelayMs, long DiesAt, long EndsAt, ImmutableSortedSet<ByteString> Keys)
 {
     /// <summary>No keys.</summary>
     public static ImmutableSortedSet<ByteString> NoKeys { get; } = ImmutableSortedSet.Create<ByteString>(Comparer<ByteString>.Create(KeyBounds.Compare));
 
-    /// <summary>Whether it is not dead yet.</summary>
+    /// <summary>Returns true if the session has not expired at the given time.</summary>
     public bool LivesAt(long ticks) => ticks < DiesAt;
 
-    /// <summary>With a sign of life.</summary>
+    /// <summary>Returns the session as renewed by a keep-alive at the given time.</summary>
     public StoreSession Heard(long ticks)
     {
         var diesAt = ticks + (TimeToLiveMs * TimeSpan.TicksPerMillisecond);

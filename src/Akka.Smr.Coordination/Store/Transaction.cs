@@ -5,8 +5,8 @@ using Google.Protobuf.Collections;
 namespace Akka.Smr.Coordination.Store;
 
 /// <summary>
-/// A transaction whose conditions are decided, those of transactions within it too: as in etcd, all of them see the store as it was before. So everything
-/// that can be wrong is known before anything is changed.
+/// A transaction whose conditions have been evaluated, including those of nested transactions. As in etcd, all conditions see the state
+/// before the transaction, so its operations can be validated before anything is changed.
 /// </summary>
 internal sealed class Transaction
 {
@@ -32,7 +32,9 @@ internal sealed class Transaction
         }
     }
 
-    /// <summary>Does it. Returns what <see cref="RequestBudget.Settle"/> does. After an error the draft must be discarded.</summary>
+    /// <summary>
+    /// Runs a transaction and returns the result of <see cref="RequestBudget.Settle"/>. After an error the write batch must be discarded.
+    /// </summary>
     public static object Run(WriteBatch draft, TxnRequest request, RequestBudget budget, in CommandContext now)
     {
         if (TransactionRules.Check(request) is { } nonsense)

@@ -4,18 +4,18 @@ using Google.Protobuf.Collections;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What must be right with a transaction whatever the store holds. Both its lists are judged, as in etcd.</summary>
+/// <summary>Validates a transaction independently of the store's state. As in etcd, both branches are checked.</summary>
 internal static class TransactionRules
 {
     private static readonly StoreError Duplicate = new(StoreError.DuplicateKey, "A transaction changes no key twice.");
 
-    /// <summary>Why it makes no sense; null if it does.</summary>
+    /// <summary>Returns an error if the transaction is invalid; otherwise null.</summary>
     public static StoreError? Check(TxnRequest txn) =>
         CheckMessage(txn) is { } error ? error
             : IsSimple(txn.Success) && IsSimple(txn.Failure) ? null
             : Collect(txn.Success, new WriteSet()) ?? Collect(txn.Failure, new WriteSet());
 
-    /// <summary>Whether nothing in it can change anything.</summary>
+    /// <summary>Returns true if the transaction contains no writes.</summary>
     public static bool IsReadOnly(TxnRequest txn) => IsReadOnly(txn.Success) && IsReadOnly(txn.Failure);
 
     private static bool IsReadOnly(RepeatedField<RequestOp> operations) =>

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>What one command makes of the state: changes of keys, all under one revision. Nothing of it comes to be before <see cref="Finish"/>.</summary>
+/// <summary>Collects the key changes of one command, all under one revision. They take effect only through <see cref="Finish"/>.</summary>
 internal sealed class WriteBatch(StoreState state)
 {
     private readonly List<Protos.Event> _changes = [];
@@ -11,20 +11,20 @@ internal sealed class WriteBatch(StoreState state)
     private SessionTable _sessions = state.Sessions;
     private long _keyBytes = state.KeyBytes;
 
-    /// <summary>The state before.</summary>
+    /// <summary>The state before the command.</summary>
     public StoreState Before => state;
 
-    /// <summary>The keys with what was changed so far.</summary>
+    /// <summary>The keys, including the changes so far.</summary>
     public KeyTree Keys => _keys;
 
-    /// <summary>Of the store, with what was changed so far.</summary>
+    /// <summary>The store's revision, including the changes so far.</summary>
     public long Revision => _changes.Count == 0 ? state.Revision : state.Revision + 1;
 
-    /// <summary>Puts a value, and returns what the key holds.</summary>
+    /// <summary>Puts a value and returns the new entry.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="session">With which it goes, a living one; 0 for none.</param>
-    /// <param name="before">What it held.</param>
+    /// <param name="session">The live session that owns the key; 0 for none.</param>
+    /// <param name="before">The key's previous entry.</param>
     public KeyValue Put(ByteString key, ByteString value, long session, KeyValue? before)
     {
         var revision = state.Revision + 1;
@@ -44,7 +44,7 @@ internal sealed class WriteBatch(StoreState state)
         return entry;
     }
 
-    /// <summary>Deletes keys, and returns what they held, in their order.</summary>
+    /// <summary>Deletes keys and returns their previous entries in key order.</summary>
     public IReadOnlyList<KeyValue> Delete(in KeyBounds bounds)
     {
         IReadOnlyList<KeyValue> gone = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
@@ -60,7 +60,7 @@ internal sealed class WriteBatch(StoreState state)
         return gone;
     }
 
-    /// <summary>A session is no more, and its keys with it.</summary>
+    /// <summary>Removes a session and deletes its keys.</summary>
     public void End(StoreSession session)
     {
         _sessions = _sessions.Remove(session);
@@ -68,7 +68,7 @@ internal sealed class WriteBatch(StoreState state)
             Delete(KeyBounds.One(key));
     }
 
-    /// <summary>The state after, and the answer; or the state before, and an error, if somebody has cached what would change.</summary>
+    /// <summary>Returns the new state and the reply. If a changed key is cached, returns the old state and an error instead.</summary>
     public (StoreState Next, object Reply) Finish(object reply, in CommandContext now)
     {
         if (_changes.Count == 0)

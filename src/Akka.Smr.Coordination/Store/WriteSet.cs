@@ -2,23 +2,26 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Store;
 
-/// <summary>The keys that some operations of a transaction may change, to find out whether one would be changed twice. Deleting twice is no change.</summary>
+/// <summary>
+/// The keys that a set of transaction operations may change, used to detect a key that would be changed twice. Deleting a key twice is
+/// allowed.
+/// </summary>
 internal sealed class WriteSet
 {
-    /// <summary>So many deletions of spans may one transaction have: each is held against every put.</summary>
+    /// <summary>The maximum number of range deletions in one transaction. Every put is checked against each of them.</summary>
     private const int MostSpans = 128;
 
-    // Whether it is put, or deleted.
+    // True for a key that is put, false for one that is deleted.
     private SortedDictionary<ByteString, bool> _isPut = new(Comparer<ByteString>.Create(KeyBounds.Compare));
     private List<KeyBounds> _deleted = [];
 
-    /// <summary>Whether there are more deletions of spans than a transaction may have.</summary>
+    /// <summary>True if there are more range deletions than a transaction may have.</summary>
     public bool IsTooMuch => _deleted.Count > MostSpans;
 
-    /// <summary>Adds a put; false if the key is changed already.</summary>
+    /// <summary>Adds a put. Returns false if the key is already changed.</summary>
     public bool TryPut(ByteString key) => !IsInSpan(key) && _isPut.TryAdd(key, true);
 
-    /// <summary>Adds a deletion; false if one of its keys is put already.</summary>
+    /// <summary>Adds a deletion. Returns false if one of its keys is already put.</summary>
     public bool TryDelete(in KeyBounds bounds)
     {
         if (bounds.IsOne)
@@ -27,7 +30,9 @@ internal sealed class WriteSet
         return IsTooMuch || !IsAnyPutIn([bounds]);
     }
 
-    /// <summary>Adds those of an operation beside; false if a key would be changed by both. The other one is used up.</summary>
+    /// <summary>
+    /// Merges the write set of a sibling operation, which must not be used afterwards. Returns false if both would change the same key.
+    /// </summary>
     public bool TryJoin(WriteSet other)
     {
         if (other._isPut.Count > _isPut.Count)
@@ -46,7 +51,7 @@ internal sealed class WriteSet
         return true;
     }
 
-    /// <summary>Adds those of operations of which only one or the other are done.</summary>
+    /// <summary>Merges the write set of an alternative branch. Only one of the two branches runs, so they cannot conflict.</summary>
     public void Unite(WriteSet other)
     {
         if (other._isPut.Count > _isPut.Count)

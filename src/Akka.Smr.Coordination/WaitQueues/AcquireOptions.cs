@@ -2,24 +2,29 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.WaitQueues;
 
-/// <summary>How somebody stands in a line, and what for.</summary>
+/// <summary>Describes how a caller waits in a queue, and what it does when it reaches the head.</summary>
 internal sealed record AcquireOptions
 {
-    /// <summary>The value of its key.</summary>
+    /// <summary>The value of the caller's key.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
-    /// <summary>What the name of its key begins with, behind that of the line.</summary>
+    /// <summary>The text that follows the queue's prefix in the caller's key.</summary>
     public string Kind { get; init; } = string.Empty;
 
-    /// <summary>What the names of those begin with who go first if they came first; null if nobody does.</summary>
+    /// <summary>The <see cref="Kind"/> of the earlier participants that the caller must wait for: empty for all, null for none.</summary>
     public string? Rivals { get; init; } = string.Empty;
 
-    /// <summary>Is shown one of them, and may throw, which ends the waiting.</summary>
+    /// <summary>Called with a blocking predecessor. It may throw to end the wait.</summary>
     public Action<KeyEntry>? Verify { get; init; }
 
-    /// <summary>Lets a try run its <see cref="Purpose"/> despite predecessors. The purpose must leave enough for all of them.</summary>
+    /// <summary>
+    /// Lets a non-waiting attempt run its <see cref="Purpose"/> despite predecessors. The callback must leave enough for all of them.
+    /// </summary>
     public bool MayOvertake { get; init; }
 
-    /// <summary>What is done when it is its turn; null for nothing. False if that can't be had now, or if the place is lost.</summary>
+    /// <summary>
+    /// The callback that acquires the resource once no predecessor blocks the caller; null for none. It returns false if the resource is
+    /// unavailable or the queue entry was lost.
+    /// </summary>
     public Func<WaitQueueEntry, CancellationToken, Task<bool>>? Purpose { get; init; }
 }

@@ -4,20 +4,23 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.WaitQueues;
 
-/// <summary>A number on which all must agree who use a thing at the same time. Each says its own; whoever comes later with another one is wrong.</summary>
-/// <param name="what">The thing, for people.</param>
-/// <param name="number">The number.</param>
+/// <summary>
+/// Checks that all concurrent users of a semaphore or barrier specify the same count. Each stores its own count, and a later caller with a
+/// different count fails.
+/// </summary>
+/// <param name="what">A description of the semaphore or barrier, for the error message.</param>
+/// <param name="number">The caller's count.</param>
 internal sealed class CapacityCheck(string what, int number)
 {
     private readonly string _text = number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>The value of the keys of those who have this number.</summary>
+    /// <summary>The key value that represents this count.</summary>
     public ReadOnlyMemory<byte> Value { get; } = Encoding.UTF8.GetBytes(number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Throws if somebody who came before has another one.</summary>
+    /// <summary>Throws if an earlier participant has a different count.</summary>
     public void Verify(KeyEntry entry)
     {
         if (entry.Text != _text)
-            throw new InvalidOperationException($"{what} is used with {entry.Text} at this moment, and not with {_text}: all who use it must agree.");
+            throw new InvalidOperationException($"{what} is in use with a count of {entry.Text}, but this caller specified {_text}. All concurrent users must specify the same count.");
     }
 }

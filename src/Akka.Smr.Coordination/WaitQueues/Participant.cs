@@ -13,7 +13,7 @@ internal static class Participant
     /// <summary>Starts the last segment of a writer's key.</summary>
     public const string Writer = "write-";
 
-    /// <summary>Whether a key belongs to a session, and its last segment is the id of that session.</summary>
+    /// <summary>Returns true if a key belongs to a session and its last segment is the id of that session.</summary>
     public static bool Is(KeyEntry entry) => entry.Session != 0 && Is(entry.Key, entry.Session, entry.Version);
 
     /// <inheritdoc cref="Is(KeyEntry)"/>

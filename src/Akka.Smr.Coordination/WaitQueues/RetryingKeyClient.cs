@@ -6,7 +6,9 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.WaitQueues;
 
-/// <summary>The store's keys, for whoever would rather wait than hear of an election or a broken connection.</summary>
+/// <summary>
+/// A key client that retries transient failures, such as a leader election or a broken connection, instead of reporting them.
+/// </summary>
 internal sealed class RetryingKeyClient(Coordination coordination)
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
@@ -16,8 +18,8 @@ internal sealed class RetryingKeyClient(Coordination coordination)
         Insist(() => coordination.Keys.List(range, options, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Ends after the first change behind a revision that counts. It may also end without one, where the history is gone: whoever waits looks again at
-    /// what there is.
+    /// Waits for the first matching change after a revision. It also returns if the history is compacted, so the caller must read the state
+    /// again.
     /// </summary>
     public async Task NextChange(KeyRange range, long afterRevision, Func<KeyChange, bool>? counts, CancellationToken cancellationToken)
     {
@@ -65,7 +67,9 @@ internal sealed class RetryingKeyClient(Coordination coordination)
         }
     }
 
-    /// <summary>What is read now, and again after each change of a span. Whoever takes it slowly is not told every state.</summary>
+    /// <summary>
+    /// Yields the result of a read now, and again after each change in a range. A slow consumer skips intermediate states.
+    /// </summary>
     public async IAsyncEnumerable<KeyList> Follow(
         KeyRange range, Func<CancellationToken, Task<KeyList>> read, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -77,7 +81,7 @@ internal sealed class RetryingKeyClient(Coordination coordination)
         }
     }
 
-    /// <summary>Does something that may be done again, until its outcome is known.</summary>
+    /// <summary>Retries an idempotent operation until its outcome is known.</summary>
     public async Task<T> Insist<T>(Func<Task<T>> action, CancellationToken cancellationToken)
     {
         for (; ; )
@@ -93,10 +97,13 @@ internal sealed class RetryingKeyClient(Coordination coordination)
         }
     }
 
-    /// <summary>Rests before the next attempt, as long as the failure asks for. Throws <see cref="SmrUnknownOutcomeException"/> if the actor system ends.</summary>
+    /// <summary>
+    /// Waits before the next attempt, for at least the delay that the failure requests. Throws <see cref="SmrUnknownOutcomeException"/> if
+    /// the actor system terminates.
+    /// </summary>
     public async Task RestAfter(Exception failure, CancellationToken cancellationToken)
     {
-        // No timer goes off in a system that has ended.
+        // Timers do not fire in a terminated actor system.
         var systemEnds = coordination.Store.Promise<bool>(cancellationToken);
         var rest = coordination.Time.Delay(failure is SmrRejectedException { RetryAfter: var wait } && wait > Rest ? wait : Rest, CancellationToken.None);
         if (await Task.WhenAny(systemEnds.Task, rest).ConfigureAwait(false) == rest)

@@ -4,21 +4,22 @@ using Akka.Smr.Coordination.Sessions;
 namespace Akka.Smr.Coordination.WaitQueues;
 
 /// <summary>
-/// Sessions for what is held: each for one thing at a time, so that closing it leaves nothing of that behind, whatever becomes of writes under way.
-/// One with which nothing is in doubt is kept for a while for the next, who saves an opening and a closing.
+/// A pool of sessions for locks and similar primitives. A session holds one thing at a time, so closing it removes all traces of that
+/// thing, whatever happens to in-flight writes. A session without in-doubt writes is kept for a while for reuse, which saves an open and a
+/// close.
 /// </summary>
 internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<Session>> open, NodeTime time)
 {
-    /// <summary>More than these are closed at once.</summary>
+    /// <summary>The maximum number of idle sessions. Any more are closed immediately.</summary>
     private const int MaxSpare = 16;
 
-    // Long enough for who takes a lock again and again, short enough that an idle node soon keeps nothing alive.
+    // Long enough for a caller that acquires a lock repeatedly, and short enough that an idle node soon stops sending keep-alives.
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
     private readonly List<Spare> _spare = [];
     private bool _isSweeping;
 
-    /// <summary>A session that holds nothing.</summary>
+    /// <summary>Returns a session that holds nothing.</summary>
     public async Task<Session> Take(SessionOptions? options, CancellationToken cancellationToken)
     {
         while (TakeSpare(options) is { } session)
@@ -31,7 +32,7 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
         return await open(options, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Takes back one that holds nothing, and with which nothing was sent whose outcome is not known.</summary>
+    /// <summary>Returns a session to the pool. It must hold nothing and have no request with an unknown outcome.</summary>
     public ValueTask GiveBack(SessionOptions? options, Session session)
     {
         lock (_spare)
@@ -50,7 +51,7 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
     {
         lock (_spare)
         {
-            // The one that came last: the others grow old, and are closed.
+            // Take the most recently returned session, so that the others age and are closed.
             var index = _spare.FindLastIndex(spare => spare.Options == options);
             if (index < 0)
                 return null;
@@ -85,7 +86,7 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
 
     private sealed record Spare(SessionOptions? Options, Session Session)
     {
-        /// <summary>Whether it was there already when old ones were last looked for.</summary>
+        /// <summary>True if the session was already idle during the previous sweep.</summary>
         public bool WasSeen { get; set; }
     }
 }

@@ -5,19 +5,19 @@ using Akka.Smr.Coordination.Sessions;
 namespace Akka.Smr.Coordination.WaitQueues;
 
 /// <summary>
-/// Those who wait for the same, in the order in which they came. Each waits for the one before it, so that whoever goes wakes one, and reads as much as it
-/// needs: however long the line is, an answer is small.
+/// A FIFO queue of callers that wait for the same resource. Each waits only for its predecessor, so a departure wakes one waiter and
+/// replies stay small however long the queue is.
 /// </summary>
-/// <param name="coordination">Where it is kept.</param>
-/// <param name="prefix">The beginning of all its keys. What has another slash behind it belongs to a line with a longer name.</param>
-/// <param name="options">How long who stands there lives.</param>
+/// <param name="coordination">The node's coordination service.</param>
+/// <param name="prefix">The prefix of all keys. A key with a further slash after it belongs to a queue with a longer name.</param>
+/// <param name="options">The session options of the participants.</param>
 internal sealed class SessionQueue(Coordination coordination, string prefix, SessionOptions? options)
 {
     private WaitQueue Queue => new(coordination, KeyBytes.Of(prefix), includesNested: false);
 
     /// <summary>
-    /// Stands in the line until it is its turn. What fails before it stands there is thrown; from then on it goes on over any failure, and begins
-    /// again at the end if it has lost its place.
+    /// Joins the queue and waits until the resource is acquired. Failures before joining are thrown. After that the wait survives failures,
+    /// and the caller rejoins at the end if it loses its entry.
     /// </summary>
     public async Task<WaitQueueEntry> Enter(AcquireOptions intent, CancellationToken cancellationToken)
     {
@@ -27,7 +27,9 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
         return place;
     }
 
-    /// <summary>Takes its turn if nobody has to go first; else gives null, and has mostly written nothing.</summary>
+    /// <summary>
+    /// Acquires the resource if no predecessor blocks the caller. Otherwise returns null, usually without having written anything.
+    /// </summary>
     public async Task<WaitQueueEntry?> TryEnter(AcquireOptions intent, CancellationToken cancellationToken)
     {
         if (!await MayProceed(long.MaxValue, cancellationToken).ConfigureAwait(false))
@@ -48,21 +50,21 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
         }
     }
 
-    /// <summary>Who came first of those who are there: one entry, or none.</summary>
+    /// <summary>Reads the oldest participant. The list has one entry or none.</summary>
     public async Task<KeyList> First(CancellationToken cancellationToken)
     {
         var first = await Queue.First(cancellationToken).ConfigureAwait(false);
         return KeyList.Of(first, first.Header.Revision);
     }
 
-    /// <summary>Counts the participants that precede a place. Retries transient failures.</summary>
+    /// <summary>Counts the participants that precede an entry. Retries transient failures.</summary>
     public Task<int> CountPredecessors(WaitQueueEntry place, CancellationToken cancellationToken) =>
         coordination.PatientKeys.Insist(() => Queue.CountPredecessors(place.Token, cancellationToken), cancellationToken);
 
     private Task<WaitQueueEntry> Join(AcquireOptions intent, CancellationToken cancellationToken) =>
         WaitQueueEntry.Join(coordination, prefix + intent.Kind, intent.Value, options, cancellationToken);
 
-    /// <returns>False if the place is lost.</returns>
+    /// <returns>False if the queue entry was lost.</returns>
     private async Task<bool> Wait(WaitQueueEntry place, AcquireOptions intent, CancellationToken ended)
     {
         var isTurn = intent.Rivals is null ||

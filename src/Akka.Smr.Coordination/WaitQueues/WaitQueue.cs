@@ -12,7 +12,7 @@ namespace Akka.Smr.Coordination.WaitQueues;
 /// </summary>
 /// <param name="coordination">The node's coordination service.</param>
 /// <param name="prefix">The prefix of all keys.</param>
-/// <param name="includesNested">Whether keys with a further slash after the prefix count, as they do in etcd.</param>
+/// <param name="includesNested">If true, keys with a further slash after the prefix count, as they do in etcd.</param>
 internal sealed class WaitQueue(Coordination coordination, ByteString prefix, bool includesNested)
 {
     private const int SkippedPerPage = 1000;

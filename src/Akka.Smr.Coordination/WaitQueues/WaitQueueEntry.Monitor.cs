@@ -37,7 +37,7 @@ internal sealed partial class WaitQueueEntry
         }
         catch (Exception ended) when (ended is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
         {
-            // The place was released, or the node is stopping and ends the session.
+            // The entry was released, or the node is stopping and ends the session.
             return;
         }
 

@@ -6,12 +6,13 @@ using Akka.Smr.Coordination.Sessions;
 namespace Akka.Smr.Coordination.WaitQueues;
 
 /// <summary>
-/// Somebody's place in a line, and later what it has got there: one key, with a session that holds nothing else. It may be given up at any time,
-/// and leaves nothing behind.
+/// A caller's entry in a wait queue, and later its claim on the acquired resource. It consists of one key and a session that holds nothing
+/// else. It can be released at any time and leaves no state.
 /// </summary>
 internal sealed partial class WaitQueueEntry : IAsyncDisposable
 {
-    // A group that can't be reached takes the session for dead in the end. Nobody waits for that who only wants to go.
+    // The maximum wait for a session to close. An unreachable group eventually expires the session, but a releasing caller should not wait
+    // for that.
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(2);
 
     private readonly Coordination _coordination;
@@ -22,7 +23,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     private int _isLeft;
     private long _changedAt;
 
-    // Something was sent whose outcome nobody knows, and may be done yet: only the end of its session rules that out.
+    // True if a request with an unknown outcome may still be applied. Only closing the session rules that out.
     private volatile bool _isInDoubt;
 
     private WaitQueueEntry(Coordination coordination, SessionOptions? options, Session session)
@@ -32,45 +33,51 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         _sessionEnded = session.Ended.UnsafeRegister(_ => _lost.Cancel(), null);
     }
 
-    /// <summary>Its key.</summary>
+    /// <summary>The entry's key.</summary>
     public string Key { get; private set; } = string.Empty;
 
-    /// <summary>The revision that created the key: who comes later has a greater one.</summary>
+    /// <summary>The revision that created the key. Later entries have greater tokens.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Cancelled when it is given up, before its key can go with its session, and when its key is found to be lost.</summary>
+    /// <summary>
+    /// Cancelled when the entry is released, before its key can expire with its session, and when its key is found to be lost.
+    /// </summary>
     public CancellationToken Lost { get; }
 
-    /// <summary>Whether nobody else can have it, by the clock of this moment.</summary>
+    /// <summary>True if the entry is still held exclusively according to the current clock.</summary>
     public bool IsAlive => _session.IsAlive && !Lost.IsCancellationRequested;
 
-    /// <summary>Holds as long as its key exists and belongs to its session.</summary>
+    /// <summary>A condition that holds while the key exists and belongs to the entry's session.</summary>
     public KeyCondition StillHeld => KeyCondition.OwnedBy(Key, Token, _session.Id);
 
-    /// <summary>Puts a key of its own behind a prefix, as etcd's clients name theirs.</summary>
+    /// <summary>Creates a new key under a prefix, named the way etcd's clients name theirs.</summary>
     public static Task<WaitQueueEntry> Join(
         Coordination coordination, string prefix, ReadOnlyMemory<byte> value, SessionOptions? options, CancellationToken cancellationToken) =>
         Begin(coordination, options, place => place.Join(prefix, value, cancellationToken), cancellationToken);
 
-    /// <summary>Has the one key of this name, whoever had it before. Another one may take it over in the same way.</summary>
+    /// <summary>
+    /// Takes over the key with the given name, regardless of its current owner. Another caller may take it over in the same way.
+    /// </summary>
     public static Task<WaitQueueEntry> Claim(
         Coordination coordination, string key, ReadOnlyMemory<byte> value, SessionOptions? options, CancellationToken cancellationToken) =>
         Begin(coordination, options, place => place.Claim(key, value, cancellationToken), cancellationToken);
 
-    /// <summary>Whether an entry is this place, and not another one under the same key.</summary>
+    /// <summary>Returns true if a key entry is this entry, and not a different one with the same key.</summary>
     public bool IsAt(KeyEntry entry) => entry.Key == Key && entry.CreateRevision == Token && entry.Session == _session.Id;
 
-    /// <summary>Whether its key is there.</summary>
+    /// <summary>Returns true if this entry's key still exists.</summary>
     public async Task<bool> IsThere(CancellationToken cancellationToken) =>
         await _coordination.Keys.Get(Key, cancellationToken: cancellationToken).ConfigureAwait(false) is { } entry && IsAt(entry);
 
-    /// <summary>What its key is called behind a prefix.</summary>
+    /// <summary>Returns the name that this entry's key has under a prefix.</summary>
     public string KeyIn(string prefix) => prefix + _session.Id.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <summary>Does something that comes to nothing if the place is lost.</summary>
-    /// <param name="what">It is given a token that ends with the place, too.</param>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>What that returned, or false if the place was lost. If true, the key is monitored; otherwise the place is left.</returns>
+    /// <summary>Runs an acquisition step that is abandoned if this entry is lost.</summary>
+    /// <param name="what">The step. Its token is also cancelled when the entry is lost.</param>
+    /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>
+    /// The step's result, or false if the entry was lost. If true, the key is monitored; otherwise the entry is released.
+    /// </returns>
     public async Task<bool> Pursue(Func<CancellationToken, Task<bool>> what, CancellationToken cancellationToken)
     {
         var isReached = false;
@@ -79,7 +86,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Lost);
             var isDone = await what(ended.Token).ConfigureAwait(false);
 
-            // It may be done at the moment at which the caller gives up.
+            // The step may have succeeded just as the caller cancelled.
             cancellationToken.ThrowIfCancellationRequested();
             isReached = isDone && IsAlive;
         }
@@ -97,8 +104,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         return isReached;
     }
 
-    /// <summary>Gives its key up for another one, at once, if that is free and the conditions hold.</summary>
-    /// <returns>Whether it has the other one. If not, it may have lost its own.</returns>
+    /// <summary>Atomically replaces this entry's key with another one, if that key does not exist and the conditions hold.</summary>
+    /// <returns>True if the entry now has the new key. If false, it may also have lost its old key.</returns>
     public async Task<bool> Move(string key, ReadOnlyMemory<byte> value, IReadOnlyList<KeyCondition> conditions, CancellationToken cancellationToken)
     {
         var result = await Transact(
@@ -107,7 +114,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             [KeyOperation.Get(key)],
             cancellationToken).ConfigureAwait(false);
 
-        // It has gone already if that was sent before, and nobody knew what had become of it.
+        // The move has already happened if an earlier attempt with an unknown outcome was applied.
         var token = result.Succeeded ? result.Revision : result.Read[0].Entries.FirstOrDefault(entry => entry.Session == _session.Id)?.CreateRevision;
         if (token is null)
         {
@@ -120,7 +127,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Puts another value, one call at a time. False if its key is gone, or will go.</summary>
+    /// <summary>Puts a new value. Calls must not overlap. Returns false if the key is gone or is about to be deleted.</summary>
     /// <param name="value">The value.</param>
     /// <param name="recreates">Creates the key again if it was deleted. A key that another writer has taken over is never touched.</param>
     /// <param name="cancellationToken">Cancels the wait, not the write.</param>
@@ -132,15 +139,15 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         }
         catch (StoreRefusedException refused) when (IsOfSession(refused))
         {
-            // Its node has not heard of that yet.
+            // The session has ended, but this node has not noticed yet.
             _lost.Cancel();
             return false;
         }
     }
 
     /// <summary>
-    /// Has something done of which it is known in the end whether it was, unless the session ends before. As it may be sent again, its
-    /// conditions must fail once it is done.
+    /// Runs a transaction and retries it until its outcome is known or the session ends. Because it may be retried, its conditions must
+    /// fail once it has been applied.
     /// </summary>
     public async Task<TransactionResult> Transact(
         IReadOnlyList<KeyCondition> conditions, IReadOnlyList<KeyOperation> then, IReadOnlyList<KeyOperation> otherwise, CancellationToken cancellationToken)
@@ -167,17 +174,17 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives up what it has.</summary>
+    /// <summary>Releases the entry.</summary>
     public ValueTask DisposeAsync() => Leave(isKeyGone: Token == 0);
 
-    /// <summary>Gives up what it has, where its key may have been deleted already.</summary>
+    /// <summary>Releases the entry, whose key may already have been deleted.</summary>
     public async ValueTask Leave(bool isKeyGone)
     {
         if (Interlocked.Exchange(ref _isLeft, 1) != 0)
             return;
         try
         {
-            // Whoever works under it hears so before anybody else can have it.
+            // Notify the holder before another caller can acquire the resource.
             _lost.Cancel();
         }
         finally
@@ -206,7 +213,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             }
             catch (StoreRefusedException refused) when (IsOfSession(refused))
             {
-                // The group does not know a spare session any more, as after a restore.
+                // The group no longer knows a pooled session, for example after a restore.
                 await place.DisposeAsync().ConfigureAwait(false);
             }
             catch
@@ -223,7 +230,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     {
         var key = KeyIn(prefix);
 
-        // Sent again after an unknown outcome, it finds the key of the first time.
+        // A retry after an unknown outcome finds the key that the first attempt created.
         var result = await Transact(
             [KeyCondition.Missing(key)], [KeyOperation.Put(key, value, _session)], [KeyOperation.Get(key)], cancellationToken).ConfigureAwait(false);
 
@@ -238,7 +245,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     {
         while (IsAlive)
         {
-            // What an earlier call has sent and given up may be done at any time, but not any more once something later was.
+            // A write from an earlier, cancelled call may be applied at any time. The condition makes it fail once a later write has been
+            // applied.
             var result = await Transact(
                 [KeyCondition.ModifiedAt(Key, _changedAt)], [KeyOperation.Put(Key, value, _session)], [KeyOperation.Get(Key)], cancellationToken).ConfigureAwait(false);
             if (result.Succeeded)
@@ -276,7 +284,8 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             Stand(key, entry.CreateRevision);
             _changedAt = last;
 
-            // To delete the key could hit another one's. With the session goes what is still its own.
+            // Deleting the key on release could delete another owner's key. Closing the session deletes it only if this entry still owns
+            // it.
             _isInDoubt = true;
             return true;
         }

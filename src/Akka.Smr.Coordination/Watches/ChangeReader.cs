@@ -6,27 +6,32 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Watches;
 
-/// <summary>Reads what changes in spans of keys, on and on, over any failure: from the node's hub, and by itself while it is behind.</summary>
+/// <summary>
+/// Streams the changes in key spans, across node and network failures. It reads from the node's watch hub, or directly from the store while
+/// the watch lags.
+/// </summary>
 internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef hub)
 {
-    /// <summary>After nobody could answer.</summary>
+    /// <summary>The delay after a query that no replica could answer.</summary>
     public static readonly TimeSpan LongRest = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The revision of the store, as soon as somebody can say it. What this node writes after the call has a greater one.</summary>
+    /// <summary>
+    /// Reads the store's current revision, retrying until a replica answers. Writes by this node after the call get a greater revision.
+    /// </summary>
     public Task<long> Present(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Gives each change once, in order, on pages that begin where the one before has ended. Some have no changes, and say only how far it is. No more than a
-    /// page is read before it is asked for. Throws <see cref="RevisionCompactedException"/> if what is next is not kept any more.
+    /// Yields each change exactly once and in order, in consecutive pages. A page without changes only reports progress. At most one page
+    /// is read ahead. Throws <see cref="RevisionCompactedException"/> if the next change is no longer retained.
     /// </summary>
-    /// <param name="watch">For what.</param>
-    /// <param name="after">The revision after which it begins.</param>
-    /// <param name="cancellationToken">Ends it by an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="watch">The watch to read for.</param>
+    /// <param name="after">The revision after which to start.</param>
+    /// <param name="cancellationToken">Ends the stream with an <see cref="OperationCanceledException"/>.</param>
     public async IAsyncEnumerable<ChangePage> Read(Watch watch, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         try
         {
-            // Whoever says where to begin may mean the past, or a revision that is still to come. The hub is for the present.
+            // The start revision may be in the past or in the future, and the hub serves only recent changes. So read directly first.
             for (var (isBehind, isEstablished) = (true, watch.StartsAtPresent); ;)
             {
                 var next = isBehind
@@ -95,7 +100,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         return complete;
     }
 
-    // Another watch of the node may have asked for it.
+    // Strip previous values, which another watch on this node may have requested.
     private static Protos.Event WithoutPrevious(Protos.Event happened) =>
         happened.PrevKv is null ? happened : new Protos.Event { Type = happened.Type, Kv = happened.Kv };
 
@@ -126,7 +131,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             if (found.Header.Revision >= after)
                 return new ChangePage(found.Events, found.UpToRevision, found.UpToRevision < found.Header.Revision);
 
-            // This replica has not come so far, or the revision is still to come.
+            // This replica lags, or the revision does not exist yet.
             await store.WaitForNews(index, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception passing) when (passing is SmrRejectedException or SmrUnknownOutcomeException)
@@ -137,7 +142,7 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
         return new ChangePage([], after, IsBehind: true);
     }
 
-    /// <summary>Reads the rest of a revision that has more changes than fit an answer.</summary>
+    /// <summary>Reads the rest of a revision whose changes do not fit in one reply.</summary>
     private async Task<Changes> Complete(ReadChanges question, Changes found, long index, CancellationToken cancellationToken)
     {
         var events = found.Events.ToList();

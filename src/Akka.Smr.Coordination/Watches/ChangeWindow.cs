@@ -1,26 +1,26 @@
 namespace Akka.Smr.Coordination.Watches;
 
-/// <summary>The latest changes that the node has heard of, in order, as many as the memory for them holds.</summary>
+/// <summary>A size-limited buffer of the most recent changes that this node has received, in order.</summary>
 internal sealed class ChangeWindow(long maxBytes)
 {
     private readonly List<(Protos.Event Happened, int Bytes)> _events = [];
     private int _gone;
     private long _bytes;
 
-    /// <summary>What has happened up to here is in it no more.</summary>
+    /// <summary>The revision up to which changes are no longer in the buffer.</summary>
     public long After { get; private set; }
 
-    /// <summary>All that has happened after <see cref="After"/> and up to here is in it.</summary>
+    /// <summary>The buffer holds all changes after <see cref="After"/> and up to this revision.</summary>
     public long UpTo { get; private set; }
 
-    /// <summary>Forgets all, and goes on after a revision.</summary>
+    /// <summary>Clears the buffer and continues after the given revision.</summary>
     public void StartAfter(long revision)
     {
         _events.Clear();
         (_gone, _bytes, After, UpTo) = (0, 0, revision, revision);
     }
 
-    /// <summary>Takes in what comes next. The oldest go if there is no room, and all of their revision with them.</summary>
+    /// <summary>Appends the next changes. If the buffer is full, the oldest revisions are evicted, each as a whole.</summary>
     public void Add(IEnumerable<Protos.Event> events, long upTo)
     {
         foreach (var happened in events)
@@ -43,7 +43,7 @@ internal sealed class ChangeWindow(long maxBytes)
         _gone = 0;
     }
 
-    /// <summary>What has happened after a revision.</summary>
+    /// <summary>Returns the changes after a revision.</summary>
     public IEnumerable<Protos.Event> Since(long revision)
     {
         var (first, end) = (_gone, _events.Count);

@@ -1,17 +1,17 @@
 namespace Akka.Smr.Coordination.Watches;
 
-/// <summary>What the hub of the watches does.</summary>
+/// <summary>The state of the watch hub.</summary>
 internal enum HubState
 {
-    /// <summary>Nothing, for nobody waits.</summary>
+    /// <summary>No watch is waiting.</summary>
     Idle,
 
-    /// <summary>It has asked what has changed.</summary>
+    /// <summary>A query for changes is in flight.</summary>
     Asking,
 
-    /// <summary>It waits for the nearest replica to say that there is something new.</summary>
+    /// <summary>Long-polling the nearest replica for new log entries.</summary>
     Listening,
 
-    /// <summary>It waits a moment before it goes on.</summary>
+    /// <summary>Waiting briefly before the next step.</summary>
     Resting,
 }

@@ -6,15 +6,16 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Coordination.Watches;
 
 /// <summary>
-/// Asks the nearest replica for what is new, one question at a time for all watches of the node, and gives them what is theirs when they ask for it. It
-/// follows the present alone: a watch that is further behind than the window reaches, be it new or slow, is told to read for itself until it has caught up.
+/// Polls the nearest replica for changes on behalf of all watches of the node, one query at a time, and delivers the matching changes when
+/// a watch asks for them. It follows only recent changes. A new or slow watch that lags beyond the window is told to read on its own until
+/// it has caught up.
 /// </summary>
 internal sealed class WatchHub : UntypedActor
 {
-    // With more of them, what nobody asked for costs less than to look for so many.
+    // Above this number of spans, reading all keys is cheaper than filtering by span.
     private const int MostSpans = 256;
 
-    // With more full pages one after the other, those who wait for the present are served better without the past.
+    // After more consecutive full pages than this, the hub skips to the current revision, which serves up-to-date watches better.
     private const int MostLongPages = 16;
 
     private static readonly TimeSpan ShortRest = TimeSpan.FromMilliseconds(10);
@@ -27,7 +28,7 @@ internal sealed class WatchHub : UntypedActor
     private readonly ChangeWindow _window;
     private HubState _state;
 
-    // How far in the log the last answer went.
+    // The log index of the last reply.
     private long _index;
     private int _longPages;
 
@@ -79,7 +80,7 @@ internal sealed class WatchHub : UntypedActor
             _places.Add(wait.Watch, place = new Place(wait.Watch));
         (place.After, place.Waiting) = (wait.After, wait.Page);
 
-        // After a while in which nobody has waited, the present is where the first one stands who does.
+        // After an idle period, restart the window at the position of the first watch that waits again.
         if (_state == HubState.Idle && place.After > _window.UpTo)
             StartAfter(place.After);
         Serve(place);
@@ -87,7 +88,7 @@ internal sealed class WatchHub : UntypedActor
             Ask();
     }
 
-    /// <summary>Goes on elsewhere. Who is not there yet, or no more, has to see for itself.</summary>
+    /// <summary>Restarts the window at a revision. Watches that have not reached it must catch up on their own.</summary>
     private void StartAfter(long revision)
     {
         _window.StartAfter(revision);
@@ -122,7 +123,7 @@ internal sealed class WatchHub : UntypedActor
     {
         if (!result.IsDone)
         {
-            // The index may be that of a group which was since founded anew.
+            // The index may belong to a group that has since been bootstrapped again.
             _index = 0;
             Turn(HubState.Idle, ChangeReader.LongRest);
             return;
@@ -143,7 +144,7 @@ internal sealed class WatchHub : UntypedActor
                 Serve(place);
         }
 
-        // Where others write all the time, most of it is no news for this node.
+        // Under constant writes, most new entries are irrelevant to this node, so wait briefly after an empty reply.
         Turn(isCut ? HubState.Idle : HubState.Listening, found.Events.Count > 0 || isCut ? TimeSpan.Zero : ShortRest);
     }
 
@@ -174,15 +175,15 @@ internal sealed class WatchHub : UntypedActor
             place.Watch.IdleUpTo = place.After;
     }
 
-    /// <summary>Where a watch stands.</summary>
+    /// <summary>The position of one watch.</summary>
     private sealed class Place(Watch watch)
     {
         public Watch Watch => watch;
 
-        /// <summary>It knows everything up to here, or need not.</summary>
+        /// <summary>The watch needs no changes up to this revision.</summary>
         public long After { get; set; }
 
-        /// <summary>From where on the window has what it is for; null if nobody was asked for that yet.</summary>
+        /// <summary>The revision after which the window includes this watch's spans; null if they have not been queried yet.</summary>
         public long? CoveredFrom { get; set; }
 
         public Promise<ChangePage>? Waiting { get; set; }

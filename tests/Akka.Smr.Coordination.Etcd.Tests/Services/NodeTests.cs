@@ -37,7 +37,7 @@ public class NodeTests(Rivals rivals)
         using var channel = rivals.ChannelTo("the node");
         var refused = await Assert.ThrowsAsync<RpcException>(async () => await new Etcd.Protos.Cluster.ClusterClient(channel).MemberAddAsync(new Unserved()));
         Assert.Equal(StatusCode.Unimplemented, refused.StatusCode);
-        Assert.Equal("etcdserverpb.Cluster/MemberAdd is not served here: the group's members are changed by SmrClient, or on the operator's page.", refused.Status.Detail);
+        Assert.Equal("etcdserverpb.Cluster/MemberAdd is not supported: change the group's members with SmrClient or on the dashboard.", refused.Status.Detail);
         using var snapshot = new Maintenance.MaintenanceClient(channel).Snapshot(new Unserved());
         Assert.Equal(StatusCode.Unimplemented, (await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
     }

@@ -10,12 +10,12 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Coordination.Keys.Caching;
 
 /// <summary>
-/// Takes keys into this node's caches, all in the name of one session, and returns them as soon as somebody wants to write them: first they are let go of
-/// here, then the group is told.
+/// Acquires key ranges for this node's caches under one session, and returns a range as soon as a writer recalls it. The local cache is
+/// invalidated first, and then the group is notified.
 /// </summary>
 internal sealed class CacheManager : UntypedActor
 {
-    // What was written a moment ago may be written again.
+    // A range that was just written is likely to be written again.
     private static readonly TimeSpan RestAfterRecall = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestAfterFailure = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ShortRest = TimeSpan.FromMilliseconds(10);
@@ -66,7 +66,7 @@ internal sealed class CacheManager : UntypedActor
                 CleanUp();
                 break;
             case Answered { Question: Step.Return }:
-                // What was not returned is recalled again.
+                // If the return failed, the range is recalled again.
                 break;
             default:
                 Unhandled(message);
@@ -80,7 +80,7 @@ internal sealed class CacheManager : UntypedActor
         foreach (var place in _places.Values)
             place.LetGo();
 
-        // Without this actor nobody would return what the session has.
+        // Without this actor, the session's ranges would never be returned.
         _session?.End();
     }
 
@@ -124,14 +124,14 @@ internal sealed class CacheManager : UntypedActor
         place.IsTaking = false;
         if (!result.IsDone)
         {
-            // It may be that the group has given them, and that their values were too much for an answer.
+            // The group may have granted the range, with values that were too large for a reply.
             if (result.Outcome == SmrOutcome.Unknown)
                 Return(taking.Session, [place.Span]);
             place.RestsUntil = _time.Now + RestAfterFailure;
             return;
         }
 
-        // What was recalled before this answer came has been returned since, and may be written by now.
+        // A range that was recalled before this reply arrived has been returned, and may have been written since.
         if (place.Recalls != taking.Recalls || taking.Session != _session)
             return;
         var read = (RangeResponse)result.Value!;
@@ -143,7 +143,7 @@ internal sealed class CacheManager : UntypedActor
         Ask();
     }
 
-    /// <summary>Nothing is asked about keys: only what others want back.</summary>
+    /// <summary>Polls for recalled ranges only, not for key changes.</summary>
     private void Ask()
     {
         if (_session is not { IsAlive: true } session)
@@ -183,7 +183,7 @@ internal sealed class CacheManager : UntypedActor
         _store.Execute<CacheHolders>(new ReturnCache { Session = session.Id, Spans = { spans } }, Self, Step.Return);
     }
 
-    /// <summary>What nobody reads holds up who writes. Without anything in memory no session is needed.</summary>
+    /// <summary>Returns ranges that are no longer read, because they delay writers. Closes the session if no range is left.</summary>
     private void CleanUp()
     {
         if (_session is not { } session)
@@ -215,7 +215,7 @@ internal sealed class CacheManager : UntypedActor
         Return,
     }
 
-    /// <summary>Keys that somebody on this node reads.</summary>
+    /// <summary>The state of a key range that is read on this node.</summary>
     private sealed class Place(KeyCache cache, KeySpan span)
     {
         public KeyCache Cache => cache;
@@ -224,7 +224,7 @@ internal sealed class CacheManager : UntypedActor
 
         public bool IsTaking { get; set; }
 
-        /// <summary>How often they had to be let go.</summary>
+        /// <summary>The number of times that the range was invalidated.</summary>
         public int Recalls { get; private set; }
 
         public TimeSpan RestsUntil { get; set; } = TimeSpan.MinValue;

@@ -4,10 +4,10 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Coordination.Keys.Caching;
 
-/// <summary>To the keeper of caches: somebody has read these keys, and they were not in memory.</summary>
-/// <param name="Cache">The keys.</param>
+/// <summary>Notifies the cache manager that a read missed the cache.</summary>
+/// <param name="Cache">The cache that was read.</param>
 internal sealed record CacheWanted(KeyCache Cache) : ILocalMessage;
 
-/// <summary>To the keeper of caches: the session in whose name it takes keys, or null if there could be none.</summary>
-/// <param name="Session">The session.</param>
+/// <summary>Delivers to the cache manager the session under which it acquires ranges.</summary>
+/// <param name="Session">The session, or null if it could not be opened.</param>
 internal sealed record CacheSession(Session? Session) : ILocalMessage;

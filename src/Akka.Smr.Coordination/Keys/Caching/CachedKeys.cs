@@ -2,8 +2,8 @@ using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Keys.Caching;
 
-/// <summary>Keys that the group lets nobody change while a session lives and has them.</summary>
-/// <param name="all">They.</param>
+/// <summary>Cached keys. The group refuses to change them while the session is alive and holds their range.</summary>
+/// <param name="all">The keys.</param>
 /// <param name="session">The session.</param>
 internal sealed class CachedKeys(KeyList all, Session session)
 {

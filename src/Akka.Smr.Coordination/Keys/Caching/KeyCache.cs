@@ -6,13 +6,13 @@ using Akka.Smr.Coordination.Keys.Caching;
 namespace Akka.Smr.Coordination.Caching;
 
 /// <summary>
-/// Keys in this node's memory, which are never old: whoever writes one of them, on any node, is answered only after all nodes have let go of them, or are
-/// taken for dead. For what is read much more often than it is written.
+/// An in-memory cache of keys that is never stale. A write to a cached key, on any node, completes only after every node has invalidated
+/// its copy or its cache session has expired. Use it for keys that are read much more often than they are written.
 /// </summary>
 /// <remarks>
-/// The first read brings the keys into memory. A write takes them out again, for a second at least, and waits for that: as long as a round to all who have
-/// them, or until the session of one that is silent has died (<c>cache.time-to-live</c>). What is not in memory is read from the group, as are keys that
-/// together are too large for one message of Akka.Remote.
+/// The first read loads the keys. A write evicts them for at least one second, and waits for the eviction: one round trip to all nodes that
+/// cache them, or until the session of an unresponsive node expires (<c>cache.time-to-live</c>). Keys that are not cached are read from the
+/// group, as are ranges that are too large for one Akka.Remote message.
 /// </remarks>
 public sealed class KeyCache
 {
@@ -24,39 +24,41 @@ public sealed class KeyCache
 
     internal KeyCache(KeyRange keys, KeyStore store, NodeTime time, IActorRef keeper) => (Keys, _store, _time, _keeper) = (keys, store, time, keeper);
 
-    /// <summary>Which keys.</summary>
+    /// <summary>The range of keys that this cache covers.</summary>
     public KeyRange Keys { get; }
 
-    /// <summary>Whether they are in memory at this moment.</summary>
+    /// <summary>True if the keys are currently in memory.</summary>
     public bool IsHeld => Held is not null;
 
-    /// <summary>When somebody has read last, by the node's monotonic clock.</summary>
+    /// <summary>The time of the last read, on the node's monotonic clock.</summary>
     internal TimeSpan ReadAt => new(Volatile.Read(ref _readAt));
 
-    // A session that has ended for its holder protects nothing.
+    // Once the session has ended locally, it no longer protects the keys from writes.
     private CachedKeys? Held => Volatile.Read(ref _held) is { Session.IsAlive: true } held ? held : null;
 
-    /// <summary>Reads a key; null if it is not there. It sees all that was acknowledged before, to anybody.</summary>
+    /// <summary>
+    /// Reads a key, or returns null if it does not exist. Reflects all writes that were acknowledged to any client before the call.
+    /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="ArgumentException">It is none of <see cref="Keys"/>.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The key is outside <see cref="Keys"/>.</exception>
     public ValueTask<KeyEntry?> Get(string key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
         if (Keys.IsPrefix ? !key.StartsWith(Keys.Key, StringComparison.Ordinal) : key != Keys.Key)
-            throw new ArgumentException($"\"{key}\" is none of the keys that this cache is for.", nameof(key));
+            throw new ArgumentException($"\"{key}\" is outside the key range of this cache.", nameof(key));
         return Read() is { } held ? new ValueTask<KeyEntry?>(held.Find(key)) : new ValueTask<KeyEntry?>(_store.Get(key, cancellationToken: cancellationToken));
     }
 
-    /// <summary>Reads all of the keys, as of one revision. It sees all that was acknowledged before, to anybody.</summary>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Reads all keys at one revision. Reflects all writes that were acknowledged to any client before the call.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public ValueTask<KeyList> List(CancellationToken cancellationToken = default) =>
         Read() is { } held ? new ValueTask<KeyList>(held.All) : new ValueTask<KeyList>(_store.List(Keys, cancellationToken: cancellationToken));
 
-    /// <summary>From now on they are answered from memory.</summary>
+    /// <summary>Serves subsequent reads from memory.</summary>
     internal void Hold(CachedKeys keys) => Volatile.Write(ref _held, keys);
 
-    /// <summary>From now on they are asked for. Whoever has read them before this returns was right to.</summary>
+    /// <summary>Sends subsequent reads to the group. Reads from memory that happened before this method returns are still valid.</summary>
     internal void LetGo() => Volatile.Write(ref _held, null);
 
     private CachedKeys? Read()
