@@ -1,17 +1,17 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>How a change of membership or a transfer ended.</summary>
+/// <summary>The outcome of a membership change or a leadership transfer.</summary>
 public enum ChangeOutcome : byte
 {
-    /// <summary>It is done and committed.</summary>
+    /// <summary>The operation is complete and committed.</summary>
     Succeeded,
 
-    /// <summary>It was certainly not begun; the reason says why.</summary>
+    /// <summary>The operation definitely did not start. The refusal reason gives the cause.</summary>
     Refused,
 
-    /// <summary>It was given up.</summary>
+    /// <summary>The operation was abandoned.</summary>
     Abandoned,
 
-    /// <summary>This replica lost the leadership meanwhile: the outcome is unknown here.</summary>
+    /// <summary>This replica lost leadership during the operation and does not know the outcome.</summary>
     Unknown,
 }

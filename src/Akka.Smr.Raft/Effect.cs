@@ -6,7 +6,9 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>Something a replica asks its host to do. Valid until the replica's next step; what it refers to is immutable.</summary>
+/// <summary>
+/// An action that a replica asks its host to perform. Valid until the replica's next step. The objects that it refers to are immutable.
+/// </summary>
 public readonly struct Effect
 {
     private readonly object? _body;
@@ -17,7 +19,7 @@ public readonly struct Effect
         _body = body;
     }
 
-    /// <summary>What is asked for.</summary>
+    /// <summary>The kind of action.</summary>
     public EffectKind Kind { get; }
 
     /// <summary>The record of <see cref="EffectKind.Persist"/>.</summary>
@@ -35,7 +37,7 @@ public readonly struct Effect
     /// <summary>The configuration of <see cref="EffectKind.ConfigurationInForce"/>.</summary>
     public Configuration Configuration => (Configuration)_body!;
 
-    /// <summary>A sentence for the log of <see cref="EffectKind.Halt"/>.</summary>
+    /// <summary>The log message of <see cref="EffectKind.Halt"/>.</summary>
     public string Detail => (string)_body!;
 
     /// <summary>The entries of <see cref="EffectKind.Apply"/>.</summary>
@@ -45,8 +47,8 @@ public readonly struct Effect
     public ReadOnlyMemory<Proposal> Proposals { get; private init; }
 
     /// <summary>
-    /// The waiters of <see cref="EffectKind.ReadReady"/> and <see cref="EffectKind.ReadFailed"/>; of <see cref="EffectKind.Apply"/> who
-    /// waits for each entry, zero for nobody, and empty if nobody waits for any.
+    /// The waiters of <see cref="EffectKind.ReadReady"/> and <see cref="EffectKind.ReadFailed"/>. For <see cref="EffectKind.Apply"/>, the
+    /// waiter of each entry, or zero if the entry has none; empty if no entry has a waiter.
     /// </summary>
     public ReadOnlyMemory<long> Waiters { get; private init; }
 
@@ -65,7 +67,7 @@ public readonly struct Effect
     /// <summary>The peer of <see cref="EffectKind.SendSnapshot"/>, <see cref="EffectKind.CancelSnapshot"/> and <see cref="EffectKind.StageSnapshot"/>.</summary>
     public Identity To { get; private init; }
 
-    /// <summary>Who leads, as far as the replica knows, of <see cref="EffectKind.RoleChanged"/> and of refusals.</summary>
+    /// <summary>The leader as far as the replica knows, for <see cref="EffectKind.RoleChanged"/> and for refusals.</summary>
     public Identity Leader => To;
 
     /// <summary>The deadline of <see cref="EffectKind.SetTimer"/>; <see cref="TimeSpan.MaxValue"/> for none.</summary>
@@ -74,13 +76,16 @@ public readonly struct Effect
     /// <summary>The role of <see cref="EffectKind.RoleChanged"/>.</summary>
     public RoleKind Role { get; private init; }
 
-    /// <summary>Why, of <see cref="EffectKind.Refused"/>, <see cref="EffectKind.ReadFailed"/>, <see cref="EffectKind.ChangeDone"/> and <see cref="EffectKind.TransferDone"/>.</summary>
+    /// <summary>
+    /// The refusal reason of <see cref="EffectKind.Refused"/>, <see cref="EffectKind.ReadFailed"/>, <see cref="EffectKind.ChangeDone"/> and
+    /// <see cref="EffectKind.TransferDone"/>.
+    /// </summary>
     public RefusalReason Reason { get; private init; }
 
-    /// <summary>How <see cref="EffectKind.ChangeDone"/> and <see cref="EffectKind.TransferDone"/> ended.</summary>
+    /// <summary>The outcome of <see cref="EffectKind.ChangeDone"/> and <see cref="EffectKind.TransferDone"/>.</summary>
     public ChangeOutcome Outcome { get; private init; }
 
-    /// <summary>Why the replica stopped.</summary>
+    /// <summary>The reason of <see cref="EffectKind.Halt"/>.</summary>
     public HaltReason HaltReason { get; private init; }
 
     internal static Effect Persist(StorageRecord record) => new(EffectKind.Persist, record);
@@ -153,6 +158,6 @@ public readonly struct Effect
         EffectKind.LeadershipLost => $"LeadershipLost(term {Term})",
         EffectKind.ConfigurationInForce => $"ConfigurationInForce({Index}: {_body})",
         EffectKind.Halt => $"Halt({HaltReason}: {_body})",
-        _ => throw new InvalidOperationException($"Effect {Kind} has no printed form."),
+        _ => throw new InvalidOperationException($"Cannot format an effect of the unknown kind {Kind}."),
     };
 }

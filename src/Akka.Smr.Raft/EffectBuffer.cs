@@ -1,6 +1,6 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>The effects of one step, in order, in an array that is used again for the next.</summary>
+/// <summary>The effects of one step, in order. The array is reused for the next step.</summary>
 internal sealed class EffectBuffer
 {
     private Effect[] _effects = new Effect[4];
@@ -16,8 +16,7 @@ internal sealed class EffectBuffer
     }
 
     /// <summary>
-    /// The step has failed: what it would have said and done is taken back, but whoever was being answered is answered still.
-    /// A read that was about to be served is not.
+    /// Discards the effects of a failed step, except for replies to waiters. Reads that were about to be served fail instead.
     /// </summary>
     public void KeepOnlyAnswers()
     {
@@ -35,7 +34,7 @@ internal sealed class EffectBuffer
         _count = kept;
     }
 
-    /// <summary>Forgets the effects, and what they refer to.</summary>
+    /// <summary>Removes all effects and releases the objects that they refer to.</summary>
     public void Clear()
     {
         Array.Clear(_effects, 0, _count);

@@ -1,39 +1,52 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>What kind of thing a replica asks for. The list is closed; a host handles all of it.</summary>
+/// <summary>The kinds of action that a replica asks its host to perform. The list is closed, and a host must handle every kind.</summary>
 public enum EffectKind : byte
 {
-    /// <summary>Make <see cref="Effect.Record"/> durable, then say <see cref="InputKind.Persisted"/>.</summary>
+    /// <summary>Make <see cref="Effect.Record"/> durable, then report <see cref="InputKind.Persisted"/>.</summary>
     Persist,
 
-    /// <summary>Send <see cref="Effect.Envelope"/>; it is already permitted to speak.</summary>
+    /// <summary>Send <see cref="Effect.Envelope"/>. The message does not have to wait for any further write.</summary>
     Send,
 
-    /// <summary>Apply <see cref="Effect.Entries"/> in order, then say <see cref="InputKind.Applied"/>. Committed, and durable here.</summary>
+    /// <summary>
+    /// Apply <see cref="Effect.Entries"/> in order, then report <see cref="InputKind.Applied"/>. The entries are committed and locally
+    /// durable.
+    /// </summary>
     Apply,
 
     /// <summary>Serve the reads <see cref="Effect.Waiters"/> as soon as <see cref="Effect.Index"/> is applied.</summary>
     ReadReady,
 
-    /// <summary>The reads <see cref="Effect.Waiters"/> cannot be served; see reason and leader.</summary>
+    /// <summary>
+    /// The reads <see cref="Effect.Waiters"/> cannot be served. See <see cref="Effect.Reason"/> and <see cref="Effect.Leader"/>.
+    /// </summary>
     ReadFailed,
 
-    /// <summary><see cref="Effect.Proposals"/> are in the log, the first at <see cref="Effect.Index"/> in <see cref="Effect.Term"/>; each is answered when it is applied, or by <see cref="Lost"/>.</summary>
+    /// <summary>
+    /// <see cref="Effect.Proposals"/> were appended to the log, the first at <see cref="Effect.Index"/> in <see cref="Effect.Term"/>. Each
+    /// is answered when it is applied, or by <see cref="Lost"/>.
+    /// </summary>
     Admitted,
 
-    /// <summary><see cref="Effect.Proposals"/> are certainly not in the log; see reason and leader.</summary>
+    /// <summary>
+    /// <see cref="Effect.Proposals"/> are definitely not in the log. See <see cref="Effect.Reason"/> and <see cref="Effect.Leader"/>.
+    /// </summary>
     Refused,
 
-    /// <summary>The outcome of the admitted command of <see cref="Effect.Waiter"/> at <see cref="Effect.Index"/>, <see cref="Effect.Term"/> stays unknown here.</summary>
+    /// <summary>
+    /// This replica will not report the outcome of the admitted command of <see cref="Effect.Waiter"/> at <see cref="Effect.Index"/> and
+    /// <see cref="Effect.Term"/>. The outcome is unknown.
+    /// </summary>
     Lost,
 
-    /// <summary>The change of <see cref="Effect.Waiter"/> has ended.</summary>
+    /// <summary>The membership change requested by <see cref="Effect.Waiter"/> has ended.</summary>
     ChangeDone,
 
-    /// <summary>The transfer of <see cref="Effect.Waiter"/> has ended.</summary>
+    /// <summary>The leadership transfer requested by <see cref="Effect.Waiter"/> has ended.</summary>
     TransferDone,
 
-    /// <summary>Take a snapshot as of <see cref="Effect.Snapshot"/>, after all that was to be applied before.</summary>
+    /// <summary>Take a snapshot at <see cref="Effect.Snapshot"/>, after applying all entries of earlier effects.</summary>
     TakeSnapshot,
 
     /// <summary>Send the chunks of <see cref="Effect.Snapshot"/> to <see cref="Effect.To"/>.</summary>
@@ -42,38 +55,45 @@ public enum EffectKind : byte
     /// <summary>Stop sending the chunks of <see cref="Effect.Transfer"/> to <see cref="Effect.To"/>.</summary>
     CancelSnapshot,
 
-    /// <summary>Receive the chunks of <see cref="Effect.Snapshot"/> from <see cref="Effect.To"/>, instead of any other.</summary>
+    /// <summary>
+    /// Receive the chunks of <see cref="Effect.Snapshot"/> from <see cref="Effect.To"/>. This replaces any other incoming transfer.
+    /// </summary>
     StageSnapshot,
 
     /// <summary>
-    /// Replace the state machine's state by <see cref="Effect.Snapshot"/>, which is durable and in force, after all that was to be applied
-    /// before; then say <see cref="InputKind.Applied"/> with its index. It comes after staging, and at the start of a replica whose
-    /// disk holds a snapshot. Without the answer the host is never told again to <see cref="Compact"/>, as an older snapshot may still
-    /// have to be read, and entries behind it are handed out only as far as <see cref="RaftOptions.MaxApplyingEntries"/> allows.
+    /// Replace the state machine's state with <see cref="Effect.Snapshot"/>, which is durable and current, after applying all entries of
+    /// earlier effects. Then report <see cref="InputKind.Applied"/> with the snapshot's index. This effect follows staging, and also occurs
+    /// when a replica starts with a snapshot in its storage. Until the host reports, it gets no further <see cref="Compact"/>, because an
+    /// older snapshot may still have to be read, and it gets entries after the snapshot only as far as
+    /// <see cref="RaftOptions.MaxApplyingEntries"/> allows.
     /// </summary>
     InstallSnapshot,
 
-    /// <summary>Entries up to <see cref="Effect.Index"/> are no longer needed, nor snapshots older than the last record's.</summary>
+    /// <summary>
+    /// Entries up to <see cref="Effect.Index"/> are no longer needed, nor are snapshots older than the one in the last record.
+    /// </summary>
     Compact,
 
-    /// <summary>Say <see cref="InputKind.TimerFired"/> at <see cref="Effect.Deadline"/>; replaces the deadline before.</summary>
+    /// <summary>Report <see cref="InputKind.TimerFired"/> at <see cref="Effect.Deadline"/>. Replaces the previous deadline.</summary>
     SetTimer,
 
-    /// <summary>The role is <see cref="Effect.Role"/> now, the leader <see cref="Effect.Leader"/>, the term <see cref="Effect.Term"/>.</summary>
+    /// <summary>
+    /// The role is now <see cref="Effect.Role"/>, the leader is <see cref="Effect.Leader"/> and the term is <see cref="Effect.Term"/>.
+    /// </summary>
     RoleChanged,
 
-    /// <summary>The leader's own no-op is applied: what it knows is all that was ever acknowledged.</summary>
+    /// <summary>The leader has applied its own no-op entry, so its state includes every command that was ever acknowledged.</summary>
     LeaderReady,
 
-    /// <summary>A leader that was ready leads no more.</summary>
+    /// <summary>A leader that was ready is no longer the leader.</summary>
     LeadershipLost,
 
     /// <summary>
-    /// <see cref="Effect.Configuration"/> is in force since <see cref="Effect.Index"/>. A member that knew no group, and whose only
-    /// configuration is truncated away, knows none again: that is not said, since there is nothing to act by.
+    /// <see cref="Effect.Configuration"/> is active from <see cref="Effect.Index"/> on. If a member that had no group loses its only
+    /// configuration to a truncation, it has no group again. No effect reports that case, because the host has no configuration to act on.
     /// </summary>
     ConfigurationInForce,
 
-    /// <summary>The replica has stopped for <see cref="Effect.HaltReason"/>; see <see cref="Effect.Detail"/>.</summary>
+    /// <summary>The replica has stopped because of <see cref="Effect.HaltReason"/>. See <see cref="Effect.Detail"/>.</summary>
     Halt,
 }

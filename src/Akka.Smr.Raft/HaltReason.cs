@@ -1,17 +1,17 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>Why a replica stopped.</summary>
+/// <summary>The reason why a replica stopped.</summary>
 public enum HaltReason : byte
 {
-    /// <summary>A write failed or its outcome is unknown: recover from what is on disk, as a follower.</summary>
+    /// <summary>A write failed or its outcome is unknown. The host must recover the replica from storage, as a follower.</summary>
     StorageFailed,
 
-    /// <summary>An invariant is broken: the code or its host is wrong, and going on could lose data.</summary>
+    /// <summary>An invariant is violated. The core or its host has a bug, and continuing could lose data.</summary>
     InvariantBroken,
 
-    /// <summary>The disk belongs to another group or member.</summary>
+    /// <summary>The storage belongs to another group or member.</summary>
     WrongIdentity,
 
-    /// <summary>What was recovered, or received, is damaged.</summary>
+    /// <summary>Recovered or received data is corrupt.</summary>
     Damaged,
 }

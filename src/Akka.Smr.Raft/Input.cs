@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>Everything that can happen to a replica.</summary>
+/// <summary>An event that the host passes to a replica.</summary>
 public readonly struct Input
 {
     private Input(
@@ -19,10 +19,10 @@ public readonly struct Input
         Flag = flag;
     }
 
-    /// <summary>What happened.</summary>
+    /// <summary>The kind of event.</summary>
     public InputKind Kind { get; }
 
-    /// <summary>A record's number, a waiter's, a log index or a member, depending on the kind.</summary>
+    /// <summary>A record number, a waiter, a log index or a member id, depending on the kind.</summary>
     public long Number { get; }
 
     /// <summary>The commands of <see cref="InputKind.Proposed"/>.</summary>
@@ -38,75 +38,81 @@ public readonly struct Input
 
     internal byte Flag { get; }
 
-    /// <summary>The replica begins. Nothing may come before it.</summary>
+    /// <summary>Starts the replica. Must be the first input.</summary>
     public static Input Started() => new(InputKind.Started);
 
     /// <summary>
-    /// The replica begins, and others may have begun with it: it asks soon whether it would be elected, and not only after an election timeout.
-    /// A leader that lives is not disturbed by the question, and a lease that may have been promised is waited for. Nothing may come before it.
+    /// Starts the replica when other members may be starting too. The replica starts a pre-vote early instead of waiting for an election
+    /// timeout. The pre-vote does not disrupt a live leader, and the replica first waits out any lease that it may have promised. Must be
+    /// the first input.
     /// </summary>
     public static Input StartedWithOthers() => new(InputKind.Started, flag: 1);
 
-    /// <summary>The deadline is due.</summary>
+    /// <summary>The timer's deadline has been reached.</summary>
     public static Input TimerFired() => new(InputKind.TimerFired);
 
-    /// <summary>A peer's message has come.</summary>
+    /// <summary>A message from a peer has arrived.</summary>
     public static Input Received(Envelope envelope) => new(InputKind.Received, body: envelope);
 
-    /// <summary>Commands have come; the memory may be reused after the step, the payloads may not.</summary>
+    /// <summary>Commands have arrived. The host may reuse the memory after the step, but not the payloads.</summary>
     public static Input Proposed(ReadOnlyMemory<Proposal> proposals) => new(InputKind.Proposed, proposals: proposals);
 
-    /// <summary>Reads have come; the memory stays with the replica until they are answered.</summary>
+    /// <summary>Reads have arrived. The replica owns the memory until they are answered.</summary>
     public static Input ReadRequested(ReadOnlyMemory<long> waiters, ReadMode mode) => new(InputKind.ReadRequested, waiters: waiters, flag: (byte)mode);
 
-    /// <summary>The whole membership that is intended.</summary>
+    /// <summary>Requests a membership change. The intent describes the complete target membership.</summary>
     public static Input ChangeRequested(long waiter, MembershipIntent intent) => new(InputKind.ChangeRequested, waiter, intent);
 
-    /// <summary>The whole membership that is intended. A forced change starts even if it leaves no live majority.</summary>
+    /// <summary>
+    /// Requests a membership change. The intent describes the complete target membership. A forced change starts even if it leaves no live
+    /// majority.
+    /// </summary>
     public static Input ChangeRequested(long waiter, MembershipIntent intent, bool force) =>
         new(InputKind.ChangeRequested, waiter, intent, flag: force ? (byte)1 : (byte)0);
 
-    /// <summary>Leadership shall pass to a member, or to the best suited for <see cref="MemberId.None"/>.</summary>
+    /// <summary>Requests a leadership transfer to the given member, or to the best suited one for <see cref="MemberId.None"/>.</summary>
     public static Input TransferRequested(long waiter, MemberId to) => new(InputKind.TransferRequested, waiter, to);
 
-    /// <summary>The record of this number, and all before it, is durable.</summary>
+    /// <summary>The record with this number and all earlier records are durable.</summary>
     public static Input Persisted(long number) => new(InputKind.Persisted, number);
 
-    /// <summary>The write of this record failed, or nobody knows.</summary>
+    /// <summary>The write of this record failed, or its outcome is unknown.</summary>
     public static Input StorageFailed(long number) => new(InputKind.StorageFailed, number);
 
-    /// <summary>The disk does not answer: leadership is given up, and nobody campaigns here.</summary>
+    /// <summary>The storage does not respond. The replica gives up leadership and does not campaign.</summary>
     public static Input StorageStalled() => new(InputKind.StorageStalled);
 
-    /// <summary>The disk answers again.</summary>
+    /// <summary>The storage responds again.</summary>
     public static Input StorageResumed() => new(InputKind.StorageResumed);
 
     /// <summary>The state machine has applied everything up to this index.</summary>
     public static Input Applied(LogIndex index) => new(InputKind.Applied, index.Value);
 
-    /// <summary>A snapshot that was asked for by <see cref="EffectKind.TakeSnapshot"/> is durable; length and digest are filled in.</summary>
+    /// <summary>The snapshot requested by <see cref="EffectKind.TakeSnapshot"/> is durable. Its length and digest are filled in.</summary>
     public static Input SnapshotTaken(SnapshotMeta meta) => new(InputKind.SnapshotTaken, body: meta);
 
-    /// <summary>The snapshot that was asked for will not come.</summary>
+    /// <summary>The requested snapshot could not be taken.</summary>
     public static Input SnapshotNotTaken() => new(InputKind.SnapshotNotTaken);
 
     /// <summary>
-    /// The snapshot of these bytes can't be read here any more. If it is the last one, another is taken as soon as can be, and none is sent
-    /// before; a leader that fails to take it hands the leadership over.
+    /// The local snapshot with this transfer id can no longer be read. If it is the latest one, the replica takes another as soon as
+    /// possible and sends none until then. A leader that fails to take the replacement transfers its leadership.
     /// </summary>
     public static Input SnapshotDamaged(TransferId transfer) => new(InputKind.SnapshotDamaged, body: transfer);
 
-    /// <summary>A snapshot is wanted as soon as there is anything new to save, whatever the thresholds say.</summary>
+    /// <summary>Requests a snapshot as soon as there is anything new to save, regardless of the thresholds.</summary>
     public static Input SnapshotWanted() => new(InputKind.SnapshotWanted);
 
-    /// <summary>A transfer that was asked for by <see cref="EffectKind.StageSnapshot"/> is complete, durable and right.</summary>
+    /// <summary>The transfer requested by <see cref="EffectKind.StageSnapshot"/> is complete, durable and verified.</summary>
     public static Input SnapshotStaged(TransferId transfer) => new(InputKind.SnapshotStaged, body: transfer);
 
-    /// <summary>The chunks asked for by <see cref="EffectKind.SendSnapshot"/> have all been received, or the sending was given up.</summary>
+    /// <summary>
+    /// The peer has received all chunks requested by <see cref="EffectKind.SendSnapshot"/>, or the host has abandoned the transfer.
+    /// </summary>
     public static Input SnapshotSendEnded(MemberId to, TransferId transfer, bool succeeded) =>
         new(InputKind.SnapshotSendEnded, to.Value, transfer, flag: succeeded ? (byte)1 : (byte)0);
 
-    /// <summary>Something was noticed about a peer.</summary>
+    /// <summary>Passes on an observation of the host about a peer.</summary>
     public static Input PeerHint(MemberId member, PeerHintKind kind) => new(InputKind.PeerHint, member.Value, flag: (byte)kind);
 
     /// <inheritdoc />

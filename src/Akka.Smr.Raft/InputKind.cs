@@ -1,62 +1,64 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>What kind of thing happened. The list is closed; a host handles all of it.</summary>
+/// <summary>The kinds of event that a host passes to a replica. The list is closed, and a host must handle every kind.</summary>
 public enum InputKind : byte
 {
     /// <summary>The first input of every replica.</summary>
     Started,
 
-    /// <summary>The deadline of the last <see cref="EffectKind.SetTimer"/> is due. Too early or twice does no harm.</summary>
+    /// <summary>
+    /// The deadline of the last <see cref="EffectKind.SetTimer"/> has been reached. An early or duplicate firing is harmless.
+    /// </summary>
     TimerFired,
 
-    /// <summary>A peer's message.</summary>
+    /// <summary>A message from a peer.</summary>
     Received,
 
-    /// <summary>Commands to put into the log.</summary>
+    /// <summary>Commands to append to the log.</summary>
     Proposed,
 
     /// <summary>Linearizable reads.</summary>
     ReadRequested,
 
-    /// <summary>A change of the membership.</summary>
+    /// <summary>A request to change the membership.</summary>
     ChangeRequested,
 
-    /// <summary>A transfer of the leadership.</summary>
+    /// <summary>A request to transfer leadership.</summary>
     TransferRequested,
 
-    /// <summary>A record, and all before it, is durable.</summary>
+    /// <summary>A record and all earlier records are durable.</summary>
     Persisted,
 
     /// <summary>A write failed, or its outcome is unknown.</summary>
     StorageFailed,
 
-    /// <summary>A write takes too long.</summary>
+    /// <summary>A write is taking too long.</summary>
     StorageStalled,
 
-    /// <summary>Writes finish again.</summary>
+    /// <summary>Writes complete again.</summary>
     StorageResumed,
 
     /// <summary>The state machine has applied up to an index.</summary>
     Applied,
 
-    /// <summary>A snapshot was taken and is durable here.</summary>
+    /// <summary>A snapshot was taken and is locally durable.</summary>
     SnapshotTaken,
 
     /// <summary>A snapshot could not be taken.</summary>
     SnapshotNotTaken,
 
-    /// <summary>The host wants a snapshot soon: an operator asked, or its journal has grown long.</summary>
+    /// <summary>The host requests a snapshot soon, because an operator asked for one or the journal has grown long.</summary>
     SnapshotWanted,
 
-    /// <summary>All chunks of a transfer are durable here, and the digest is right.</summary>
+    /// <summary>All chunks of a transfer are locally durable, and the digest matches.</summary>
     SnapshotStaged,
 
-    /// <summary>The sending of a snapshot's chunks has ended.</summary>
+    /// <summary>The host has stopped sending a snapshot's chunks, successfully or not.</summary>
     SnapshotSendEnded,
 
-    /// <summary>The host noticed something about a peer.</summary>
+    /// <summary>An observation of the host about a peer.</summary>
     PeerHint,
 
-    /// <summary>The host has found the bytes of a snapshot here damaged or missing.</summary>
+    /// <summary>The host has found that the data of a local snapshot is corrupt or missing.</summary>
     SnapshotDamaged,
 }

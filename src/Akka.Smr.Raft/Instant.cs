@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>The time of a step, told by the host. The core decides by the monotonic part alone.</summary>
-/// <param name="Monotonic">Time since any fixed origin; a step never goes back behind the one before.</param>
-/// <param name="UtcTicks">The wall clock, which entries carry for information.</param>
+/// <summary>The time of a step, supplied by the host. The core's decisions use only the monotonic part.</summary>
+/// <param name="Monotonic">Time since an arbitrary fixed origin. Never less than in the previous step.</param>
+/// <param name="UtcTicks">The wall clock, which entries carry for information only.</param>
 public readonly record struct Instant(TimeSpan Monotonic, long UtcTicks = 0)
 {
     /// <inheritdoc />

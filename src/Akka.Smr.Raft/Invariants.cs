@@ -5,9 +5,9 @@ using Akka.Smr.Raft.Roles;
 namespace Akka.Smr.Raft;
 
 /// <summary>
-/// What must be true of one replica, whatever happens. The first list is checked at the end of every step, in release builds
-/// too, in constant time; the second walks the log and is for tests. Some stand where they could be broken instead: a vote is
-/// given once (<see cref="RaftState.Vote"/>), what is committed is never truncated (<see cref="RaftState.Truncate"/>).
+/// Checks the invariants of one replica. <see cref="CheckStep"/> runs in constant time at the end of every step, also in release builds.
+/// <see cref="CheckAll"/> scans the log and is for tests. Some invariants are instead checked where they could be violated: one vote per
+/// term (<see cref="RaftState.Vote"/>) and no truncation of committed entries (<see cref="RaftState.Truncate"/>).
 /// </summary>
 internal sealed class Invariants
 {
@@ -20,25 +20,25 @@ internal sealed class Invariants
 
     public void CheckStep(RaftState state, Role role)
     {
-        // A step leads from here to there.
-        Hold(state.Term >= _term, "the term never falls");
-        Hold(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never taken back");
-        Hold(state.Commit >= _commit, "the commit index never falls");
-        Hold(state.ApplyIssued >= _issued, "nothing is applied twice");
-        Hold(role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never cuts its own log");
+        // Invariants of the transition from the previous step.
+        Hold(state.Term >= _term, "the term never decreases");
+        Hold(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never withdrawn");
+        Hold(state.Commit >= _commit, "the commit index never decreases");
+        Hold(state.ApplyIssued >= _issued, "no entry is applied twice");
+        Hold(role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
 
-        // Every state is like this.
+        // Invariants of every state.
         Hold(state.Log.Base.Index <= state.Commit, "only committed entries are compacted");
-        Hold(state.Commit <= state.Log.Last.Index, "what is committed is in the log");
-        Hold(state.ApplyIssued <= state.Commit, "what is applied is committed");
-        Hold(state.ApplyIssued <= state.Storage.Durable, "what is applied is durable here");
-        Hold(state.Applied <= state.ApplyIssued, "what is applied was handed out");
-        Hold(state.Storage.Durable <= state.Log.Last.Index, "what is durable is in the log");
+        Hold(state.Commit <= state.Log.Last.Index, "committed entries are in the log");
+        Hold(state.ApplyIssued <= state.Commit, "applied entries are committed");
+        Hold(state.ApplyIssued <= state.Storage.Durable, "applied entries are locally durable");
+        Hold(state.Applied <= state.ApplyIssued, "applied entries were issued to the host");
+        Hold(state.Storage.Durable <= state.Log.Last.Index, "durable entries are in the log");
         Hold(state.Log.Last.Term <= state.Term, "the log holds no entry of a later term");
-        Hold(state.Configurations.LatestIndex <= state.Log.Last.Index, "the configuration in force is in the log");
-        Hold((role is Leader) == (state.Leader == state.Self), "who leads knows it");
-        Hold(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "who stands or leads has its own vote");
-        Hold(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness neither stands nor leads");
+        Hold(state.Configurations.LatestIndex <= state.Log.Last.Index, "the active configuration is in the log");
+        Hold((role is Leader) == (state.Leader == state.Self), "a replica names itself as leader exactly when it has the leader role");
+        Hold(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "a candidate or leader has voted for itself");
+        Hold(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness never campaigns or leads");
 
         _term = state.Term;
         _vote = state.Hard.Vote;
@@ -48,7 +48,7 @@ internal sealed class Invariants
         _role = role;
     }
 
-    /// <summary>Everything, however long it takes.</summary>
+    /// <summary>Checks the invariants that require a scan of the whole log.</summary>
     public static void CheckAll(RaftState state)
     {
         var bytes = 0L;
@@ -59,11 +59,11 @@ internal sealed class Invariants
         {
             var entry = state.Log[index];
             Hold(entry.Index == last.Index.Next, "the log has no gap");
-            Hold(entry.Term >= last.Term, "terms never fall along the log");
-            Hold(entry.ClusterTimeTicks >= time, "cluster time never falls along the log");
-            Hold(entry.IsSound, "every entry is as it was made");
-            Hold(state.Log.TermAt(index) == entry.Term, "the log knows its terms");
-            Hold(state.Log.LastWithTermAtMost(entry.Term, index) == entry.Id, "the runs of terms are right");
+            Hold(entry.Term >= last.Term, "terms never decrease along the log");
+            Hold(entry.ClusterTimeTicks >= time, "cluster time never decreases along the log");
+            Hold(entry.IsSound, "every entry matches its hash");
+            Hold(state.Log.TermAt(index) == entry.Term, "the term lookup agrees with the entries");
+            Hold(state.Log.LastWithTermAtMost(entry.Term, index) == entry.Id, "the index of term runs agrees with the entries");
             bytes += entry.Size;
             time = entry.ClusterTimeTicks;
             last = entry.Id;
@@ -71,15 +71,15 @@ internal sealed class Invariants
                 configurations++;
         }
 
-        Hold(last == state.Log.Last, "the log ends where it says");
-        Hold(bytes == state.Log.Bytes, "the log's size is right");
-        Hold(configurations == state.Configurations.Count - 1, "every configuration of the log is remembered, and no other");
+        Hold(last == state.Log.Last, "the recorded last entry is the last entry of the log");
+        Hold(bytes == state.Log.Bytes, "the recorded size of the log is the sum of its entries");
+        Hold(configurations == state.Configurations.Count - 1, "the configuration history holds exactly the configurations of the log");
     }
 
     private static void Hold(bool condition, string sentence)
     {
         if (!condition)
-            throw new InvariantException($"Broken: {sentence}.");
+            throw new InvariantException($"Invariant violated: {sentence}.");
     }
 
     public Invariants Clone(Role role) => new() { _term = _term, _vote = _vote, _commit = _commit, _issued = _issued, _last = _last, _role = _role is null ? null : role };

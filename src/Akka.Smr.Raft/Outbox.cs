@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Raft;
 
 /// <summary>
-/// The only way to speak. What is said in a term, and with a vote, waits until exactly these are durable (§3.4, §3.8); no
-/// caller has to think of it. What was held back for an older term is never said.
+/// The only path for outgoing messages. Holds each message until exactly the current term and vote are durable (§3.4, §3.8), so that
+/// callers need not check. Messages held for an earlier term are never sent.
 /// </summary>
 internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBuffer effects)
 {
@@ -32,7 +32,7 @@ internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBu
         _held.Add(envelope);
     }
 
-    /// <summary>Says what was held back, if it may be said now.</summary>
+    /// <summary>Sends the held messages if the term and vote are now durable.</summary>
     public void Release(HardState hard, RecordWriter storage)
     {
         if (_held.Count == 0 || !storage.HasDurable(hard))
@@ -42,7 +42,7 @@ internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBu
         _held.Clear();
     }
 
-    /// <summary>The term was raised: nobody waits for words of an older one any more.</summary>
+    /// <summary>Discards the held messages when the term increases, because they are obsolete.</summary>
     public void Forget() => _held.Clear();
 
     public Outbox Clone(EffectBuffer into)

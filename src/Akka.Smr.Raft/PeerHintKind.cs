@@ -1,14 +1,14 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>What the host noticed about a peer, outside the protocol.</summary>
+/// <summary>An observation that the host made about a peer outside the protocol.</summary>
 public enum PeerHintKind : byte
 {
-    /// <summary>Its connection is gone: most likely its process has died.</summary>
+    /// <summary>The connection to the peer is lost. Its process has most likely died.</summary>
     Lost,
 
-    /// <summary>Messages do not reach it for now.</summary>
+    /// <summary>The peer is temporarily unreachable.</summary>
     Unreachable,
 
-    /// <summary>It can be reached again.</summary>
+    /// <summary>The peer is reachable again.</summary>
     Back,
 }

@@ -3,105 +3,111 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft;
 
 /// <summary>
-/// The limits of a replica. Everything that could grow has one. Times are <see cref="TimeSpan"/>s; all else has its unit in
-/// its name. The defaults suit a local network with disks that flush in milliseconds.
+/// The limits and timeouts of a replica. Everything that can grow has a limit. Durations are <see cref="TimeSpan"/>s; all other options
+/// have their unit in their name. The defaults suit a local network and disks that flush within milliseconds.
 /// </summary>
 public sealed record RaftOptions
 {
-    /// <summary>What all chance in the replica is computed from.</summary>
+    /// <summary>The seed of all random values in the replica.</summary>
     public ulong Seed { get; init; }
 
-    /// <summary>The shortest election timeout (§3.4); also how long a member sticks to a leader it heard (§4.2.3), and how long a leader may be without its quorum (§6.2).</summary>
+    /// <summary>
+    /// The minimum election timeout (§3.4). It is also the duration of leader stickiness after a message from the leader (§4.2.3), and the
+    /// time for which a leader may be out of contact with a quorum (§6.2).
+    /// </summary>
     public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromMilliseconds(1000);
 
-    /// <summary>The longest election timeout, which is never quite reached.</summary>
+    /// <summary>The exclusive upper bound of the election timeout.</summary>
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(2000);
 
-    /// <summary>How much longer a member waits before it campaigns, for each step of priority below the highest in the configuration.</summary>
+    /// <summary>
+    /// The extra wait before a member campaigns, for each priority level that it is below the highest in the configuration.
+    /// </summary>
     public TimeSpan PriorityDelay { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How often a leader speaks.</summary>
+    /// <summary>The interval between the leader's heartbeats.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long a leader may wait for an append that can tell a follower what is newly committed, before it says so in a message of its own.
-    /// Followers apply that much later; nobody who asked waits for it. Zero: it says so at once.
+    /// The time for which a leader waits for an append that can carry the new commit index to a follower, before it sends a separate commit
+    /// notification. Followers apply entries up to that much later; callers do not wait for it. Zero sends the notification immediately.
     /// </summary>
     public TimeSpan CommitNewsDelay { get; init; }
 
     /// <summary>
-    /// After so long without a request a group sleeps: its leader sends no heartbeats, and its followers await none, until somebody wants
-    /// something of any of them, or the host says that the leader is gone. Zero: this member never sleeps, and so neither does its group.
+    /// The idle time after which a group quiesces: the leader sends no heartbeats and the followers expect none, until any member gets a
+    /// request or the host reports that the leader is lost. With zero, this member never quiesces, and neither does its group.
     /// </summary>
     public TimeSpan SleepAfter { get; init; }
 
-    /// <summary>How long a transfer of leadership may take before it is given up (§3.10).</summary>
+    /// <summary>The time after which a leadership transfer is abandoned (§3.10).</summary>
     public TimeSpan LeadershipTransferTimeout { get; init; } = TimeSpan.FromMilliseconds(2000);
 
-    /// <summary>How long a snapshot's transfer may go without a word from its follower before it is given up.</summary>
+    /// <summary>The time without a response from the follower after which a snapshot transfer is abandoned.</summary>
     public TimeSpan SnapshotTransferTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a read may wait for its confirmation.</summary>
+    /// <summary>The maximum time for which a read waits for its confirmation.</summary>
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromMilliseconds(2000);
 
-    /// <summary>The largest command.</summary>
+    /// <summary>The maximum size of a command.</summary>
     public int MaxCommandBytes { get; init; } = 1 << 20;
 
-    /// <summary>The most entries in one append.</summary>
+    /// <summary>The maximum number of entries in one append.</summary>
     public int MaxAppendEntries { get; init; } = 256;
 
-    /// <summary>The most bytes in one append, unless a single entry is larger.</summary>
+    /// <summary>The maximum size of one append, unless a single entry is larger.</summary>
     public int MaxAppendBytes { get; init; } = 64 * 1024;
 
-    /// <summary>The most entries on the way to one follower.</summary>
+    /// <summary>The maximum number of entries in flight to one follower.</summary>
     public int MaxInflightEntries { get; init; } = 4096;
 
-    /// <summary>The most bytes on the way to one follower, unless a single append is larger.</summary>
+    /// <summary>The maximum number of bytes in flight to one follower, unless a single append is larger.</summary>
     public int MaxInflightBytes { get; init; } = 4 << 20;
 
-    /// <summary>The most appends on the way to one follower.</summary>
+    /// <summary>The maximum number of appends in flight to one follower.</summary>
     public int MaxInflightAppends { get; init; } = 64;
 
-    /// <summary>The most entries in one record of the journal.</summary>
+    /// <summary>The maximum number of entries in one journal record.</summary>
     public int MaxRecordEntries { get; init; } = 4096;
 
-    /// <summary>The most bytes in one record of the journal, unless a single entry is larger.</summary>
+    /// <summary>The maximum size of one journal record, unless a single entry is larger.</summary>
     public int MaxRecordBytes { get; init; } = 1 << 20;
 
-    /// <summary>The most entries that a leader holds uncommitted; beyond, commands are refused.</summary>
+    /// <summary>The maximum number of uncommitted entries on a leader. Further commands are refused.</summary>
     public int MaxUncommittedEntries { get; init; } = 65_536;
 
-    /// <summary>The most bytes that a leader holds uncommitted.</summary>
+    /// <summary>The maximum total size of the uncommitted entries on a leader.</summary>
     public long MaxUncommittedBytes { get; init; } = 64L << 20;
 
-    /// <summary>The most bytes of log kept in memory; beyond, commands are refused until a snapshot has made room.</summary>
+    /// <summary>The maximum size of the log in memory. Further commands are refused until a snapshot has freed space.</summary>
     public long MaxLogBytes { get; init; } = 256L << 20;
 
-    /// <summary>A snapshot is taken when the log above the last one has this many bytes.</summary>
+    /// <summary>A snapshot is taken when the log after the last snapshot has this many bytes.</summary>
     public long SnapshotAfterBytes { get; init; } = 64L << 20;
 
-    /// <summary>A snapshot is taken when the log above the last one has this many entries.</summary>
+    /// <summary>A snapshot is taken when the log after the last snapshot has this many entries.</summary>
     public long SnapshotAfterEntries { get; init; } = 1_000_000;
 
-    /// <summary>How many entries stay in memory below a snapshot, for followers that are a little behind.</summary>
+    /// <summary>The number of entries before a snapshot that stay in memory for followers that lag slightly.</summary>
     public int TrailingEntries { get; init; } = 4096;
 
-    /// <summary>The most bytes that these entries may have together.</summary>
+    /// <summary>The maximum total size of the <see cref="TrailingEntries"/>.</summary>
     public long TrailingBytes { get; init; } = 64L << 20;
 
-    /// <summary>The most entries handed out to be applied and not yet applied.</summary>
+    /// <summary>The maximum number of entries that are issued to the state machine but not yet applied.</summary>
     public int MaxApplyingEntries { get; init; } = 8192;
 
-    /// <summary>The most reads waiting for their confirmation, those of followers counted as one each.</summary>
+    /// <summary>The maximum number of reads that wait for confirmation. Each request from a follower counts as one.</summary>
     public int MaxPendingReads { get; init; } = 65_536;
 
     /// <summary>
-    /// The most messages held back until the record they depend on is durable; beyond, the oldest are dropped. At least 32, so that
-    /// a candidate's requests to all members fit: were the same one dropped at each election, its group might never elect.
+    /// The maximum number of messages that are held until the record they depend on is durable. Beyond it, the oldest are dropped. Must be
+    /// at least 32, so that a candidate's requests to all members fit. If the same request were dropped in every election, the group might
+    /// never elect a leader.
     /// </summary>
     public int MaxHeldMessages { get; init; } = 256;
 
-    /// <summary>The most voting witnesses in either half of a configuration.</summary>
+    /// <summary>The maximum number of voting witnesses in each half of a configuration.</summary>
     public int MaxWitnesses { get; init; } = 1;
 
     /// <summary>Throws <see cref="ArgumentException"/>, naming the option, when a limit is out of its range.</summary>

@@ -5,75 +5,78 @@ using Akka.Smr.Raft.Roles;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>What can be seen of a replica between its steps.</summary>
+/// <summary>Read-only view of the replica's state between steps.</summary>
 public sealed partial class RaftReplica
 {
-    /// <summary>The member and its disk.</summary>
+    /// <summary>The member and its storage id.</summary>
     public Identity Self => _state.Self;
 
     /// <summary>The group.</summary>
     public GroupId Group => _state.Group;
 
-    /// <summary>Whether it keeps data.</summary>
+    /// <summary>Full member or witness.</summary>
     public MemberKind Kind => _state.Kind;
 
-    /// <summary>The present role.</summary>
+    /// <summary>The current role.</summary>
     public RoleKind Role => _isHalted ? RoleKind.Halted : _role?.Kind ?? RoleKind.Follower;
 
-    /// <summary>Whether it speaks to nobody, and awaits no word, until somebody wants something of the group. See <see cref="RaftOptions.SleepAfter"/>.</summary>
+    /// <summary>
+    /// True if the replica is quiesced: it sends no messages and expects none until the group gets a request. See
+    /// <see cref="RaftOptions.SleepAfter"/>.
+    /// </summary>
     public bool IsAsleep => !_isHalted && _role is { IsAsleep: true };
 
     /// <summary>The current term.</summary>
     public Term Term => _state.Term;
 
-    /// <summary>Who leads it, as far as is known.</summary>
+    /// <summary>The leader of the current term, if known.</summary>
     public Identity Leader => _state.Leader;
 
-    /// <summary>What is known to be committed.</summary>
+    /// <summary>The highest index that is known to be committed.</summary>
     public LogIndex CommitIndex => _state.Commit;
 
-    /// <summary>The end of the log.</summary>
+    /// <summary>The last entry of the log.</summary>
     public EntryId LastEntry => _state.Log.Last;
 
-    /// <summary>The entry before the first one that is still held.</summary>
+    /// <summary>The entry before the first retained one.</summary>
     public EntryId LogBase => _state.Log.Base;
 
-    /// <summary>The size of the entries that are still held.</summary>
+    /// <summary>The total size of the retained entries.</summary>
     public long LogBytes => _state.Log.Bytes;
 
-    /// <summary>What the state machine has applied, as far as the host has said.</summary>
+    /// <summary>The highest index that the host has reported as applied.</summary>
     public LogIndex AppliedIndex => _state.Applied;
 
     /// <summary>The last entry that a durable snapshot covers.</summary>
     public EntryId SnapshotId => _state.Snapshot?.Id ?? EntryId.Zero;
 
-    /// <summary>That snapshot's size; zero without one.</summary>
+    /// <summary>The size of the latest durable snapshot, or zero if there is none.</summary>
     public long SnapshotBytes => _state.Snapshot?.Length ?? 0;
 
-    /// <summary>The configuration in force, or null for a member that knows no group yet.</summary>
+    /// <summary>The active configuration, or null for a member that has not joined a group yet.</summary>
     public Configuration? Configuration => _state.Configurations.Latest;
 
     /// <summary>
-    /// While it leads: the newest version of entries that all members read, or null while one of them has not said so in this term and
-    /// the log does not tell it either (hazard 60). Null in any other role.
+    /// On the leader: the newest entry version that all members can read, or null if a member has not reported its version in this term and
+    /// the log does not reveal it either (hazard 60). Null in other roles.
     /// </summary>
     public int? CommonVersion => _role is Leader leader ? VersionRule.Common(_state, leader.Followers) : null;
 
-    /// <summary>Messages dropped because they were not for this replica, or made no sense.</summary>
+    /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
     public long DroppedMessages => _state.Dropped;
 
-    /// <summary>Everything else, for checkers; they read and never write.</summary>
+    /// <summary>The full state, for checkers, which must not modify it.</summary>
     internal RaftState State => _state;
 
-    /// <summary>The present role's object, for checkers.</summary>
+    /// <summary>The object of the current role, for checkers.</summary>
     internal Role? CurrentRole => _role;
 
-    /// <summary>When the replica wants to be woken, or null.</summary>
+    /// <summary>The time at which the replica's timer is due, or null.</summary>
     internal TimeSpan? Deadline => _isHalted || _role is null ? null : _role.Deadline;
 
     /// <summary>
-    /// While it leads: the newest version of entries that a member has said it reads; zero for one that has not been heard in this term,
-    /// or not for an election timeout.
+    /// On the leader: the newest entry version that a member has reported it can read. Zero if the member has not responded in this term,
+    /// or not within an election timeout.
     /// </summary>
     public int VersionReadBy(Identity member) =>
         (_role as Leader)?.Followers.Find(member) is { } follower && follower.ContactAt + _state.Options.ElectionTimeoutMin > _state.Now.Monotonic
@@ -88,12 +91,12 @@ public sealed partial class RaftReplica
         (_role as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
 
     /// <summary>
-    /// Replicated time (§6.3): while it leads, as of now; in any other role, as it was last heard. It stands still while nobody leads, and
-    /// resumes at the end of the log when all members were restarted.
+    /// Returns the replicated time (§6.3): the current value on the leader, and the last known value in other roles. It pauses while there
+    /// is no leader, and resumes from the last log entry after all members were restarted.
     /// </summary>
     public TimeSpan ClusterTimeAt(Instant now) => new((_role as Leader)?.ClusterTimeAt(now) ?? _state.ClusterTime);
 
-    /// <summary>The entries from one index to another, as far as they are held in one piece, and not more than a number of them.</summary>
+    /// <summary>Returns the retained entries between two indexes, inclusive, but no more than <paramref name="maxEntries"/>.</summary>
     public ReadOnlyMemory<Entry> Read(LogIndex from, LogIndex to, int maxEntries)
     {
         var first = LogIndex.Max(from, LogBase.Index.Next);

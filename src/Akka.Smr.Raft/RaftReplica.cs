@@ -9,8 +9,10 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Raft;
 
 /// <summary>
-/// One member of a Raft group: pure and deterministic. Everything that happens comes in by <see cref="Step"/>, everything it
-/// asks for goes out as effects; it has no clock, no thread and no chance of its own.
+/// One member of a Raft group, as a pure, deterministic state machine. All events enter through <see cref="Step"/>, and all actions leave
+/// as effects. It has no clock, thread or random source of its own. The public types of this assembly are internal API, public only so that
+/// the plugin can call them. The exceptions are <see cref="RaftOptions"/>, <see cref="LeaseTerms"/> and
+/// <see cref="Sessions.SessionOptions"/>.
 /// </summary>
 public sealed partial class RaftReplica
 {
@@ -20,18 +22,18 @@ public sealed partial class RaftReplica
     private Role? _role;
     private bool _isHalted;
 
-    // Looked for once in each, for most steps change nothing about it.
+    // The configuration against which the member's kind was last checked. Most steps do not change it, so each is checked once.
     private Configuration? _isOfItsKindIn;
     private TimeSpan? _armed;
     private (RoleKind Role, Term Term, Identity Leader)? _announced;
 
-    /// <summary>Creates a replica from what is on its disk. Its first step must be <see cref="InputKind.Started"/>.</summary>
-    /// <param name="self">The member and its disk.</param>
-    /// <param name="group">The group it belongs to, or is invited to.</param>
-    /// <param name="kind">Whether it keeps data.</param>
-    /// <param name="recovered">What is on its disk.</param>
-    /// <param name="options">Its limits.</param>
-    /// <exception cref="InvalidDataException">A configuration on the disk cannot be read.</exception>
+    /// <summary>Creates a replica from its stored state. Its first input must be <see cref="InputKind.Started"/>.</summary>
+    /// <param name="self">The member and its storage id.</param>
+    /// <param name="group">The group that the member belongs to or is invited to join.</param>
+    /// <param name="kind">Full member or witness.</param>
+    /// <param name="recovered">The state recovered from storage.</param>
+    /// <param name="options">The limits and timeouts.</param>
+    /// <exception cref="InvalidDataException">A stored configuration cannot be read.</exception>
     public RaftReplica(Identity self, GroupId group, MemberKind kind, RecoveredState recovered, RaftOptions options)
     {
         ArgumentNullException.ThrowIfNull(recovered);
@@ -60,7 +62,10 @@ public sealed partial class RaftReplica
         _announced = other._announced;
     }
 
-    /// <summary>Takes one input, at a time that never goes back, and returns what is to be done, in order. The effects are valid until the next step.</summary>
+    /// <summary>
+    /// Processes one input and returns the effects to execute, in order. Time never moves backwards: an earlier value is treated as the
+    /// previous one. The effects are valid until the next step.
+    /// </summary>
     public ReadOnlySpan<Effect> Step(in Input input, Instant now)
     {
         _state.Effects.Clear();
@@ -94,10 +99,10 @@ public sealed partial class RaftReplica
         return _state.Effects.All;
     }
 
-    /// <summary>An independent replica in the same state.</summary>
+    /// <summary>Returns an independent replica with the same state.</summary>
     internal RaftReplica Clone() => new(this);
 
-    /// <summary>Writes all state that can influence the protocol's future.</summary>
+    /// <summary>Writes all state that can affect future protocol behaviour.</summary>
     internal void Encode(IStateWriter writer)
     {
         writer.Write((long)Role);
@@ -109,7 +114,7 @@ public sealed partial class RaftReplica
     private void Dispatch(in Input input)
     {
         if (_role is null && input.Kind != InputKind.Started)
-            throw new InvalidOperationException($"{input.Kind} came before {InputKind.Started}.");
+            throw new InvalidOperationException($"The replica's first input must be {InputKind.Started}, but was {input.Kind}.");
 
         if (input.Kind is InputKind.Proposed or InputKind.ReadRequested or InputKind.ChangeRequested or InputKind.TransferRequested)
             _role!.OnCalled();
@@ -142,7 +147,7 @@ public sealed partial class RaftReplica
                 Persisted(input.Number);
                 break;
             case InputKind.StorageFailed:
-                Halt(HaltReason.StorageFailed, $"Record {input.Number} could not be written, or nobody knows.");
+                Halt(HaltReason.StorageFailed, $"The write of record {input.Number} failed, or its outcome is unknown.");
                 break;
             case InputKind.StorageStalled:
                 _state.IsStalled = true;
@@ -185,26 +190,26 @@ public sealed partial class RaftReplica
     private void Start(bool isWithOthers)
     {
         if (_role is not null)
-            throw new InvalidOperationException("The replica has been started already.");
+            throw new InvalidOperationException("The replica has already been started.");
         var role = new Follower(_state);
         _role = role;
         _state.Incarnation = _state.Storage.LastNumber + 1;
         if (_state.Snapshot is { } snapshot && snapshot.Group != Group)
         {
-            Halt(HaltReason.WrongIdentity, $"The disk belongs to group {snapshot.Group}, not to {Group}.");
+            Halt(HaltReason.WrongIdentity, $"The storage belongs to group {snapshot.Group}, not to {Group}.");
             return;
         }
 
         if (!IsOfItsKind())
             return;
 
-        // What an earlier incarnation promised is forgotten, so it is kept blindly (§6.4.1).
+        // The lease promise of an earlier incarnation is lost, so assume that one was made and honour it (§6.4.1).
         if (!_isNew && _state.Lease is { } lease)
             _state.WithholdVotesUntil = _state.Now.Monotonic + VoteRule.StickyFor(_state.Options, lease);
         if (isWithOthers && _state.Lease is null)
             role.OnStartedWithOthers();
 
-        // The founding is part of the first record, so nobody can stand for election before it is durable.
+        // The initial configuration is part of the first record, so the member cannot campaign before it is durable.
         if (_isNew && _state.Snapshot is { } founding)
             _state.Storage.Add(founding);
         if (_state.Configurations.Latest is { } configuration)
@@ -217,7 +222,7 @@ public sealed partial class RaftReplica
     {
         var storage = _state.Storage;
         if (number > storage.LastNumber)
-            throw new InvariantException($"Record {number} is durable, but only {storage.LastNumber} were given out.");
+            throw new InvariantException($"Record {number} was reported as durable, but the last record issued is {storage.LastNumber}.");
         if (number != storage.InFlight)
             return;
 
@@ -228,7 +233,9 @@ public sealed partial class RaftReplica
         Become(_role!.OnPersisted());
     }
 
-    /// <summary>The term rule (§3.3), with all of its exceptions. Whoever is behind learns it here, and nowhere else.</summary>
+    /// <summary>
+    /// Applies the term rule (§3.3) with all of its exceptions. This is the only place where a member adopts a later term from a message.
+    /// </summary>
     private void Receive(Envelope envelope)
     {
         if (envelope.Group != Group || envelope.To != Self || envelope.From == Self || envelope.Term < Term.Zero || envelope.Term > Term.Latest)
@@ -237,7 +244,7 @@ public sealed partial class RaftReplica
             return;
         }
 
-        // Whoever asks for votes hears no leader.
+        // A member that requests votes has no contact with a leader.
         if (envelope.Body is PreVote or RequestVote or ReadIndexRequest)
             _role!.OnCalled();
 
@@ -251,12 +258,12 @@ public sealed partial class RaftReplica
         {
             switch (envelope.Body)
             {
-                // A pre-vote asks in a term that nobody has entered, and a granted answer echoes it (§9.6).
+                // A pre-vote carries a term that no member has entered yet, and a granted response echoes it (§9.6).
                 case PreVote:
                 case PreVoteResponse { Granted: true }:
                     break;
 
-                // Who hears its leader, or leads and hears its quorum, does not even learn the term (§4.2.3).
+                // A member in contact with its leader, or a leader in contact with a quorum, does not even adopt the term (§4.2.3).
                 case RequestVote { Force: false } when _role!.Sticks:
                     return;
 
@@ -270,7 +277,10 @@ public sealed partial class RaftReplica
         Become(_role!.OnMessage(envelope));
     }
 
-    /// <summary>A question from an earlier term is answered with one's own, or a member with a later term could not be led any more; an answer from an earlier term is old.</summary>
+    /// <summary>
+    /// Rejects a request from an earlier term with the current term; otherwise a member with a later term could never be led again. Drops a
+    /// response from an earlier term as stale.
+    /// </summary>
     private void AnswerFromLaterTerm(Envelope envelope)
     {
         switch (envelope.Body)
@@ -322,9 +332,9 @@ public sealed partial class RaftReplica
     }
 
     /// <summary>
-    /// Whether the configuration in force has this member as what it is (§11.7.2). A member with data in a witness's place would be sent
-    /// entries without their bytes, and a witness in the place of one with data would be believed to have them. It halts before it has
-    /// written or said anything there.
+    /// Checks that the active configuration lists this member with its actual kind (§11.7.2), and halts if not. A full member listed as a
+    /// witness would be sent entries without payloads, and a witness listed as a full member would be assumed to have them. The replica
+    /// halts before it writes or sends anything under that configuration.
     /// </summary>
     private bool IsOfItsKind()
     {
@@ -334,7 +344,7 @@ public sealed partial class RaftReplica
         if (configuration?.Find(Self) is { } own && own.Kind != Kind)
         {
             _state.Effects.KeepOnlyAnswers();
-            Halt(HaltReason.WrongIdentity, $"The configuration has this member as {own.Kind}, not as {Kind}.");
+            Halt(HaltReason.WrongIdentity, $"The configuration lists this member as {own.Kind}, but it was started as {Kind}.");
             return false;
         }
 
@@ -353,7 +363,7 @@ public sealed partial class RaftReplica
 
     private void Arm()
     {
-        // A deadline that has moved back needs no new timer: the old one fires too early, and finds nothing due.
+        // A postponed deadline needs no new timer: the old one fires early and finds nothing due.
         var deadline = _role!.Deadline;
         if (_armed <= deadline || deadline == TimeSpan.MaxValue)
             return;

@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>Copies and encodings, for explorers that try one future after another from the same state.</summary>
+/// <summary>Cloning and encoding, for model checkers that explore several futures of one state.</summary>
 internal sealed partial class RaftState
 {
     public RaftState Clone()
@@ -17,7 +17,7 @@ internal sealed partial class RaftState
         return clone;
     }
 
-    /// <summary>Writes all that can influence the future; times only as expired or pending.</summary>
+    /// <summary>Writes all state that can affect future behaviour. Times are written only as expired or pending.</summary>
     public void Encode(IStateWriter writer, bool sticks)
     {
         writer.WriteMember(Self);
@@ -45,7 +45,7 @@ internal sealed partial class RaftState
         writer.Write(Outbox.Held);
         foreach (var held in Outbox.HeldMessages)
         {
-            // What is said to different members has no order.
+            // Messages to different members are unordered.
             writer.BeginRecord(held.To);
             writer.Write(Outbox.HeldMessages.TakeWhile(earlier => earlier != held).Count(earlier => earlier.To == held.To));
             writer.Write(held.Term.Value);
@@ -60,7 +60,7 @@ internal sealed partial class RaftState
         writer.Write(Log.Base.Term.Value);
         for (var index = Log.Base.Index.Next; index <= Log.Last.Index; index = index.Next)
         {
-            // Contents are the same where index and term are; kind tells no-ops from the rest for readers of a state.
+            // Equal index and term imply equal content. The kind lets readers of a state tell no-ops from other entries.
             writer.Write(Log[index].Term.Value);
             writer.Write(Log[index].Kind.Value);
         }

@@ -4,56 +4,59 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft;
 
-/// <summary>Applying, and what makes room: the part of the state that moves behind the commit index.</summary>
+/// <summary>Applying entries, taking snapshots and compacting the log: the state that trails the commit index.</summary>
 internal sealed partial class RaftState
 {
-    // How often the wait after a snapshot that failed is doubled.
+    // The maximum number of times that the backoff after a failed snapshot is doubled.
     private const int MostDoublings = 5;
 
-    /// <summary>The snapshot that was asked for, by its index, or null.</summary>
+    /// <summary>The index of the snapshot that was requested from the host, or null.</summary>
     public LogIndex? TakingSnapshot { get; private set; }
 
-    /// <summary>Whether the host wants the next snapshot without waiting for a threshold.</summary>
+    /// <summary>True if the next snapshot is to be taken without waiting for a threshold.</summary>
     public bool IsSnapshotWanted { get; private set; }
 
-    /// <summary>Whether the last snapshot can't be read: it is sent to nobody, and another one is due, be there anything new to save or not.</summary>
+    /// <summary>
+    /// True if the latest snapshot cannot be read. It is not sent to followers, and another one is due even if there is nothing new to
+    /// save.
+    /// </summary>
     public bool IsSnapshotDamaged { get; private set; }
 
-    /// <summary>Where a snapshot was asked for in vain; the next one waits until there is more to save, or for a while.</summary>
+    /// <summary>The applied index at the last failed snapshot. The next attempt waits for more entries or for the backoff.</summary>
     private LogIndex SnapshotGivenUpAt { get; set; }
 
-    /// <summary>How long it waits.</summary>
+    /// <summary>The end of the backoff after a failed snapshot.</summary>
     private TimeSpan SnapshotAgainFrom { get; set; }
 
-    /// <summary>How many in a row were asked for in vain.</summary>
+    /// <summary>The number of consecutive failed snapshots.</summary>
     private int SnapshotFailures { get; set; }
 
     /// <summary>
-    /// Whether the next one must wait. What has failed once may have met a hitch of the store; what goes on failing, as for a state that
-    /// can't be read back, would cost a whole snapshot with every entry.
+    /// True if the next snapshot must wait. A single failure may be a transient error of the store. A persistent one, such as a state that
+    /// cannot be deserialized, would otherwise cost a full snapshot for every entry.
     /// </summary>
     private bool IsSnapshotPutOff => (SnapshotFailures > 1 || ApplyIssued <= SnapshotGivenUpAt) && Now.Monotonic < SnapshotAgainFrom;
 
-    /// <summary>Something was refused because the log is at its bound.</summary>
+    /// <summary>True if a command or append was refused because the log is at its size limit.</summary>
     private bool IsRoomWanted { get; set; }
 
-    /// <summary>How far compaction may go; a leader sets it for the transfers that it has under way.</summary>
+    /// <summary>The highest index up to which the log may be compacted. A leader sets it for its snapshot transfers in progress.</summary>
     public LogIndex? PinnedAt { get; set; }
 
-    /// <summary>The last snapshot that the state machine was told to take, by its index, as long as it has not; else null.</summary>
+    /// <summary>The index of the snapshot that the state machine was last told to install, or null once it has done so.</summary>
     private LogIndex? Installing { get; set; }
 
-    /// <summary>The host was not yet told to let go of what a snapshot covers: the state machine may be about to read an older one.</summary>
+    /// <summary>True if the compaction effect is deferred because the state machine may still have to read an older snapshot.</summary>
     private bool IsCompactionOwed { get; set; }
 
-    /// <summary>Cluster time of the last entry that is no longer there.</summary>
+    /// <summary>The cluster time of the last compacted entry.</summary>
     private long ClusterTimeAtBase { get; set; }
 
-    /// <summary>What of the retained log lies below the snapshot.</summary>
+    /// <summary>The size of the retained entries that the snapshot covers.</summary>
     private long TrailingBytes { get; set; }
 
-    /// <summary>Hands out what is committed and durable here, as far as the state machine keeps up (§10.2.1).</summary>
-    /// <param name="takeWaiters">A leader's: who waits for the entries from an index on.</param>
+    /// <summary>Issues the committed and locally durable entries to the state machine, as far as it keeps up (§10.2.1).</summary>
+    /// <param name="takeWaiters">On a leader, dequeues the waiters of the entries from an index on.</param>
     public void IssueApplies(Func<LogIndex, int, ReadOnlyMemory<long>>? takeWaiters = null)
     {
         var limit = LogIndex.Min(Commit, Storage.Durable);
@@ -75,11 +78,11 @@ internal sealed partial class RaftState
         }
     }
 
-    /// <summary>The state machine has applied up to an index.</summary>
+    /// <summary>Records that the state machine has applied the log up to an index.</summary>
     public void Apply(LogIndex index)
     {
         if (index > ApplyIssued)
-            throw new InvariantException($"{index} was applied, but only {ApplyIssued} was handed out.");
+            throw new InvariantException($"Index {index} was reported as applied, but entries were issued only up to {ApplyIssued}.");
         Applied = LogIndex.Max(Applied, index);
         if (index < Installing)
             return;
@@ -89,15 +92,15 @@ internal sealed partial class RaftState
     }
 
     /// <summary>
-    /// Whether a snapshot would hold more than the last one. Who has joined by the log alone has none before its first, and can take
-    /// that once it has applied a configuration: what was agreed before stands in no entry.
+    /// True if a new snapshot would contain more than the last one. A member that joined through the log alone has no snapshot at first. It
+    /// can take one once it has applied a configuration, because no entry contains the configuration before that.
     /// </summary>
     public bool HasNewsToSave =>
         ApplyIssued > SavedUpTo && ApplyIssued >= Log.Base.Index && (Snapshot is not null || Configurations.AsOf(ApplyIssued).Configuration is not null);
 
     private LogIndex SavedUpTo => Snapshot?.Id.Index ?? LogIndex.Zero;
 
-    /// <summary>Asks for a snapshot when the log above the last one has grown enough (§5.1).</summary>
+    /// <summary>Requests a snapshot when the log after the last one has grown enough (§5.1).</summary>
     public void ConsiderSnapshot()
     {
         if (TakingSnapshot is not null || !(HasNewsToSave || IsSnapshotDamaged) || IsSnapshotPutOff)
@@ -109,7 +112,7 @@ internal sealed partial class RaftState
         var meta = DescribeSnapshot(ApplyIssued);
         if (Kind == MemberKind.Witness)
         {
-            // A witness has no state to save: its snapshot is nothing but this record.
+            // A witness has no state to save: its snapshot consists of this record only.
             TakingSnapshot = meta.Id.Index;
             Storage.Add(meta);
             return;
@@ -119,14 +122,16 @@ internal sealed partial class RaftState
         Effects.Add(Effect.TakeSnapshot(meta));
     }
 
-    /// <summary>The host wants a snapshot; there must be something that neither the last one nor the one under way covers.</summary>
+    /// <summary>Requests a snapshot, provided there are entries that neither the last snapshot nor the one in progress covers.</summary>
     public void WantSnapshot()
     {
         if (HasNewsToSave && ApplyIssued > (TakingSnapshot ?? LogIndex.Zero))
             IsSnapshotWanted = true;
     }
 
-    /// <summary>The bytes of a snapshot can't be read. If it is the last one, another is wanted; the one under way will do.</summary>
+    /// <summary>
+    /// Records that a snapshot cannot be read. If it is the latest one, a replacement is needed; a snapshot in progress will do.
+    /// </summary>
     public void SnapshotIsDamaged(TransferId transfer)
     {
         if (Snapshot?.Transfer == transfer)
@@ -134,8 +139,9 @@ internal sealed partial class RaftState
     }
 
     /// <summary>
-    /// Something was refused because the log is at its bound. What the last snapshot covers goes at once, with transfers under way or
-    /// without: all writers outrank one follower, which is offered a newer snapshot. If that is not enough, one is due at any size.
+    /// Frees log space after a refusal at the size limit. Entries that the last snapshot covers are discarded at once, even during snapshot
+    /// transfers: writers take precedence over one follower, which is offered a newer snapshot. If that is not enough, a snapshot is
+    /// requested regardless of the thresholds.
     /// </summary>
     public void WantRoom()
     {
@@ -146,7 +152,7 @@ internal sealed partial class RaftState
             WantSnapshot();
     }
 
-    /// <summary>A snapshot that was asked for is durable: a record shall point to it.</summary>
+    /// <summary>Adds a requested snapshot, which is now durable, to the next record.</summary>
     public void AddSnapshot(SnapshotMeta meta)
     {
         if (meta.Id.Index == TakingSnapshot && (meta.Id.Index > SavedUpTo || IsSnapshotDamaged) && Log.Holds(meta.Id))
@@ -156,22 +162,22 @@ internal sealed partial class RaftState
     }
 
     /// <summary>
-    /// The snapshot that was asked for will not come. The next one is asked for when there is more to save, or after a while; after
-    /// further failures in a row after a while only, twice as long each time.
+    /// Records that the requested snapshot failed. The next one is requested when there is more to save, or after a backoff. After
+    /// consecutive failures only the backoff applies, and it doubles each time.
     /// </summary>
     public void GiveUpSnapshot()
     {
         TakingSnapshot = null;
         SnapshotGivenUpAt = ApplyIssued;
 
-        // A store that fails at once would otherwise be asked at every step.
+        // Without a backoff, a store that fails immediately would be retried on every step.
         SnapshotAgainFrom = Now.Monotonic + (Options.ElectionTimeoutMax * (1 << Math.Min(SnapshotFailures, MostDoublings)));
         SnapshotFailures++;
         if (IsRoomWanted)
             IsSnapshotWanted = true;
     }
 
-    /// <summary>Replaces the log by a snapshot that it does not contain (§5.3).</summary>
+    /// <summary>Replaces the log with a snapshot whose last entry it does not contain (§5.3).</summary>
     public void InstallSnapshot(SnapshotMeta meta)
     {
         var committed = Commit;
@@ -185,7 +191,9 @@ internal sealed partial class RaftState
         Effects.Add(Effect.ConfigurationInForce(meta.Configuration, meta.ConfigurationIndex));
     }
 
-    /// <summary>A record that points to a snapshot is durable: the state machine may take it, and the log may let go.</summary>
+    /// <summary>
+    /// Handles a durable record that refers to a snapshot: the state machine may now install it, and the log may be compacted.
+    /// </summary>
     public void SnapshotIsDurable(SnapshotMeta meta)
     {
         Snapshot = meta;
@@ -208,8 +216,8 @@ internal sealed partial class RaftState
     }
 
     /// <summary>
-    /// Lets go of what a durable snapshot covers, except for a tail for followers that are a little behind, and what a transfer under way
-    /// will need. Returns whether anything went.
+    /// Discards the entries that a durable snapshot covers, except for a tail for followers that lag slightly and the entries that a
+    /// transfer in progress will need. Returns true if any entry was discarded.
     /// </summary>
     private bool LetGo()
     {
@@ -230,7 +238,10 @@ internal sealed partial class RaftState
         return true;
     }
 
-    /// <summary>What stays below a snapshot has a bound in entries and one in bytes, for entries may be large.</summary>
+    /// <summary>
+    /// Returns the index after which the retained tail starts. The tail is limited in bytes as well as in entries, because entries may be
+    /// large.
+    /// </summary>
     private LogIndex StartOfTail(LogIndex saved)
     {
         var start = saved;
@@ -252,7 +263,7 @@ internal sealed partial class RaftState
             TrailingBytes += Log[index].Size;
     }
 
-    /// <summary>The state machine is to take a snapshot, which a durable record points to.</summary>
+    /// <summary>Tells the state machine to install a snapshot that a durable record refers to.</summary>
     public void Install(SnapshotMeta meta)
     {
         Installing = meta.Id.Index;
@@ -268,10 +279,11 @@ internal sealed partial class RaftState
             Effects.Add(Effect.Compact(snapshot.Id.Index));
     }
 
-    /// <summary>What a snapshot at an index is, before its bytes are known.</summary>
+    /// <summary>Returns the metadata of a snapshot at an index, without length and digest.</summary>
     private SnapshotMeta DescribeSnapshot(LogIndex index)
     {
-        // The last one once more: what it needs beyond that may be in no log, and nothing newer be committed before a follower has it.
+        // Retake the last snapshot from its own metadata. Its entry may no longer be in any log, and nothing newer may be committed until a
+        // follower has the snapshot.
         if (index == SavedUpTo)
             return Snapshot! with { Creator = Self.Storage, Length = 0, Digest = 0 };
 

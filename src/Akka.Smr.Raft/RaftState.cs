@@ -8,17 +8,17 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Raft;
 
 /// <summary>
-/// What a member knows in every role (§3.4, figure 3.1). What only one role knows dies with the role's object. The few
-/// operations here are those that keep several fields in step.
+/// The state that a member has in every role (§3.4, figure 3.1). Role-specific state lives in the role object and is discarded with it. The
+/// operations here are those that keep several fields consistent.
 /// </summary>
 internal sealed partial class RaftState
 {
     private (Term Term, Configuration? Configuration, CampaignOrder Turn) _turn;
 
-    // Kept in memory alone: after a restart of all members time goes on from the end of the log.
+    // Kept in memory only. After a restart of all members, cluster time resumes from the last log entry.
     private long _heardClusterTime;
 
-    // By the clock of which term's leader that time is. The next one's is behind it, by as long as nobody has led.
+    // The term of the leader that reported that time. The next leader's clock lags it by the time during which there was no leader.
     private Term _heardInTerm;
 
     public RaftState(Identity self, GroupId group, MemberKind kind, RecoveredState recovered, RaftOptions options)
@@ -44,7 +44,7 @@ internal sealed partial class RaftState
         Applied = start.Index;
     }
 
-    /// <summary>The member and its disk.</summary>
+    /// <summary>The member and its storage id.</summary>
     public Identity Self { get; }
 
     public GroupId Group { get; }
@@ -57,7 +57,7 @@ internal sealed partial class RaftState
 
     public Outbox Outbox { get; private set; }
 
-    /// <summary>Term and vote. Invariant: the term never falls, and within a term a vote never changes once it is given.</summary>
+    /// <summary>Term and vote. Invariant: the term never decreases, and a vote never changes within its term.</summary>
     public HardState Hard { get; private set; }
 
     public RaftLog Log { get; private set; }
@@ -69,63 +69,70 @@ internal sealed partial class RaftState
     /// <summary>The time of this step.</summary>
     public Instant Now { get; set; }
 
-    /// <summary>Who leads the current term, or nobody that is known.</summary>
+    /// <summary>The leader of the current term, or <see cref="Identity.None"/> if unknown.</summary>
     public Identity Leader { get; private set; }
 
-    /// <summary>What is known to be committed. Invariant: never falls, never above the end of the log.</summary>
+    /// <summary>The highest index known to be committed. Invariant: never decreases and never exceeds the last log index.</summary>
     public LogIndex Commit { get; private set; }
 
-    /// <summary>What was handed out to be applied. Invariant: never above what is committed and durable here (§10.2.1).</summary>
+    /// <summary>
+    /// The highest index issued to the state machine. Invariant: never exceeds the committed and locally durable index (§10.2.1).
+    /// </summary>
     public LogIndex ApplyIssued { get; private set; }
 
-    /// <summary>What the state machine has applied.</summary>
+    /// <summary>The highest index that the state machine has applied.</summary>
     public LogIndex Applied { get; private set; }
 
-    /// <summary>The last snapshot to which a durable record points; null for a member that knows no group yet.</summary>
+    /// <summary>The latest snapshot that a durable record refers to, or null for a member that has not joined a group yet.</summary>
     public SnapshotMeta? Snapshot { get; private set; }
 
-    /// <summary>What is being received, or null.</summary>
+    /// <summary>The snapshot being received, or null.</summary>
     public SnapshotMeta? Staging { get; set; }
 
-    /// <summary>Whom its chunks are expected from.</summary>
+    /// <summary>The sender of the snapshot being received.</summary>
     public Identity StagingFrom { get; set; }
 
-    /// <summary>When the leader was last heard; null for never, or after a hint that it is gone.</summary>
+    /// <summary>The time of the last message from the leader. Null if there was none, or after a hint that the leader is lost.</summary>
     public TimeSpan? LeaderHeardAt { get; private set; }
 
-    /// <summary>When the vote of this term was given; null for not at all, or once its leader has spoken, or after a hint that the candidate is gone.</summary>
+    /// <summary>
+    /// The time of this term's vote. Null if there was none, once the leader has sent a message, or after a hint that the candidate is
+    /// lost.
+    /// </summary>
     public TimeSpan? VotedAt { get; private set; }
 
-    /// <summary>After a restart under leases, no vote is given before this time (§6.4.1).</summary>
+    /// <summary>After a restart with leases enabled, no vote is granted before this time (§6.4.1).</summary>
     public TimeSpan WithholdVotesUntil { get; set; }
 
-    /// <summary>Election timeouts in a row without a leader: makes each next one a different draw.</summary>
+    /// <summary>
+    /// The number of consecutive election timeouts without a leader. Makes each random timeout differ from the previous one.
+    /// </summary>
     public int Attempt { get; set; }
 
-    /// <summary>The disk does not answer.</summary>
+    /// <summary>True while the storage does not respond.</summary>
     public bool IsStalled { get; set; }
 
-    /// <summary>The number of this incarnation's first record: no earlier incarnation has spoken under it.</summary>
+    /// <summary>The number of this incarnation's first record. No earlier incarnation has sent a message with this number.</summary>
     public long Incarnation { get; set; }
 
-    /// <summary>Counts the questions to leaders in this incarnation, so that an answer fits one question only (§6.4).</summary>
+    /// <summary>Counts this incarnation's read index requests, so that a response matches only one request (§6.4).</summary>
     public long ReadContexts { get; set; }
 
-    /// <summary>The newest version of an entry that this replica has had in its log: whoever was a member then reads it.</summary>
+    /// <summary>The newest entry version that this replica has had in its log. All members at that time can read it.</summary>
     public int VersionSeen { get; private set; }
 
-    /// <summary>Messages that were not for this replica, or made no sense.</summary>
+    /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
     public long Dropped { get; set; }
 
     public Term Term => Hard.Term;
 
-    /// <summary>The quorum of the configuration in force, or null where none is.</summary>
+    /// <summary>The quorum of the active configuration, or null if there is none.</summary>
     public Quorum? Quorum => Configurations.Quorum;
 
-    /// <summary>The lease terms in force, or null.</summary>
+    /// <summary>The active lease parameters, or null.</summary>
     public LeaseTerms? Lease => Configurations.Latest?.Lease;
 
-    /// <summary>This member's turn to stand for election in this term. Every message of a leader asks for it, so it is kept.</summary>
+    /// <summary>This member's position in this term's campaign order. Cached, because every message from the leader needs it.</summary>
     public CampaignOrder Turn
     {
         get
@@ -136,44 +143,44 @@ internal sealed partial class RaftState
         }
     }
 
-    /// <summary>This member's line in the configuration in force.</summary>
+    /// <summary>This member's entry in the active configuration.</summary>
     public Member? Own => Configurations.Latest?.Find(Self);
 
     /// <summary>
-    /// Replicated time as far as this replica knows it (§6.3): as of the end of the log, or as the last leader has told it since. A leader
-    /// goes on from here, so that time passes for an idle group whoever leads it (hazard 70).
+    /// The latest replicated time that this replica knows (§6.3): that of the last log entry, or a later one reported by the last leader. A
+    /// new leader continues from this value, so that time passes for an idle group across leader changes (hazard 70).
     /// </summary>
     public long ClusterTime => Math.Max(_heardInTerm < Log.Last.Term ? 0 : _heardClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
 
-    /// <summary>Says something in the current term.</summary>
+    /// <summary>Sends a message in the current term.</summary>
     public void Send(Identity to, Message body) => Outbox.Send(to, Term, body, Hard, Storage);
 
-    /// <summary>Says something in another term: a pre-vote, which asks in a term that nobody has entered (§9.6).</summary>
+    /// <summary>Sends a message with another term. Used for pre-votes, which carry a term that no member has entered yet (§9.6).</summary>
     public void Send(Identity to, Term term, Message body) => Outbox.Send(to, term, body, Hard, Storage);
 
-    /// <summary>Enters a later term, in which nobody has this member's vote yet, or gives it.</summary>
+    /// <summary>Enters a later term, with the given vote or with none.</summary>
     public void EnterTerm(Term term, Identity vote)
     {
         if (term <= Term)
-            throw new InvariantException($"Term {term} follows {Term}.");
+            throw new InvariantException($"Cannot enter term {term}: it is not later than the current term {Term}.");
         Hard = new HardState(term, vote);
         Leader = Identity.None;
         VotedAt = vote == Identity.None ? null : Now.Monotonic;
         Outbox.Forget();
     }
 
-    /// <summary>Gives the vote of the current term.</summary>
+    /// <summary>Casts the vote of the current term.</summary>
     public void Vote(Identity candidate)
     {
         if (Hard.Vote != Identity.None && Hard.Vote != candidate)
-            throw new InvariantException($"The vote of term {Term} was given to {Hard.Vote} already.");
+            throw new InvariantException($"Cannot vote again in term {Term}: this member has already voted for {Hard.Vote}.");
         if (Hard.Vote == candidate)
             return;
         Hard = Hard with { Vote = candidate };
         VotedAt = Now.Monotonic;
     }
 
-    /// <summary>The leader of the current term has spoken.</summary>
+    /// <summary>Records a message from the leader of the current term.</summary>
     public void HearLeader(Identity leader)
     {
         if (Leader != Identity.None && Leader != leader)
@@ -185,8 +192,9 @@ internal sealed partial class RaftState
     }
 
     /// <summary>
-    /// The leader of a term has said what time it is; the own one too, when it leads no more. What an earlier one has said is void then: with that,
-    /// time would leap when this member leads, and sessions would end before their holders know.
+    /// Records the cluster time reported by the leader of a term, or by this member when it steps down. The value from an earlier term is
+    /// discarded. Keeping it would make time jump when this member becomes leader, and sessions would expire before their holders expect
+    /// it.
     /// </summary>
     public void HearClusterTime(long ticks, Term term)
     {
@@ -196,10 +204,10 @@ internal sealed partial class RaftState
             _heardClusterTime = Math.Max(_heardClusterTime, ticks);
     }
 
-    /// <summary>So much time has passed while the leader that was heard last said nothing, as agreed.</summary>
+    /// <summary>Advances cluster time by a period during which the group was quiesced under the last known leader.</summary>
     public void PassClusterTime(TimeSpan time) => HearClusterTime(ClusterTime + time.Ticks, _heardInTerm < Log.Last.Term ? Log.Last.Term : _heardInTerm);
 
-    /// <summary>This member leads the current term.</summary>
+    /// <summary>Records that this member is the leader of the current term.</summary>
     public void Lead()
     {
         Leader = Self;
@@ -208,17 +216,20 @@ internal sealed partial class RaftState
         Attempt = 0;
     }
 
-    /// <summary>The leader of the current term is not known, or no longer.</summary>
+    /// <summary>Marks the leader of the current term as unknown.</summary>
     public void ForgetLeader() => Leader = Identity.None;
 
-    /// <summary>The connection of the leader, or of who was to become it, is gone: this member's own stickiness ends until it speaks again.</summary>
+    /// <summary>
+    /// Ends this member's leader stickiness after it has lost the connection to the leader or to the candidate it voted for. The leader's
+    /// next message restores it.
+    /// </summary>
     public void StopSticking()
     {
         LeaderHeardAt = null;
         VotedAt = null;
     }
 
-    /// <summary>Appends an entry in memory. A configuration is in force from here on (§4.1).</summary>
+    /// <summary>Appends an entry in memory. A configuration becomes active immediately (§4.1).</summary>
     public void Append(Entry entry)
     {
         Log.Append(entry);
@@ -232,24 +243,24 @@ internal sealed partial class RaftState
         Effects.Add(Effect.ConfigurationInForce(configuration, entry.Index));
     }
 
-    /// <summary>Removes what conflicts with the leader's log (§3.5), with the configurations in it (§4.1).</summary>
+    /// <summary>Removes the entries that conflict with the leader's log (§3.5), including their configurations (§4.1).</summary>
     public void Truncate(LogIndex from)
     {
         if (from <= Commit)
-            throw new InvariantException($"Entry {from} would be truncated, but {Commit} is committed.");
+            throw new InvariantException($"Cannot truncate the log from {from}: it is committed up to {Commit}.");
         Log.TruncateFrom(from);
         Storage.Truncate(from);
         if (Configurations.TruncateFrom(from) && Configurations.Latest is { } configuration)
             Effects.Add(Effect.ConfigurationInForce(configuration, Configurations.LatestIndex));
     }
 
-    /// <summary>Commits up to an index that is known to be in this log as it is in the leader's.</summary>
+    /// <summary>Commits up to an index at which this log is known to match the leader's.</summary>
     public void CommitTo(LogIndex index)
     {
         if (index <= Commit)
             return;
         if (index > Log.Last.Index)
-            throw new InvariantException($"{index} is committed beyond the end of the log at {Log.Last}.");
+            throw new InvariantException($"Cannot commit index {index}: the log ends at {Log.Last}.");
         Commit = index;
     }
 }

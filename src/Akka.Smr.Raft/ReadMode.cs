@@ -1,11 +1,13 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>How a linearizable read is confirmed.</summary>
+/// <summary>The way in which a linearizable read is confirmed.</summary>
 public enum ReadMode : byte
 {
-    /// <summary>By a round of heartbeats sent after the read came (§6.4).</summary>
+    /// <summary>By a heartbeat round that is sent after the read arrived (§6.4).</summary>
     ReadIndex,
 
-    /// <summary>By the leader's lease, where the group has agreed on one and it holds; else as <see cref="ReadIndex"/> (§6.4.1).</summary>
+    /// <summary>
+    /// By the leader's lease, if the group has enabled leases and the lease is valid; otherwise like <see cref="ReadIndex"/> (§6.4.1).
+    /// </summary>
     Lease,
 }

@@ -1,18 +1,18 @@
 namespace Akka.Smr.Raft;
 
-/// <summary>The roles (§3.3), with pre-candidate (§9.6) and the end.</summary>
+/// <summary>The Raft roles (§3.3), plus pre-candidate (§9.6) and halted.</summary>
 public enum RoleKind : byte
 {
-    /// <summary>Answers; times out.</summary>
+    /// <summary>Responds to the leader and to candidates, and campaigns after an election timeout.</summary>
     Follower,
 
-    /// <summary>Asks whether an election could be won, without raising its term.</summary>
+    /// <summary>Checks whether it could win an election, without incrementing its term.</summary>
     PreCandidate,
 
-    /// <summary>Stands for election.</summary>
+    /// <summary>Campaigns for election.</summary>
     Candidate,
 
-    /// <summary>Leads its term.</summary>
+    /// <summary>The leader of its term.</summary>
     Leader,
 
     /// <summary>Has stopped and does nothing more.</summary>

@@ -6,42 +6,43 @@ using Akka.Smr.TestKit.Determinism;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// Finds out whether a state machine depends on nothing but its commands, as replicas must. The same commands are given to several copies
-/// of it: at other times, under another culture, in another process with other hash codes and another time zone, and with the state
-/// saved and restored in between. After each command, replies and states must be the same.
+/// Checks that a state machine depends only on its commands, as replication requires. The same commands run on several copies: at different
+/// times, under another culture, in another process with different hash codes and another time zone, and with the state saved and restored
+/// in between. Replies and states must be equal after each command.
 /// <code>
 /// DeterminismCheck.Of&lt;Account&gt;(new Deposit(10), new Withdraw(3), new GetBalance());
 /// </code>
-/// It finds what the commands make show, so give it those that use all of the state.
+/// The check finds only what the commands expose, so pass commands that use all of the state.
 /// </summary>
 /// <remarks>
-/// Replies must be equal to the byte, since replicas compare them so. In states, the order within collections does not count: it may be that of
-/// a set. Clocks are found by seconds and less, and by time zones; not what changes once a day. On Windows the time zone stays the same.
+/// Replies must be equal byte for byte, because replicas compare them that way. In states, the order within collections is ignored, because
+/// it may be that of a set. The check detects clocks with a resolution of one second or finer, and time zones, but not values that change
+/// once a day. On Windows the time zone is not varied.
 /// </remarks>
 public static class DeterminismCheck
 {
-    /// <summary>Gives commands and queries to copies of a state machine.</summary>
-    /// <typeparam name="TMachine">The state machine; its constructor needs no arguments.</typeparam>
-    /// <param name="commands">What it is given, in this order. Failures that it answers are answers like others.</param>
+    /// <summary>Runs commands and queries on several copies of a state machine and compares the results.</summary>
+    /// <typeparam name="TMachine">The state machine, which must have a parameterless constructor.</typeparam>
+    /// <param name="commands">The commands and queries, in order. A failure counts as a reply like any other.</param>
     /// <exception cref="DeterminismException">Two copies differ.</exception>
-    /// <exception cref="ArgumentException">There are no commands, or it does not take one of them.</exception>
+    /// <exception cref="ArgumentException">There are no commands, or the state machine has no handler for one of them.</exception>
     public static void Of<TMachine>(params IEnumerable<object> commands)
         where TMachine : StateMachineBase =>
         Of(Props.Create<TMachine>(), commands);
 
-    /// <summary>As <see cref="Of{TMachine}"/>, for a state machine whose constructor needs arguments.</summary>
-    /// <param name="stateMachine">What makes it. The arguments must be such as a message could carry.</param>
-    /// <param name="commands">What it is given, in this order.</param>
-    /// <param name="config">Of the serializers that are bound to its messages, if any are.</param>
+    /// <summary>Like <see cref="Of{TMachine}"/>, for a state machine whose constructor has arguments.</summary>
+    /// <param name="stateMachine">Creates the state machine. The arguments must be serializable like the content of a message.</param>
+    /// <param name="commands">The commands and queries, in order.</param>
+    /// <param name="config">The configuration of any serializers that are bound to the state machine's messages.</param>
     /// <exception cref="DeterminismException">Two copies differ.</exception>
-    /// <exception cref="ArgumentException">There are no commands, or it does not take one of them.</exception>
+    /// <exception cref="ArgumentException">There are no commands, or the state machine has no handler for one of them.</exception>
     public static void Of(Props stateMachine, IEnumerable<object> commands, Config? config = null)
     {
         ArgumentNullException.ThrowIfNull(stateMachine);
         ArgumentNullException.ThrowIfNull(commands);
         var given = commands.ToArray();
         if (given.Length == 0)
-            throw new ArgumentException($"No command was given, so nothing would be proved of {stateMachine.Type.Name}.", nameof(commands));
+            throw new ArgumentException($"Cannot check {stateMachine.Type.Name} without commands. Pass at least one.", nameof(commands));
         SimulatedWorld.Run(() => new Comparison(stateMachine, given, config).Run());
     }
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>How long something takes: a distribution of time spans, sampled in integers.</summary>
+/// <summary>A probability distribution of durations, sampled with integer arithmetic.</summary>
 public readonly record struct Latency
 {
     private readonly long _min;
@@ -14,18 +14,18 @@ public readonly record struct Latency
         (_min, _spread, _longTail) = (min.Ticks, spread.Ticks, longTail);
     }
 
-    /// <summary>No time at all.</summary>
+    /// <summary>No delay.</summary>
     public static Latency None => default;
 
-    /// <summary>Always the same.</summary>
+    /// <summary>A constant delay.</summary>
     public static Latency Of(TimeSpan always) => new(always, TimeSpan.Zero, false);
 
-    /// <summary>Anything between the two, all equally likely.</summary>
+    /// <summary>A delay that is uniformly distributed between the two values.</summary>
     public static Latency Between(TimeSpan min, TimeSpan max) => new(min, max - min, false);
 
     /// <summary>
-    /// At least <paramref name="min"/>; beyond it, every further <paramref name="halfLife"/> is half as likely as the one
-    /// before. Mostly short, now and then very long, as real networks and disks are.
+    /// A delay of at least <paramref name="min"/>, where each further <paramref name="halfLife"/> is half as likely as the one before.
+    /// Mostly short and occasionally very long, like real networks and disks.
     /// </summary>
     public static Latency LongTail(TimeSpan min, TimeSpan halfLife) => new(min, halfLife, true);
 
@@ -35,7 +35,8 @@ public readonly record struct Latency
             return _min;
         if (!_longTail)
             return _min + random.Next(0, _spread + 1);
-        // Leading zeros of random bits are geometric: an exponential made of straight pieces, without a logarithm.
+        // The number of leading zeros in random bits is geometrically distributed. This gives a piecewise approximation of an exponential
+        // distribution without a logarithm.
         var halvings = ulong.LeadingZeroCount(random.NextUInt64() | 1);
         return _min + (long)halvings * _spread + random.Next(0, _spread);
     }

@@ -3,9 +3,9 @@ using Akka.Smr.TestKit.Network;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// Some directions of the network, and what can be done to them. The wire is TCP: within a connection bytes arrive once
-/// and in order or not at all, so a lost packet shows as delay, and a lost frame only with its connection. What is set
-/// stays set until it is set anew.
+/// A set of directed network links into which faults can be injected. The links behave like TCP: within a connection, bytes arrive once and
+/// in order or not at all. A lost packet therefore appears as a delay, and a frame is lost only together with its connection. Each setting
+/// stays in effect until it is changed.
 /// </summary>
 public sealed class Links
 {
@@ -15,30 +15,30 @@ public sealed class Links
     internal Links(SimulatedNetwork network, IReadOnlyList<Link> links) => (_network, _links) = (network, links);
 
     /// <summary>
-    /// How long a frame is under way. Each frame draws anew; within a connection none overtakes another, between two
-    /// connections they may.
+    /// Sets the latency of frames, which is sampled for each frame. Frames are never reordered within a connection, but may be between
+    /// connections.
     /// </summary>
     public Links Delay(Latency latency) => Set($"delay {latency}", link => link.Latency = latency);
 
     /// <summary>
-    /// The probability that a packet is lost and sent again, each time after twice the wait, beginning with 200 ms; all that
-    /// was sent after it on the connection waits behind it. A packet lost eight times in a row resets the connection.
+    /// Sets the probability that a packet is lost and retransmitted. The retransmission delay starts at 200 ms and doubles each time, and
+    /// later data on the connection waits for the packet. Eight consecutive losses of a packet reset the connection.
     /// </summary>
     public Links Loss(double probability) => Set($"loss {probability:r}", link => link.Loss = probability);
 
     /// <summary>
-    /// The probability that a message which had arrived on a connection that was reset arrives once more when the next one
-    /// carries messages: what a sender brings about that repeats what it is not sure of. The last few before the reset only.
+    /// Sets the probability that a message delivered on a connection that was then reset is delivered again when the next connection
+    /// carries messages. This models a sender that resends unconfirmed messages. Applies only to the last few messages before the reset.
     /// </summary>
     public Links Duplication(double probability) => Set($"duplication {probability:r}", link => link.Duplication = probability);
 
     /// <summary>
-    /// Nothing passes any more, silently: frames under way and those to come stand still, and connections can't be opened.
-    /// <see cref="Heal"/> lets them pass; what has waited for the network's retransmission timeout resets its connection.
+    /// Silently blocks the links: frames in flight and later frames are held, and connections cannot be opened. <see cref="Heal"/> releases
+    /// the frames. A frame that has waited for the network's retransmission timeout resets its connection.
     /// </summary>
     public Links Partition() => Set("partition", link => link.CutSince ??= _network.Now);
 
-    /// <summary>Ends a partition. What stood still arrives after the senders' next attempt, up to a second later.</summary>
+    /// <summary>Ends a partition. Held frames arrive after their sender's next retransmission, up to a second later.</summary>
     public Links Heal()
     {
         var cut = _links.Where(link => link.CutSince is not null).ToList();
@@ -48,8 +48,8 @@ public sealed class Links
     }
 
     /// <summary>
-    /// Breaks every connection between the nodes, whichever side opened it: what is under way dies, and both ends hear of it,
-    /// even if the link is cut.
+    /// Resets every connection between the nodes, whichever side opened it. Frames in flight are lost, and both ends are notified, even
+    /// during a partition.
     /// </summary>
     public Links Reset()
     {

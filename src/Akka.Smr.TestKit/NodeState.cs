@@ -1,14 +1,14 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>What a node's process does.</summary>
+/// <summary>The state of a node's process.</summary>
 public enum NodeState
 {
     /// <summary>There is no process.</summary>
     Down,
 
-    /// <summary>It runs.</summary>
+    /// <summary>The process is running.</summary>
     Running,
 
-    /// <summary>It stands still; what comes for it waits.</summary>
+    /// <summary>The process is suspended. Its messages and events wait.</summary>
     Paused,
 }

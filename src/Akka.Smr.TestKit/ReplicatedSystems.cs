@@ -6,15 +6,16 @@ using Akka.Smr.TestKit.InProcess;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A state machine replicated on several actor systems in this process, in real time: Akka.Remote speaks over free ports of 127.0.0.1, and
-/// what a node has stored is kept in memory until the test ends, also while the node is down.
+/// An in-process cluster: a state machine replicated on several actor systems in this process, in real time. Akka.Remote uses free ports on
+/// 127.0.0.1. A node's storage is kept in memory until the test ends, even while the node is down.
 /// <code>
 /// await using var bank = await ReplicatedSystems.Start&lt;Account&gt;();
 /// await bank.Ask&lt;Balance&gt;(new Deposit(10));
 /// await bank.Kill(await bank.Leader());
 /// Assert.Equal(new Balance(15), await bank.Ask&lt;Balance&gt;(new Deposit(5)));
 /// </code>
-/// For tests of actors around a state machine. To test the state machine itself, a <see cref="SimulatedCluster"/> finds more in less time.
+/// Use it to test the actors around a state machine. For the state machine itself, a <see cref="SimulatedCluster"/> finds more bugs in less
+/// time.
 /// </summary>
 public sealed class ReplicatedSystems : IAsyncDisposable
 {
@@ -32,24 +33,24 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     /// <summary>The names of the nodes: <c>n1</c>, <c>n2</c> and so on.</summary>
     public IReadOnlyList<string> Nodes => [.. _nodes.Select(static node => node.Name)];
 
-    /// <summary>The group's ref on a node: tell or ask it commands and queries.</summary>
-    /// <exception cref="InvalidOperationException">The node does not run.</exception>
+    /// <summary>The group's actor ref on a node, which accepts commands and queries by <c>Tell</c> or <c>Ask</c>.</summary>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public IActorRef this[string node] => Find(node).Group;
 
-    /// <summary>Starts the nodes, and waits until one of them leads.</summary>
+    /// <summary>Starts the nodes and waits until one of them is the leader.</summary>
     /// <typeparam name="TMachine">The state machine.</typeparam>
-    /// <param name="settings">What they are made of; null for three nodes.</param>
-    /// <exception cref="TimeoutException">None did in time.</exception>
+    /// <param name="settings">The cluster's settings, or null for three nodes.</param>
+    /// <exception cref="TimeoutException">No leader was elected in time.</exception>
     public static async Task<ReplicatedSystems> Start<TMachine>(ReplicatedSystemsSettings? settings = null)
         where TMachine : StateMachineBase
     {
         settings ??= new ReplicatedSystemsSettings();
         if (settings.Nodes is < 1 or > 9)
-            throw new ArgumentException($"There are 1 to 9 nodes, not {settings.Nodes}.", nameof(settings));
+            throw new ArgumentException($"The cluster must have 1 to 9 nodes, but Nodes is {settings.Nodes}.", nameof(settings));
         var systems = new ReplicatedSystems(settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() });
         try
         {
-            // All must be there before any knows where the others are.
+            // All systems must be started before the members' addresses are known.
             foreach (var node in systems._nodes)
                 node.StartSystem();
             foreach (var node in systems._nodes)
@@ -65,11 +66,13 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     }
 
     /// <summary>The actor system of a node.</summary>
-    /// <exception cref="InvalidOperationException">The node does not run.</exception>
+    /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public ActorSystem System(string node) => Find(node).System;
 
-    /// <summary>Waits until the nodes that run follow one of them, and gives its name. It may be another one soon.</summary>
-    /// <exception cref="TimeoutException">They did not in time. Without a majority nobody leads.</exception>
+    /// <summary>
+    /// Waits until the running nodes agree on a leader among them, and returns its name. The leader may change soon afterwards.
+    /// </summary>
+    /// <exception cref="TimeoutException">The nodes did not agree on a leader in time. There is no leader without a majority.</exception>
     public async Task<string> Leader()
     {
         var started = Stopwatch.GetTimestamp();
@@ -87,32 +90,32 @@ public sealed class ReplicatedSystems : IAsyncDisposable
             if (Stopwatch.GetElapsedTime(started) > _settings.Patience)
             {
                 throw new TimeoutException(
-                    $"No node came to lead within {_settings.Patience}: {running.Length} of {_nodes.Length} run, and {(_nodes.Length / 2) + 1} are needed. "
-                    + $"They say: {string.Join("; ", seen.Select(static status => status is null ? "nothing" : $"{status.Node} is {status.Role}, follows {status.Leader ?? "nobody"}. {status.Fault}"))}");
+                    $"No leader was elected within {_settings.Patience}: {running.Length} of {_nodes.Length} nodes are running, and {(_nodes.Length / 2) + 1} are needed. "
+                    + $"Node status: {string.Join("; ", seen.Select(static status => status is null ? "unavailable" : $"{status.Node} is {status.Role}, leader {status.Leader ?? "unknown"}. {status.Fault}"))}");
             }
 
             await Task.Delay(Interval).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Asks the group, through the first node that runs.</summary>
-    /// <typeparam name="T">What it answers.</typeparam>
-    /// <exception cref="SmrCommandFailedException">The state machine has refused it, or thrown.</exception>
-    /// <exception cref="SmrRejectedException">It was certainly not done.</exception>
-    /// <exception cref="SmrUnknownOutcomeException">Nobody knows whether it was done.</exception>
+    /// <summary>Sends a command or query through the first running node and returns the reply.</summary>
+    /// <typeparam name="T">The type of the reply.</typeparam>
+    /// <exception cref="SmrCommandFailedException">The state machine refused the message or threw an exception.</exception>
+    /// <exception cref="SmrRejectedException">The message was definitely not executed.</exception>
+    /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the message was executed.</exception>
     public Task<T> Ask<T>(object message)
     {
-        var node = Array.Find(_nodes, static node => node.IsRunning) ?? throw new InvalidOperationException("No node runs: call Restart first.");
+        var node = Array.Find(_nodes, static node => node.IsRunning) ?? throw new InvalidOperationException("No node is running: call Restart first.");
         return node.Group.Ask<T>(message, _settings.Patience);
     }
 
-    /// <summary>Ends a node's actor system at once: it hands nothing over, and says goodbye to nobody.</summary>
+    /// <summary>Terminates a node's actor system immediately, without a leadership transfer or a graceful shutdown.</summary>
     public Task Kill(string node) => Find(node).Kill();
 
-    /// <summary>Ends a node's actor system in good order, as a rolling update does: it hands its leadership over first.</summary>
+    /// <summary>Shuts a node's actor system down gracefully, as a rolling update does. The node transfers its leadership first.</summary>
     public Task Leave(string node) => Find(node).Leave();
 
-    /// <summary>Starts a node anew with what it has stored, after killing it if it runs.</summary>
+    /// <summary>Restarts a node with its stored data, killing it first if it is running.</summary>
     public async Task Restart(string node)
     {
         var found = Find(node);
@@ -121,7 +124,7 @@ public sealed class ReplicatedSystems : IAsyncDisposable
         found.StartGroup(_nodes);
     }
 
-    /// <summary>Ends all nodes, and forgets what they have stored.</summary>
+    /// <summary>Terminates all nodes and deletes their stored data.</summary>
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Select(static node => node.Kill())).ConfigureAwait(false);

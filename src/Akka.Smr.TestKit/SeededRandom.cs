@@ -4,9 +4,9 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// Chance that is decided by a seed: xoshiro256**, with its state filled by SplitMix64. Integer arithmetic only, so that it
-/// says the same on every machine. Each part of a world draws from a stream of its own, named, so that one more choice in
-/// one place does not shift the choices of another.
+/// A seeded random number generator: xoshiro256**, with its state initialized by SplitMix64. It uses only integer arithmetic, so it gives
+/// the same results on every machine. Each part of a simulated world has its own named stream, so that an extra draw in one part does not
+/// shift the draws of another.
 /// </summary>
 public sealed class SeededRandom
 {
@@ -35,17 +35,17 @@ public sealed class SeededRandom
         return min + (long)Math.BigMul(NextUInt64(), (ulong)(bound - min), out _);
     }
 
-    /// <summary>A span of time from <paramref name="min"/> to <paramref name="max"/>, both possible.</summary>
+    /// <summary>A duration from <paramref name="min"/> to <paramref name="max"/>, inclusive.</summary>
     public TimeSpan Next(TimeSpan min, TimeSpan max) => new(Next(min.Ticks, max.Ticks + 1));
 
-    /// <summary>True with the given probability. Certain outcomes draw nothing.</summary>
+    /// <summary>Returns true with the given probability. A probability of 0 or 1 consumes no random number.</summary>
     public bool Chance(double probability)
     {
         if (probability <= 0)
             return false;
         if (probability >= 1)
             return true;
-        // One multiplication by a power of two is exact, and so the same everywhere.
+        // Multiplication by a power of two is exact, so the result is the same on every machine.
         return NextUInt64() >> 11 < (ulong)(probability * (1UL << 53));
     }
 

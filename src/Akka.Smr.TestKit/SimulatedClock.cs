@@ -4,8 +4,8 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A node's clocks. Its monotonic clock starts anywhere, never goes back, and may run too fast or too slow; timers follow
-/// it. Its wall clock follows the monotonic one, at an offset that may jump.
+/// A node's clocks. The monotonic clock starts at an arbitrary value, never goes backwards, and may run fast or slow; timers follow it. The
+/// wall clock follows the monotonic clock at an offset that may jump.
 /// </summary>
 public sealed class SimulatedClock
 {
@@ -22,15 +22,15 @@ public sealed class SimulatedClock
     {
         (_node, _loop) = (node, loop);
 
-        // No two machines agree on what their monotonic clocks count from.
+        // The monotonic clocks of different machines have different origins.
         _monotonicAtAnchor = random.Next(TimeSpan.FromMinutes(1), TimeSpan.FromDays(30)).Ticks;
         _wallOffset = SimulatedWorld.Epoch.Ticks - _monotonicAtAnchor;
     }
 
-    /// <summary>The node's wall-clock time, as <c>Scheduler.Now</c> has it.</summary>
+    /// <summary>The node's wall-clock time, as returned by <c>Scheduler.Now</c>.</summary>
     public DateTimeOffset UtcNow => new(MonotonicTicks + _wallOffset, TimeSpan.Zero);
 
-    /// <summary>The node's monotonic time, as <c>Scheduler.MonotonicClock</c> has it.</summary>
+    /// <summary>The node's monotonic time, as returned by <c>Scheduler.MonotonicClock</c>.</summary>
     public TimeSpan Monotonic => new(MonotonicTicks);
 
     internal long MonotonicTicks => _monotonicAtAnchor + (long)((Int128)(_loop.Now - _anchor) * (Million + _drift) / Million);
@@ -42,7 +42,9 @@ public sealed class SimulatedClock
         Record("skew", offset.Ticks);
     }
 
-    /// <summary>Moves the wall clock by <paramref name="distance"/>, ahead or back. Timers and the monotonic clock don't care.</summary>
+    /// <summary>
+    /// Moves the wall clock forwards or backwards by <paramref name="distance"/>. Timers and the monotonic clock are not affected.
+    /// </summary>
     public void Jump(TimeSpan distance)
     {
         _wallOffset += distance.Ticks;
@@ -50,8 +52,11 @@ public sealed class SimulatedClock
         Record("jump", distance.Ticks);
     }
 
-    /// <summary>Lets both clocks run fast, or slow if negative, by so many millionths; timers come sooner or later with them.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The clocks would stand still, or go back.</exception>
+    /// <summary>
+    /// Makes both clocks run fast, or slow if the value is negative, by the given parts per million. Timers fire earlier or later
+    /// accordingly.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The clocks would stop or run backwards.</exception>
     public void Drift(int partsPerMillion)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(partsPerMillion, -Million);
@@ -63,7 +68,7 @@ public sealed class SimulatedClock
         Record("drift", partsPerMillion);
     }
 
-    /// <summary>The first instant of the world at which the monotonic clock shows <paramref name="monotonic"/>.</summary>
+    /// <summary>Returns the first world time at which the monotonic clock reaches <paramref name="monotonic"/>.</summary>
     internal long WorldTime(long monotonic)
     {
         var rate = (Int128)(Million + _drift);

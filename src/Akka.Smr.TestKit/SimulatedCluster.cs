@@ -6,18 +6,18 @@ using Akka.Smr.TestKit.Clusters;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A state machine of your own, replicated on whole nodes in virtual time, under one seed that decides all that happens. A test says what
-/// clients ask and what befalls the nodes; when it has ended, all is healed, and every answer is held against what one copy of the state
-/// machine, unreplicated, would have said to the same commands, each of them done once.
+/// Replicates your state machine on complete simulated nodes in virtual time, with one seed that determines everything. A test script
+/// specifies the clients' calls and the faults to inject. When the script ends, all faults are healed, and every reply is compared with
+/// that of an unreplicated copy of the state machine that executes each of the same commands once.
 /// <code>
 /// SimulatedCluster.Run&lt;Account&gt;(seeds: 100, cluster =>
 /// {
 ///     cluster.StartNemesis();
-///     cluster.StartClients(5, chance => new Deposit(chance.Next(100)));
+///     cluster.StartClients(5, random => new Deposit(random.Next(100)));
 ///     cluster.RunFor(TimeSpan.FromSeconds(20));
 /// });
 /// </code>
-/// Nothing happens but while <see cref="RunFor"/>, <see cref="RunUntil"/>, <see cref="Ask{T}"/> or <see cref="Leader"/> run.
+/// The simulation advances only during <see cref="RunFor"/>, <see cref="RunUntil"/>, <see cref="Ask{T}"/> and <see cref="Leader"/>.
 /// </summary>
 public sealed class SimulatedCluster
 {
@@ -25,29 +25,29 @@ public sealed class SimulatedCluster
 
     internal SimulatedCluster(ClusterParts parts) => _parts = parts;
 
-    /// <summary>What decides everything.</summary>
+    /// <summary>The seed that determines the whole run.</summary>
     public ulong Seed => World.Seed;
 
-    /// <summary>Chance for the test's own choices, decided by the seed.</summary>
+    /// <summary>A random generator for the test's own choices, derived from the seed.</summary>
     public SeededRandom Chance => _parts.Chance;
 
     /// <summary>The names of the nodes: <c>n1</c>, <c>n2</c> and so on.</summary>
     public IReadOnlyList<string> Nodes => _parts.Group.Members;
 
-    /// <summary>The world behind it, with every fault there is.</summary>
+    /// <summary>The underlying simulated world, which offers every kind of fault.</summary>
     public SimulatedWorld World => _parts.World;
 
     /// <summary>
-    /// Plays a script under many seeds, each in a cluster of its own, and as many at a time as there are processors. With the environment
-    /// variable <c>SMR_SEED</c> it plays that seed alone.
+    /// Runs a script under many seeds, each in its own cluster, one per processor at a time. If the environment variable <c>SMR_SEED</c> is
+    /// set, runs only that seed.
     /// </summary>
     /// <typeparam name="TMachine">The state machine.</typeparam>
-    /// <param name="seeds">How many seeds; more of them find more.</param>
-    /// <param name="script">What happens. It must not be <c>async</c>, nor share anything that changes with other seeds.</param>
-    /// <param name="settings">What the cluster is made of; null for three nodes.</param>
-    /// <param name="test">The name of the test, by which a failure says how to repeat it.</param>
-    /// <returns>What was answered, and what has befallen the nodes.</returns>
-    /// <exception cref="SimulationException">A seed has failed. The message says what is wrong and how to play that seed again.</exception>
+    /// <param name="seeds">The number of seeds. More seeds find more bugs.</param>
+    /// <param name="script">The test script. It must not be <c>async</c> or share mutable state between seeds.</param>
+    /// <param name="settings">The cluster's settings, or null for three nodes.</param>
+    /// <param name="test">The name of the test, which a failure message uses in its command to reproduce the failure.</param>
+    /// <returns>The number of replies and of the faults that took effect.</returns>
+    /// <exception cref="SimulationException">A seed failed. The message describes the failure and how to rerun that seed.</exception>
     public static SimulatedClusterReport Run<TMachine>(
         int seeds, Action<SimulatedCluster> script, SimulatedClusterSettings? settings = null, [CallerMemberName] string test = "")
         where TMachine : StateMachineBase
@@ -56,27 +56,30 @@ public sealed class SimulatedCluster
         return new SeedRuns(settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() }, script, test).Play(seeds);
     }
 
-    /// <summary>Lets so much virtual time pass.</summary>
+    /// <summary>Advances virtual time by the given duration.</summary>
     public void RunFor(TimeSpan duration)
     {
         World.RunFor(duration);
         _parts.Complain();
     }
 
-    /// <summary>Runs until the condition holds; it is asked after every step and must change nothing.</summary>
+    /// <summary>Runs until the condition is true. The condition is evaluated after every step and must have no side effects.</summary>
     /// <param name="condition">The condition.</param>
-    /// <param name="within">The most virtual time that it may take; null for a minute.</param>
-    /// <exception cref="SimulationException">It did not hold in time.</exception>
+    /// <param name="within">The limit in virtual time, or null for one minute.</param>
+    /// <exception cref="SimulationException">The condition did not become true in time.</exception>
     public void RunUntil(Func<bool> condition, TimeSpan? within = null)
     {
         World.RunUntil(condition, within ?? ClusterParts.Patience);
         _parts.Complain();
     }
 
-    /// <summary>Sends a command or a query, and runs until it is answered: through any node that runs, as often as it takes, done once.</summary>
-    /// <typeparam name="T">What it is answered with.</typeparam>
-    /// <exception cref="SmrCommandFailedException">The state machine has refused it, or thrown.</exception>
-    /// <exception cref="SimulationException">There was no answer within a minute of virtual time.</exception>
+    /// <summary>
+    /// Sends a command or query and runs until it is answered. The call goes through any running node and is retried as needed; a command
+    /// executes only once.
+    /// </summary>
+    /// <typeparam name="T">The type of the reply.</typeparam>
+    /// <exception cref="SmrCommandFailedException">The state machine refused the message or threw an exception.</exception>
+    /// <exception cref="SimulationException">There was no reply within a minute of virtual time.</exception>
     public T Ask<T>(object message)
     {
         var call = _parts.Clients.Send(message);
@@ -87,18 +90,19 @@ public sealed class SimulatedCluster
         {
             T reply => reply,
             null when default(T) is null => default!,
-            var other => throw new InvalidCastException($"{message} was answered with {other?.GetType().ToString() ?? "null"}, and not with {typeof(T)}."),
+            var other => throw new InvalidCastException($"{message} was answered with {other?.GetType().ToString() ?? "null"}, but {typeof(T)} was expected."),
         };
     }
 
-    /// <summary>Sends a command or a query as <see cref="Ask{T}"/> does, and does not wait. Its answer is checked like any other.</summary>
+    /// <summary>Sends a command or query like <see cref="Ask{T}"/>, but does not wait. The reply is checked like any other.</summary>
     public void Send(object message) => _parts.Clients.Send(message);
 
     /// <summary>
-    /// Starts clients that go on asking, each one thing at a time and a few of them a second, until <see cref="StopClients"/> or the end.
+    /// Starts clients that keep sending calls until <see cref="StopClients"/> or the end of the script. Each client makes one call at a
+    /// time, a few per second.
     /// </summary>
-    /// <param name="count">How many.</param>
-    /// <param name="next">What a client asks next. Let it decide by the chance that it is given, and by nothing else.</param>
+    /// <param name="count">The number of clients.</param>
+    /// <param name="next">Returns a client's next message. It must depend only on the random generator that it receives.</param>
     public void StartClients(int count, Func<SeededRandom, object> next)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
@@ -108,10 +112,10 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// Starts readers of what the state machine publishes. In the end each of them must have been given every event once, in order, unless it was
-    /// told that one is not kept any more; and every replica must have all that is.
+    /// Starts readers of the events that the state machine publishes. At the end, each reader must have received every event once and in
+    /// order, except for those reported as no longer retained. Every replica must have all retained events.
     /// </summary>
-    /// <param name="count">How many.</param>
+    /// <param name="count">The number of readers.</param>
     public void StartReaders(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
@@ -123,17 +127,17 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>The clients ask no more. What they have asked is answered as the cluster runs on.</summary>
+    /// <summary>Stops the clients from sending new calls. Pending calls are answered as the cluster keeps running.</summary>
     public void StopClients() => _parts.Clients.Stop();
 
-    /// <summary>From now on, troubles befall the nodes every second or so, until <see cref="StopNemesis"/> or the end.</summary>
+    /// <summary>Starts injecting a fault about once per second, until <see cref="StopNemesis"/> or the end of the script.</summary>
     public void StartNemesis(Troubles troubles = Troubles.All) => _parts.Nemesis.Start(troubles);
 
-    /// <summary>No further trouble comes. What has befallen the nodes passes, or is ended by <see cref="Heal"/>.</summary>
+    /// <summary>Stops injecting faults. Active faults end by themselves or through <see cref="Heal"/>.</summary>
     public void StopNemesis() => _parts.Nemesis.Stop();
 
-    /// <summary>Runs until a node leads, and gives its name. It may be another one soon.</summary>
-    /// <exception cref="SimulationException">None did within a minute of virtual time.</exception>
+    /// <summary>Runs until a node is the leader, and returns its name. The leader may change soon afterwards.</summary>
+    /// <exception cref="SimulationException">No leader was elected within a minute of virtual time.</exception>
     public string Leader()
     {
         string? leader = null;
@@ -141,22 +145,22 @@ public sealed class SimulatedCluster
         return leader!;
     }
 
-    /// <summary>The node's process dies, as of <c>kill -9</c>; what it wrote is on its disk.</summary>
+    /// <summary>Kills the node's process, like <c>kill -9</c>. The data that it wrote stays on its disk.</summary>
     public void Kill(string node) => World[node].Kill();
 
-    /// <summary>The node's machine loses its power, and its disk what was not flushed.</summary>
+    /// <summary>Cuts the power of the node's machine. Its disk loses unflushed writes.</summary>
     public void CutPower(string node) => World[node].Crash();
 
-    /// <summary>Starts the node anew, after killing it if it runs.</summary>
+    /// <summary>Restarts the node, killing it first if it is running.</summary>
     public void Restart(string node) => _parts.Operator.Start(World[node]);
 
-    /// <summary>The node's process stands still until <see cref="Resume"/>.</summary>
+    /// <summary>Suspends the node's process until <see cref="Resume"/>.</summary>
     public void Pause(string node) => World[node].Pause();
 
-    /// <summary>The node's process goes on.</summary>
+    /// <summary>Resumes the node's process.</summary>
     public void Resume(string node) => World[node].Resume();
 
-    /// <summary>Cuts the nodes off from all others; among each other they are connected as before.</summary>
+    /// <summary>Partitions the given nodes from all others. They stay connected to each other.</summary>
     public void Partition(params string[] nodes)
     {
         ArgumentNullException.ThrowIfNull(nodes);
@@ -166,18 +170,18 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// The node loses its disk for good and starts on an empty one; as an operator would, the cluster adds it anew. A group survives the
-    /// loss of one disk at a time, so this runs first until the last one has been replaced.
+    /// Destroys the node's disk and restarts the node with an empty one. The cluster then adds it back, as an operator would. A group
+    /// tolerates the loss of one disk at a time, so this method first runs until the previously lost disk has been replaced.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The cluster has less than three nodes, and would lose what it has acknowledged.</exception>
+    /// <exception cref="InvalidOperationException">The cluster has fewer than three nodes and would lose acknowledged data.</exception>
     public void LoseDisk(string node)
     {
         if (Nodes.Count < 3)
-            throw new InvalidOperationException($"A cluster of {Nodes.Count} can't lose a disk and keep what it has acknowledged: give it three nodes.");
+            throw new InvalidOperationException($"A cluster of {Nodes.Count} nodes cannot lose a disk without losing acknowledged data. Use at least three nodes.");
         RunUntil(() => _parts.Operator.MayLoseDisk);
         _parts.Operator.LoseDisk(World[node]);
     }
 
-    /// <summary>Ends whatever has befallen nodes, network, disks and clocks, and starts every node that does not run.</summary>
+    /// <summary>Ends all faults of nodes, network, disks and clocks, and starts every node that is not running.</summary>
     public void Heal() => _parts.Operator.Heal();
 }

@@ -1,12 +1,14 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>What the seeds of a <see cref="SimulatedCluster"/> have come to, all of them together.</summary>
-/// <param name="Seeds">How many were played.</param>
-/// <param name="Answered">How many commands and queries were answered, and found right.</param>
-/// <param name="Faults">What has befallen the nodes, and how often. What was dealt and met nothing does not count.</param>
+/// <summary>The combined results of all seeds of a <see cref="SimulatedCluster"/>.</summary>
+/// <param name="Seeds">The number of seeds that were run.</param>
+/// <param name="Answered">The number of commands and queries that were answered and verified.</param>
+/// <param name="Faults">
+/// The number of times that each kind of fault took effect. An injected fault that affected nothing is not counted.
+/// </param>
 public sealed record SimulatedClusterReport(int Seeds, long Answered, IReadOnlyDictionary<string, long> Faults)
 {
-    /// <summary>All of it in a line, for a test's output.</summary>
+    /// <summary>Returns a one-line summary for a test's output.</summary>
     public override string ToString() =>
         $"{Seeds} seeds, {Answered} answers; {string.Join(", ", Faults.Select(static fault => $"{fault.Key} {fault.Value}"))}";
 }

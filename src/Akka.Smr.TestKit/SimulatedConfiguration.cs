@@ -6,8 +6,8 @@ using Akka.Smr.TestKit.Storage;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// What the configuration of a simulated node has beyond a user's: dispatchers and timers are the loop's, connections the world's
-/// network's, plugins that would write to real disks write to the node's, and whatever Akka.NET measures by real clocks, it measures never.
+/// Builds a simulated node's configuration on top of the user's. Dispatchers and timers run in the loop, connections use the simulated
+/// network, and persistence plugins write to the node's simulated disk. Timeouts that Akka.NET measures with real clocks are disabled.
 /// </summary>
 internal static class SimulatedConfiguration
 {
@@ -81,7 +81,9 @@ internal static class SimulatedConfiguration
         return own.WithFallback(ConfigurationFactory.ParseString(Overrides)).WithFallback(given).WithFallback(place).WithFallback(Defaults);
     }
 
-    /// <summary>The host and port that a transport's section binds, and those that it tells others; port 0 is chosen when it binds.</summary>
+    /// <summary>
+    /// Returns the endpoint that a transport section binds and the one that it advertises. Port 0 is replaced when the transport binds.
+    /// </summary>
     public static (Place Bound, Place Public) Places(string node, Config transport)
     {
         var bound = new Place(HostOf(transport.GetString("hostname"), node), transport.GetInt("port"));
@@ -90,12 +92,12 @@ internal static class SimulatedConfiguration
         return (bound, new Place(HostOf(publicHost, bound.Host), publicPort == 0 ? bound.Port : publicPort));
     }
 
-    /// <summary>All addresses of a machine are its name.</summary>
+    /// <summary>Maps a wildcard or missing host to the given name.</summary>
     private static string HostOf(string? host, string ifAny) => host is null or "" or "0.0.0.0" or "::" ? ifAny : host;
 
     /// <summary>
-    /// Every plugin of a kind becomes the simulated one. A call that takes too long is given up by the simulated disk, for the circuit
-    /// breaker would do it by a real timer.
+    /// Replaces every plugin of a kind with the simulated one. The simulated disk enforces the call timeout, because the circuit breaker
+    /// would use a real timer.
     /// </summary>
     private static string Plugins<T>(Config config, string kind, TimeSpan patience)
     {

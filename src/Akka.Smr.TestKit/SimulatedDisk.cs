@@ -4,8 +4,8 @@ using Akka.Smr.TestKit.Storage;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A node's disk: what journals and snapshot stores write to. A write is answered when it has been flushed; a process that
-/// dies loses what it had not handed over, a machine that loses its power all that was not flushed.
+/// A node's disk, to which its journals and snapshot stores write. A write is acknowledged once it is flushed. A process that dies loses
+/// the writes that it had not passed to the operating system. A machine that loses power loses all unflushed writes.
 /// </summary>
 public sealed class SimulatedDisk
 {
@@ -23,37 +23,37 @@ public sealed class SimulatedDisk
         Snapshots = new DiskFile(this, loop, "snapshots", new SeededRandom(loop.Seed, $"disk {node.Name} snapshots"));
     }
 
-    /// <summary>How long a flush takes; what waits meanwhile goes with the next one.</summary>
+    /// <summary>The duration of a flush. Writes that arrive in the meantime join the next flush.</summary>
     public Latency WriteLatency { get; set; } = Latency.LongTail(TimeSpan.FromMicroseconds(150), TimeSpan.FromMicroseconds(100));
 
-    /// <summary>How long a read takes.</summary>
+    /// <summary>The duration of a read.</summary>
     public Latency ReadLatency { get; set; } = Latency.LongTail(TimeSpan.FromMicroseconds(20), TimeSpan.FromMicroseconds(30));
 
-    /// <summary>How much later a write of unknown outcome lands, when it lands late.</summary>
+    /// <summary>The delay after which a write with an unknown outcome takes effect, if it does so late.</summary>
     public Latency LandingDelay { get; set; } = Latency.Between(TimeSpan.Zero, TimeSpan.FromSeconds(5));
 
-    /// <summary>A disk that lies: it answers before it has flushed, and a crash loses what was acknowledged.</summary>
+    /// <summary>If true, the disk acknowledges writes before flushing them, so a crash can lose acknowledged data.</summary>
     public bool AcknowledgesUnflushed { get; set; }
 
-    /// <summary>How much later a lying disk flushes.</summary>
+    /// <summary>The delay between acknowledgement and flush if <see cref="AcknowledgesUnflushed"/> is set.</summary>
     public Latency FlushLag { get; set; } = Latency.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1));
 
     /// <summary>
-    /// Whether a write that was torn by a crash shows when it is read. Otherwise its store discards it, as those with
-    /// checksums in their own log do.
+    /// If true, a write that was torn by a crash is visible to reads. Otherwise the store discards it, like a store with checksums in its
+    /// own log.
     /// </summary>
     public bool ShowsTornWrites { get; set; }
 
-    /// <summary>No answers come, neither to writes nor to reads.</summary>
+    /// <summary>True while the disk responds to neither writes nor reads.</summary>
     public bool IsStalled { get; private set; }
 
-    /// <summary>Whatever needs space fails.</summary>
+    /// <summary>True while every write that needs space fails.</summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Whether a write is under way.</summary>
+    /// <summary>True if a write is in progress.</summary>
     public bool IsWriting => Journal.Pending + Snapshots.Pending > 0;
 
-    /// <summary>Whether records on it are not what was written, or are gone, by whatever befell it since it was last wiped.</summary>
+    /// <summary>True if a fault has corrupted or removed records since the disk was last wiped.</summary>
     public bool IsDamaged { get; private set; }
 
     internal SimulatedNode Node { get; }
@@ -64,31 +64,34 @@ public sealed class SimulatedDisk
 
     internal int PowerCycles { get; private set; }
 
-    /// <summary>The next write, of a journal or a snapshot store, ends like this. Calls add up: the second is for the write after.</summary>
+    /// <summary>
+    /// Makes the next write of a journal or snapshot store end with the given fault. Calls accumulate: a second call affects the write
+    /// after that.
+    /// </summary>
     public void FailNextWrite(WriteFault fault = WriteFault.Fails)
     {
         _writeFaults.Enqueue(fault);
         Record($"fail next write: {fault}");
     }
 
-    /// <summary>The next write is refused, certainly and with an answer that says so.</summary>
+    /// <summary>Makes the store reject the next write, with a response that says that nothing was written.</summary>
     public void RejectNextWrite() => FailNextWrite(WriteFault.Rejected);
 
-    /// <summary>The next read fails.</summary>
+    /// <summary>Makes the next read fail.</summary>
     public void FailNextRead()
     {
         _readFaults++;
         Record("fail next read");
     }
 
-    /// <summary>No answer comes until <see cref="Resume"/>.</summary>
+    /// <summary>Withholds all responses until <see cref="Resume"/>.</summary>
     public void Stall()
     {
         IsStalled = true;
         Record("stall");
     }
 
-    /// <summary>What has stalled goes on.</summary>
+    /// <summary>Resumes the stalled operations.</summary>
     public void Resume()
     {
         IsStalled = false;
@@ -100,21 +103,21 @@ public sealed class SimulatedDisk
         _stalledReads.Clear();
     }
 
-    /// <summary>There is no space left until <see cref="Free"/>; deleting works.</summary>
+    /// <summary>Makes the disk full until <see cref="Free"/>. Deletions still work.</summary>
     public void Fill()
     {
         IsFull = true;
         Record("fill");
     }
 
-    /// <summary>There is space again.</summary>
+    /// <summary>Makes space available again.</summary>
     public void Free()
     {
         IsFull = false;
         Record("free");
     }
 
-    /// <summary>Damages one byte of a stored event, in the middle of what is sound.</summary>
+    /// <summary>Corrupts one byte of a stored event and leaves the other events intact.</summary>
     /// <exception cref="ArgumentException">There is no such event.</exception>
     public void Damage(string persistenceId, long sequenceNr)
     {
@@ -127,7 +130,7 @@ public sealed class SimulatedDisk
         Record($"damage {persistenceId}@{sequenceNr}");
     }
 
-    /// <summary>Lets one stored event vanish.</summary>
+    /// <summary>Removes one stored event.</summary>
     /// <exception cref="ArgumentException">There is no such event.</exception>
     public void Lose(string persistenceId, long sequenceNr)
     {
@@ -140,20 +143,20 @@ public sealed class SimulatedDisk
     /// <summary>The persistence ids that have events on the disk now, in order.</summary>
     public IReadOnlyList<string> PersistenceIds => [.. Journal.Rows.Keys.Where(id => EventsOf(id).Count > 0).Order(StringComparer.Ordinal)];
 
-    /// <summary>The numbers of the events that are on the disk now.</summary>
+    /// <summary>Returns the sequence numbers of the events that are currently on the disk.</summary>
     public IReadOnlyList<long> EventsOf(string persistenceId) =>
         [.. Journal.Rows.Of(persistenceId).Where(row => !StoredRow.Read(row.Value).IsDeleted).Select(row => row.Key)];
 
-    /// <summary>Writes rows, all or none.</summary>
+    /// <summary>Writes rows atomically.</summary>
     internal void Write(DiskFile file, Incarnation process, IReadOnlyList<RowChange> rows, Action<Exception?> done) =>
         file.Submit(DiskWrite.Of(process, rows, NextFault(), done));
 
-    /// <summary>Removes rows, all or none, as they are found when the disk comes to it.</summary>
+    /// <summary>Removes rows atomically. The rows are selected when the disk executes the operation.</summary>
     internal void Remove(
         DiskFile file, Incarnation process, string what, Func<DiskRows, IReadOnlyList<RowChange>> rows, Action<Exception?> done) =>
         file.Submit(new DiskWrite(process, what, StableHash.Of(what), rows, done) { Fault = NextFault() });
 
-    /// <summary>Calls <paramref name="done"/> when the disk has answered: the rows can be read then, or there is an error.</summary>
+    /// <summary>Calls <paramref name="done"/> when the disk has responded. The rows can then be read, unless there is an error.</summary>
     internal void Read(Incarnation process, string what, Action<Exception?> done)
     {
         Exception? error = _readFaults > 0 ? new IOException("the read failed") : null;

@@ -5,12 +5,12 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A replicated group in a simulated world: one node for each member, configured as a real one would be. For clusters that are made
-/// otherwise use <see cref="SimulatedWorld.AddNode"/>, and <c>Smr.Get(system)</c> as in production.
+/// A replicated group in a simulated world, with one node per member, configured like a real one. For other topologies, use
+/// <see cref="SimulatedWorld.AddNode"/> and <c>Smr.Get(system)</c> as in production.
 /// </summary>
 public sealed class SimulatedGroup
 {
-    /// <summary>What every node of a group should be configured with, simulated or not.</summary>
+    /// <summary>The recommended settings for every node of a group, simulated or not.</summary>
     internal static readonly Config NodeSettings = ConfigurationFactory.ParseString("""
         akka {
           actor.provider = remote
@@ -31,12 +31,12 @@ public sealed class SimulatedGroup
     private readonly Props _stateMachine;
     private readonly Dictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
 
-    /// <summary>Adds the members' nodes to a world; none of them runs yet.</summary>
+    /// <summary>Adds the members' nodes to a world without starting them.</summary>
     /// <param name="world">The world.</param>
     /// <param name="name">The group's name.</param>
-    /// <param name="stateMachine">What is replicated.</param>
-    /// <param name="members">The names of the nodes; three survive the loss of one.</param>
-    /// <param name="config">What else the nodes are configured with: serializers, or other settings of the group. It has precedence.</param>
+    /// <param name="stateMachine">The state machine to replicate.</param>
+    /// <param name="members">The names of the nodes. Three tolerate the loss of one.</param>
+    /// <param name="config">Additional configuration for the nodes, such as serializers or group settings. It takes precedence.</param>
     public SimulatedGroup(SimulatedWorld world, string name, Props stateMachine, IReadOnlyList<string> members, Config? config = null)
     {
         ArgumentNullException.ThrowIfNull(world);
@@ -49,18 +49,18 @@ public sealed class SimulatedGroup
     /// <summary>The group's name.</summary>
     public string Name { get; }
 
-    /// <summary>What makes the actor that does outside what the state machine asks for; null for none.</summary>
+    /// <summary>Creates the actor that executes the state machine's side effects; null for none.</summary>
     public Props? Effects { get; init; }
 
     /// <summary>The names of the members' nodes.</summary>
     public IReadOnlyList<string> Members { get; }
 
-    /// <summary>The group's ref on a node, as <c>Smr.Get(system).Start</c> gave it when the node was last started.</summary>
+    /// <summary>The group's actor ref on a node, as returned by <c>Smr.Get(system).Start</c> when the node was last started.</summary>
     public IActorRef this[string node] => _refs.TryGetValue(node, out var group)
         ? group
         : throw new ArgumentException($"No member '{node}' of group {Name} was ever started.");
 
-    /// <summary>Starts every member that does not run.</summary>
+    /// <summary>Starts every member that is not running.</summary>
     public void Start()
     {
         foreach (var member in Members.Where(member => _world[member].State == NodeState.Down))
@@ -68,20 +68,20 @@ public sealed class SimulatedGroup
     }
 
     /// <summary>Starts a member's node, and the group on it.</summary>
-    /// <exception cref="InvalidOperationException">It runs already.</exception>
+    /// <exception cref="InvalidOperationException">The node is already running.</exception>
     public IActorRef Start(string member) => Start(member, _stateMachine);
 
     /// <summary>Starts a member's node with a state machine of another version, as in a rolling update.</summary>
-    /// <exception cref="InvalidOperationException">It runs already.</exception>
+    /// <exception cref="InvalidOperationException">The node is already running.</exception>
     public IActorRef Start(string member, Props stateMachine)
     {
         var smr = Smr.Get(_world[member].Start());
         return _refs[member] = Effects is null ? smr.Start(Name, stateMachine) : smr.Start(Name, stateMachine, Effects);
     }
 
-    /// <summary>Sends a command or a query through a node, lets the world run until it is answered, and gives the answer.</summary>
-    /// <exception cref="SimulationException">There was no answer within so much virtual time.</exception>
-    /// <exception cref="SmrRejectedException">It was certainly not done.</exception>
+    /// <summary>Sends a command or query through a node, runs the world until it is answered, and returns the reply.</summary>
+    /// <exception cref="SimulationException">There was no reply within the given virtual time.</exception>
+    /// <exception cref="SmrRejectedException">The message was definitely not executed.</exception>
     public T Ask<T>(string node, object message, TimeSpan within)
     {
         var answers = new List<object>();
@@ -91,13 +91,13 @@ public sealed class SimulatedGroup
         {
             T answer => answer,
             Status.Failure failure => throw failure.Cause,
-            var other => throw new InvalidCastException($"{message} was answered with a {other.GetType()}, and not with a {typeof(T)}."),
+            var other => throw new InvalidCastException($"{message} was answered with a {other.GetType()}, but a {typeof(T)} was expected."),
         };
     }
 
     /// <summary>
-    /// Sends a command or a query through a node, and calls back in the loop, in the moment of the answer: with the reply, or with a
-    /// <see cref="Status.Failure"/>. If the node dies, nobody calls back.
+    /// Sends a command or query through a node. The callback runs in the loop as soon as the reply or a <see cref="Status.Failure"/>
+    /// arrives. If the node dies, the callback is never invoked.
     /// </summary>
     public void Ask(string node, object message, Action<object> answered)
     {
@@ -105,10 +105,10 @@ public sealed class SimulatedGroup
         this[node].Tell(message, _world[node].System.ActorOf(Props.Create(() => new Caller(answered))));
     }
 
-    /// <summary>Where a member's node listens.</summary>
+    /// <summary>Returns the address of a member's node.</summary>
     internal static string AddressOf(string member) => $"akka.tcp://sim@{member}:2552";
 
-    /// <summary>The replica on a node, to whom operators speak.</summary>
+    /// <summary>Returns the replica actor on a node, which receives admin requests.</summary>
     internal IActorRef Replica(string node) =>
         ((ExtendedActorSystem)_world[node].System).Provider.ResolveActorRef($"akka://sim/system/{GroupPaths.Replica(Name)}");
 

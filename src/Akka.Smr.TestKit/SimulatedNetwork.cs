@@ -3,7 +3,7 @@ using Akka.Smr.TestKit.Network;
 
 namespace Akka.Smr.TestKit;
 
-/// <summary>The network between the nodes of a world: every direction of every pair has its own latency and its own faults.</summary>
+/// <summary>The network between the nodes of a world. Each direction between two nodes has its own latency and faults.</summary>
 public sealed class SimulatedNetwork
 {
     private readonly EventLoop _loop;
@@ -16,12 +16,12 @@ public sealed class SimulatedNetwork
     internal SimulatedNetwork(EventLoop loop) => _loop = loop;
 
     /// <summary>
-    /// How long a sender repeats unanswered packets before it takes its connection for dead. The default is a quarter of an
-    /// hour, as operating systems have it.
+    /// The time for which a sender retransmits unacknowledged packets before it considers the connection dead. The default is 15 minutes,
+    /// as in operating systems.
     /// </summary>
     public TimeSpan RetransmissionTimeout { get; set; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>Every direction between the nodes that are there now.</summary>
+    /// <summary>All directions between the nodes that currently exist.</summary>
     public Links All => new(this, [.. _links.Where(link => link.From != link.To)]);
 
     internal long Now => _loop.Now;
@@ -36,7 +36,7 @@ public sealed class SimulatedNetwork
     public Links Around(string node) =>
         new(this, [.. _links.Where(link => link.From != link.To && (link.From.Name == node || link.To.Name == node))]);
 
-    /// <summary>All directions between nodes that stand in different <paramref name="islands"/>.</summary>
+    /// <summary>All directions between nodes in different <paramref name="islands"/>.</summary>
     public Links Across(params IReadOnlyList<string>[] islands)
     {
         int Island(SimulatedNode node) => Array.FindIndex(islands, island => island.Contains(node.Name));
@@ -61,7 +61,7 @@ public sealed class SimulatedNetwork
 
     internal void StopListening(Incarnation process)
     {
-        // The order of removal can't be seen.
+        // The order of removal is not observable.
         foreach (var (place, listener) in _listeners.ToList())
         {
             if (listener.Process == process)
@@ -71,7 +71,7 @@ public sealed class SimulatedNetwork
 
     internal SimulatedTransport? Listener(Place place) => _listeners.GetValueOrDefault(place);
 
-    /// <summary>The machine that an address leads to, whether a process listens there or not.</summary>
+    /// <summary>Returns the machine that owns an endpoint, whether or not a process listens on it.</summary>
     internal SimulatedNode? Machine(Place place) => _links.FirstOrDefault(link => link.To.Places.Contains(place))?.To;
 
     internal long Register(Connection connection)
@@ -86,7 +86,7 @@ public sealed class SimulatedNetwork
     internal List<ConnectionEnd> EndsOf(Incarnation process) =>
         [.. _connections.SelectMany(IEnumerable<ConnectionEnd> (connection) => [connection.Client, connection.Server]).Where(end => end.Process == process)];
 
-    /// <summary>What stood still on these links moves again.</summary>
+    /// <summary>Releases the segments that were held on these links.</summary>
     internal void Thaw(IReadOnlyList<Link> links)
     {
         foreach (var connection in _connections.ToList())
@@ -96,7 +96,7 @@ public sealed class SimulatedNetwork
         }
     }
 
-    /// <summary>Attempts to connect that have waited for the machine reach it.</summary>
+    /// <summary>Releases the connection attempts that have been waiting for the machine.</summary>
     internal void Thaw(SimulatedNode machine) => Thaw([.. _links.Where(link => link.To == machine && link.CutSince is null)]);
 
     internal void Reset(IReadOnlyList<Link> links)

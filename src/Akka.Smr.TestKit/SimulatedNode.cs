@@ -7,8 +7,8 @@ using Akka.Smr.TestKit.Network;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// A machine of the world: a process with one actor system at a time, a disk that outlives it, and clocks. An actor system
-/// whose process died is abandoned: none of its code runs again.
+/// A simulated machine: a process with one actor system at a time, a disk that outlives the process, and clocks. When the process dies, its
+/// actor system is abandoned and none of its code runs again.
 /// </summary>
 public sealed class SimulatedNode
 {
@@ -32,10 +32,10 @@ public sealed class SimulatedNode
     /// <summary>The node's name, which is also its host name.</summary>
     public string Name { get; }
 
-    /// <summary>What the node's process does.</summary>
+    /// <summary>The state of the node's process.</summary>
     public NodeState State => _process?.State ?? NodeState.Down;
 
-    /// <summary>The actor system that runs, or the last one that did.</summary>
+    /// <summary>The running actor system, or the last one that ran.</summary>
     public ActorSystem System { get; private set; } = null!;
 
     /// <summary>The node's disk.</summary>
@@ -48,14 +48,16 @@ public sealed class SimulatedNode
 
     internal SimulatedNetwork Network { get; }
 
-    /// <summary>Where the node's processes listen, or would.</summary>
+    /// <summary>The endpoints on which the node's processes listen, or would listen.</summary>
     internal HashSet<Place> Places { get; }
 
-    /// <summary>Without power a machine answers nobody; with it, it refuses connections nobody listens for.</summary>
+    /// <summary>
+    /// A machine without power does not respond at all. A machine with power refuses connections for which no process listens.
+    /// </summary>
     internal bool IsPowered { get; private set; } = true;
 
-    /// <summary>Starts the node's process, and its actor system in it.</summary>
-    /// <exception cref="InvalidOperationException">It runs already.</exception>
+    /// <summary>Starts the node's process and its actor system.</summary>
+    /// <exception cref="InvalidOperationException">The process is already running.</exception>
     public ActorSystem Start()
     {
         if (State != NodeState.Down)
@@ -69,9 +71,7 @@ public sealed class SimulatedNode
         return System;
     }
 
-    /// <summary>
-    /// The process dies, as of <c>kill -9</c>: peers see their connections reset; what was written stays, flushed or not.
-    /// </summary>
+    /// <summary>Kills the process, like <c>kill -9</c>. Peers see their connections reset. Written data is kept, flushed or not.</summary>
     public void Kill()
     {
         Record("kill");
@@ -81,8 +81,8 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// The machine loses its power: peers hear nothing until it is back and disowns their connections; only what was flushed
-    /// is on the disk, and the last write may be torn.
+    /// Cuts the machine's power. Peers receive nothing until the machine is back and resets their connections. Only flushed data stays on
+    /// the disk, and the last write may be torn.
     /// </summary>
     public void Crash()
     {
@@ -93,15 +93,17 @@ public sealed class SimulatedNode
         End(Connection.SilencedBy, Disk.OnPowerLost);
     }
 
-    /// <summary>From its next start on, these settings go over those that it has. Its host stays.</summary>
+    /// <summary>Overrides the node's settings from its next start on. Its host does not change.</summary>
     internal void Reconfigure(Config over) => _config = over.WithFallback(_config);
 
     /// <summary>
-    /// The process leaves in good order, as of <c>SIGTERM</c>: Akka.NET's coordinated shutdown runs in the loop up to the phase in which
-    /// the actor system terminates; there the process ends, and its connections with it.
+    /// Shuts the process down gracefully, like <c>SIGTERM</c>. Akka.NET's coordinated shutdown runs in the loop up to the phase that
+    /// terminates the actor system. The process and its connections end at that point.
     /// </summary>
-    /// <returns>What ends when the process has: await it by <see cref="SimulatedWorld.RunUntil(Task, TimeSpan)"/>.</returns>
-    /// <exception cref="InvalidOperationException">The process does not run.</exception>
+    /// <returns>
+    /// A task that completes when the process has ended. Wait for it with <see cref="SimulatedWorld.RunUntil(Task, TimeSpan)"/>.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The process is not running.</exception>
     public Task Leave()
     {
         if (State != NodeState.Running)
@@ -122,10 +124,10 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// Akka.Remote here quarantines the process that runs on another node now, as it does by itself when it can't deliver what must not
-    /// get lost: neither hears the other again until that one is started anew.
+    /// Makes this node's Akka.Remote quarantine the current process of another node, as it does when it cannot deliver system messages. The
+    /// two cannot communicate until the other node is restarted.
     /// </summary>
-    /// <exception cref="InvalidOperationException">One of the two does not run.</exception>
+    /// <exception cref="InvalidOperationException">One of the two nodes is not running.</exception>
     public void Quarantine(SimulatedNode other)
     {
         ArgumentNullException.ThrowIfNull(other);
@@ -137,8 +139,8 @@ public sealed class SimulatedNode
         ((IRemoteActorRefProvider)((ExtendedActorSystem)System).Provider).Quarantine(address, AddressUidExtension.Uid(other.System));
     }
 
-    /// <summary>The process stands still, as of <c>kill -STOP</c>; clocks, disk and network go on.</summary>
-    /// <exception cref="InvalidOperationException">The process does not run.</exception>
+    /// <summary>Suspends the process, like <c>kill -STOP</c>. Clocks, disk and network keep running.</summary>
+    /// <exception cref="InvalidOperationException">The process is not running.</exception>
     public void Pause()
     {
         if (State != NodeState.Running)
@@ -147,7 +149,7 @@ public sealed class SimulatedNode
         _process!.State = NodeState.Paused;
     }
 
-    /// <summary>The process goes on. All that it has missed comes at once.</summary>
+    /// <summary>Resumes the process. All events that it has missed are delivered at once.</summary>
     /// <exception cref="InvalidOperationException">The process is not paused.</exception>
     public void Resume()
     {
@@ -168,8 +170,8 @@ public sealed class SimulatedNode
         _process.Parked.Clear();
     }
 
-    /// <summary>Starts the node anew, after killing it if it runs.</summary>
-    /// <param name="wiped">With an empty disk.</param>
+    /// <summary>Restarts the node, killing it first if it is running.</summary>
+    /// <param name="wiped">True to restart with an empty disk.</param>
     public ActorSystem Restart(bool wiped = false)
     {
         if (State != NodeState.Down)
@@ -180,12 +182,12 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// How often, and by how much, a thread takes up its work late, so that timers and frames get ahead of it. The default is
-    /// one time in 32, by some ten microseconds.
+    /// Sets how often and by how much a thread starts its work late, so that timers and frames can overtake it. The default is one time in
+    /// 32, by tens of microseconds.
     /// </summary>
     public void DelayThreads(double probability, Latency latency) => (_lateness, _lateBy) = (probability, latency);
 
-    /// <summary>What the node is doing, in a line.</summary>
+    /// <summary>Returns a one-line summary of the node's state.</summary>
     public override string ToString()
     {
         var process = _process is { State: not NodeState.Down } ? $", started {_starts}x, {_process.Parked.Count} parked" : "";
@@ -193,10 +195,10 @@ public sealed class SimulatedNode
         return $"{Name}: {State}{process}; {disk}, {Disk.Journal.Pending} journal writes and {Disk.Snapshots.Pending} snapshot writes pending";
     }
 
-    /// <summary>How much later the thread comes that takes the turn with this lot; mostly at once.</summary>
+    /// <summary>Returns the delay of the thread that runs the turn with this priority; usually zero.</summary>
     internal long Lateness(ulong lot)
     {
-        // One multiplication by a power of two is exact. The lot's high bits have chosen the turn; its low ones are as good as new.
+        // Multiplication by a power of two is exact. The priority's high bits have selected the turn, but its low bits are still random.
         if (StableHash.Add(lot, 1) >> 11 >= (ulong)(_lateness * (1UL << 53)))
             return 0;
         return _lateBy.Sample(new SeededRandom(lot));

@@ -7,52 +7,52 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// Any number of nodes in one loop and in virtual time. One seed decides all that happens: deliveries, timers, threads,
-/// disks and chance; the same seed gives the same <see cref="Trace"/>. A test makes a world, adds nodes, and drives it with
-/// <see cref="RunFor"/> and <see cref="RunUntil(Func{bool}, TimeSpan)"/>; nothing happens in between.
+/// Any number of nodes in one event loop and in virtual time. One seed determines everything: deliveries, timers, threads, disks and random
+/// numbers. The same seed gives the same <see cref="Trace"/>. A test creates a world, adds nodes, and advances it with <see cref="RunFor"/>
+/// and <see cref="RunUntil(Func{bool}, TimeSpan)"/>. Nothing happens between those calls.
 /// </summary>
 public sealed class SimulatedWorld
 {
-    /// <summary>The wall-clock time at which every world begins.</summary>
+    /// <summary>The wall-clock time at which every world starts.</summary>
     public static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    // Actors run inside each other while a system starts.
+    // Actors run nested on one stack while a system starts.
     private const int StackSize = 16 << 20;
 
     private readonly EventLoop _loop;
     private readonly List<SimulatedNode> _nodes = [];
 
-    /// <summary>Makes an empty world.</summary>
-    /// <param name="seed">What decides everything.</param>
-    /// <param name="keepsText">Whether the trace keeps every event as text, for comparing two runs line by line.</param>
+    /// <summary>Creates an empty world.</summary>
+    /// <param name="seed">The seed that determines the whole run.</param>
+    /// <param name="keepsText">True to keep every event of the trace as text, for comparing two runs line by line.</param>
     public SimulatedWorld(ulong seed, bool keepsText = false)
     {
         _loop = new EventLoop(seed, keepsText);
         Network = new SimulatedNetwork(_loop);
     }
 
-    /// <summary>What decides everything.</summary>
+    /// <summary>The seed that determines the whole run.</summary>
     public ulong Seed => _loop.Seed;
 
-    /// <summary>The virtual time since the world began.</summary>
+    /// <summary>The virtual time since the world started.</summary>
     public TimeSpan Now => new(_loop.Now);
 
-    /// <summary>How many steps were taken.</summary>
+    /// <summary>The number of steps executed.</summary>
     public long Steps => _loop.Steps;
 
-    /// <summary>More steps than this at one instant are taken for actors that keep each other busy for ever, and fail the run.</summary>
+    /// <summary>The maximum number of steps at one instant. More steps are treated as a livelock and fail the run.</summary>
     public long MaxStepsPerInstant
     {
         get => _loop.MaxStepsPerInstant;
         set => _loop.MaxStepsPerInstant = value;
     }
 
-    /// <summary>What happened.</summary>
+    /// <summary>The trace of all events.</summary>
     public SimulationTrace Trace => _loop.Trace;
 
     /// <summary>
-    /// What has befallen the nodes, and how often. A fault counts here when it meets something, and not when it is dealt: a write that
-    /// is to fail where nobody writes proves nothing.
+    /// The number of times that each kind of fault has taken effect. A fault is not counted when it is merely injected: a pending write
+    /// failure proves nothing if no write follows.
     /// </summary>
     public IReadOnlyDictionary<string, long> Faults => _loop.Faults;
 
@@ -67,12 +67,12 @@ public sealed class SimulatedWorld
         _nodes.Find(node => node.Name == name) ?? throw new ArgumentException($"There is no node '{name}'.");
 
     /// <summary>
-    /// Makes a world and lets <paramref name="script"/> play in it, on a thread that ends with it. Akka.Remote keeps what it has resolved
-    /// for each thread: on one that lives on, the systems of all worlds would stay in memory.
+    /// Creates a world and runs <paramref name="script"/> in it, on a thread that ends with the script. Akka.Remote caches resolved
+    /// addresses per thread, so a long-lived thread would keep the actor systems of all worlds in memory.
     /// </summary>
-    /// <param name="seed">What decides everything.</param>
-    /// <param name="script">What happens; what it throws is thrown here.</param>
-    /// <param name="keepsText">Whether the trace keeps every event as text.</param>
+    /// <param name="seed">The seed that determines the whole run.</param>
+    /// <param name="script">The test script. Its exceptions are rethrown here.</param>
+    /// <param name="keepsText">True to keep every event of the trace as text.</param>
     public static void Run(ulong seed, Action<SimulatedWorld> script, bool keepsText = false)
     {
         ArgumentNullException.ThrowIfNull(script);
@@ -83,7 +83,9 @@ public sealed class SimulatedWorld
         });
     }
 
-    /// <summary>Plays on a thread that ends with the play, as <see cref="Run(ulong, Action{SimulatedWorld}, bool)"/> does, and gives what comes out.</summary>
+    /// <summary>
+    /// Runs a function on a thread that ends with it, like <see cref="Run(ulong, Action{SimulatedWorld}, bool)"/>, and returns its result.
+    /// </summary>
     public static T Run<T>(Func<T> play)
     {
         ArgumentNullException.ThrowIfNull(play);
@@ -107,42 +109,42 @@ public sealed class SimulatedWorld
         return result!;
     }
 
-    /// <summary>Adds a machine, not yet started.</summary>
-    /// <param name="name">Its name, which is its host name unless the configuration gives another.</param>
-    /// <param name="config">The configuration of its actor system, as it would be given to a real one.</param>
-    /// <param name="systemName">The name of its actor system; nodes of one cluster have one.</param>
+    /// <summary>Adds a machine without starting it.</summary>
+    /// <param name="name">The node's name, which is also its host name unless the configuration sets another.</param>
+    /// <param name="config">The configuration of the node's actor system, as for a real one.</param>
+    /// <param name="systemName">The name of the actor system, which must be the same on all nodes of a cluster.</param>
     public SimulatedNode AddNode(string name, Config? config = null, string systemName = "sim")
     {
         if (_nodes.Exists(other => other.Name == name))
-            throw new ArgumentException($"There is a node '{name}' already.");
+            throw new ArgumentException($"A node named '{name}' already exists.");
         var node = new SimulatedNode(name, (uint)_nodes.Count + 1, systemName, SimulatedConfiguration.For(name, config), _loop, Network);
         _nodes.Add(node);
         Network.Add(node, _nodes);
         return node;
     }
 
-    /// <summary>A source of chance of the test's own, decided by the world's seed.</summary>
+    /// <summary>Returns a named random stream for the test's own use, derived from the world's seed.</summary>
     public SeededRandom RandomOf(string stream) => new(_loop.Seed, $"test {stream}");
 
     /// <summary>Calls <paramref name="action"/> in the loop after some virtual time.</summary>
     public void After(TimeSpan delay, string name, Action action) =>
         _loop.At(_loop.Now + delay.Ticks, new Callback(TraceKind.Test, null, name, 0, action));
 
-    /// <summary>Writes a line of the test's own into the trace; it counts as a part of what happened.</summary>
+    /// <summary>Writes a line into the trace. The line is included when traces are compared.</summary>
     public void Note(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         _loop.Record(TraceKind.Test, (SimulatedNode?)null, StableHash.Of(text), text);
     }
 
-    /// <summary>Lets so much virtual time pass.</summary>
+    /// <summary>Advances virtual time by the given duration.</summary>
     public void RunFor(TimeSpan duration)
     {
         Drive(() => false, _loop.Now + duration.Ticks);
     }
 
-    /// <summary>Runs until the condition holds; it is asked after every step and must change nothing.</summary>
-    /// <exception cref="SimulationException">It did not hold within so much virtual time.</exception>
+    /// <summary>Runs until the condition is true. The condition is evaluated after every step and must have no side effects.</summary>
+    /// <exception cref="SimulationException">The condition did not become true within the given virtual time.</exception>
     public void RunUntil(Func<bool> condition, TimeSpan within)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -150,8 +152,8 @@ public sealed class SimulatedWorld
             throw Failure($"The condition was not met within {within} of virtual time.");
     }
 
-    /// <summary>Runs until the task has ended.</summary>
-    /// <returns>Its result; what it failed with is thrown.</returns>
+    /// <summary>Runs until the task has completed.</summary>
+    /// <returns>The task's result. If the task failed, its exception is thrown.</returns>
     public T RunUntil<T>(Task<T> task, TimeSpan within)
     {
         ArgumentNullException.ThrowIfNull(task);
@@ -159,7 +161,7 @@ public sealed class SimulatedWorld
         return task.GetAwaiter().GetResult();
     }
 
-    /// <summary>Runs until the task has ended; what it failed with is thrown.</summary>
+    /// <summary>Runs until the task has completed. If the task failed, its exception is thrown.</summary>
     public void RunUntil(Task task, TimeSpan within)
     {
         ArgumentNullException.ThrowIfNull(task);

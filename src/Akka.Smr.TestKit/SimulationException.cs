@@ -1,14 +1,14 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>A simulated run went wrong. The message names the seed and the step, so that the run can be had again.</summary>
+/// <summary>Thrown when a simulated run fails. The message names the seed and the step, so that the run can be reproduced.</summary>
 public sealed class SimulationException : Exception
 {
-    /// <summary>Says what went wrong, and why if that is known.</summary>
+    /// <summary>Creates the exception with a message and, if known, a cause.</summary>
     public SimulationException(string message, Exception? cause = null)
         : base(message, cause)
     {
     }
 
-    /// <summary>What happened until then, if it is known.</summary>
+    /// <summary>The trace up to the failure, if available.</summary>
     public SimulationTrace? Trace { get; init; }
 }

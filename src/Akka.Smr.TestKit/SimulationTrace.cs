@@ -5,8 +5,8 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit;
 
 /// <summary>
-/// What happened, event by event: always as a running hash, and as text if it was asked for. Two runs of one seed have
-/// equal hashes; <see cref="FirstDifference"/> shows where two runs part.
+/// The sequence of events of a run, always as a running hash and optionally as text. Two runs with the same seed have equal hashes.
+/// <see cref="FirstDifference"/> shows where two runs diverge.
 /// </summary>
 public sealed class SimulationTrace
 {
@@ -16,18 +16,19 @@ public sealed class SimulationTrace
     private readonly List<(TraceEvent Event, string Text)>? _lines;
     private long _shown;
 
-    // What one step does is put in order before it counts: Akka.NET walks through dictionaries whose order differs from process to process.
+    // The events of one step are sorted before they are hashed, because Akka.NET enumerates dictionaries whose order differs between
+    // processes.
     private readonly List<TraceEvent> _step = [];
 
     internal SimulationTrace(bool keepsText) => _lines = keepsText ? [] : null;
 
-    /// <summary>How many events there were, without what was logged.</summary>
+    /// <summary>The number of events, excluding log events.</summary>
     public long Count { get; private set; }
 
-    /// <summary>A hash of all events so far, without what was logged.</summary>
+    /// <summary>A hash of all events so far, excluding log events.</summary>
     public ulong Hash { get; private set; }
 
-    /// <summary>All events so far, a line each; empty unless the world was made with <c>keepsText</c>.</summary>
+    /// <summary>All events so far, one line each. Empty unless the world was created with <c>keepsText</c>.</summary>
     public IReadOnlyList<string> Lines => _lines is null ? [] : [.. _lines.Select(static line => line.Text)];
 
     /// <summary>The last events, oldest first.</summary>
@@ -43,7 +44,7 @@ public sealed class SimulationTrace
         }
     }
 
-    /// <summary>Says where two traces part, with the line of each and what led to it; null if they don't.</summary>
+    /// <summary>Describes where two traces diverge, with each one's line and the preceding lines. Returns null if they are equal.</summary>
     public static string? FirstDifference(SimulationTrace one, SimulationTrace other)
     {
         ArgumentNullException.ThrowIfNull(one);
@@ -56,7 +57,7 @@ public sealed class SimulationTrace
         var line = 0;
         while (line < first.Count && line < second.Count && first[line].Event.Identity == second[line].Event.Identity)
             line++;
-        var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"the traces part at line {line}:\n");
+        var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"the traces diverge at line {line}:\n");
         for (var i = Math.Max(0, line - 10); i < line; i++)
             text.Append("   ").Append(first[i].Text).Append('\n');
         text.Append(" 1 ").Append(line < first.Count ? first[line].Text : "(ends)").Append('\n');

@@ -2,19 +2,19 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit;
 
-/// <summary>What a state machine should do, said in another way than by the state machine: the answers of a cluster are held against it.</summary>
+/// <summary>An independent specification of a state machine's behaviour, against which the replies of a cluster are checked.</summary>
 public abstract class StateMachineModel
 {
     private protected StateMachineModel()
     {
     }
 
-    /// <summary>Makes a model.</summary>
-    /// <typeparam name="TState">Its state: a value that never changes, as records and immutable collections are.</typeparam>
+    /// <summary>Creates a model.</summary>
+    /// <typeparam name="TState">The model's state: an immutable value, such as a record or an immutable collection.</typeparam>
     /// <param name="initial">The state before the first command.</param>
     /// <param name="step">
-    /// The state after a command or query, and the reply to it; null where none is expected. What it throws is expected to fail in the
-    /// state machine, too, and to change nothing.
+    /// Returns the state after a command or query and the reply to it, or a null reply if none is expected. If it throws, the state machine
+    /// is expected to fail too and to leave its state unchanged.
     /// </param>
     public static StateMachineModel Of<TState>(TState initial, Func<TState, object, (TState Next, object? Reply)> step)
     {
@@ -22,7 +22,7 @@ public abstract class StateMachineModel
         return new Stepwise<TState>(initial, step);
     }
 
-    /// <summary>A run of the model from its first state on.</summary>
+    /// <summary>Starts a run of the model from its initial state.</summary>
     internal abstract Func<object, Answer> Begin();
 
     private sealed class Stepwise<TState>(TState initial, Func<TState, object, (TState Next, object? Reply)> step) : StateMachineModel

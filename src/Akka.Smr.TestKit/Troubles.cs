@@ -1,39 +1,39 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>What the nemesis of a <see cref="SimulatedCluster"/> may do to its nodes.</summary>
+/// <summary>The kinds of fault that the nemesis of a <see cref="SimulatedCluster"/> may inject.</summary>
 [Flags]
 public enum Troubles
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No faults.</summary>
     None = 0,
 
-    /// <summary>Processes are killed, one or all at once, and started again; some leave in good order.</summary>
+    /// <summary>Processes are killed, one or all at once, and restarted. Some shut down gracefully.</summary>
     Kills = 1,
 
-    /// <summary>Machines lose their power, and with it what they had not flushed.</summary>
+    /// <summary>Machines lose power, and with it their unflushed writes.</summary>
     PowerCuts = 1 << 1,
 
-    /// <summary>Processes stand still for a while, as in a long collection of garbage.</summary>
+    /// <summary>Processes are suspended for a while, as in a long garbage collection.</summary>
     Pauses = 1 << 2,
 
-    /// <summary>Nodes are cut off from the others, in both directions or in one.</summary>
+    /// <summary>Nodes are partitioned from the others, in one or both directions.</summary>
     Partitions = 1 << 3,
 
-    /// <summary>Packets are lost and late, connections break, and messages come twice.</summary>
+    /// <summary>Packets are lost or delayed, connections are reset, and messages are duplicated.</summary>
     BadNetwork = 1 << 4,
 
     /// <summary>Disks stall or are full, and reads and writes fail.</summary>
     BadDisks = 1 << 5,
 
-    /// <summary>Disks are lost for good, one at a time, and their nodes join anew.</summary>
+    /// <summary>Disks are lost permanently, one at a time, and their nodes rejoin.</summary>
     LostDisks = 1 << 6,
 
     /// <summary>Wall clocks jump, and clocks run fast or slow.</summary>
     Clocks = 1 << 7,
 
-    /// <summary>Leaders hand over, and replicas take snapshots, at any moment.</summary>
+    /// <summary>Leadership transfers and snapshots are requested at random moments.</summary>
     Operators = 1 << 8,
 
-    /// <summary>All of it.</summary>
+    /// <summary>All kinds of fault.</summary>
     All = (1 << 9) - 1,
 }

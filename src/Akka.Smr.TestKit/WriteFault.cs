@@ -1,17 +1,17 @@
 namespace Akka.Smr.TestKit;
 
-/// <summary>What becomes of a write.</summary>
+/// <summary>The ways in which a simulated write can fail.</summary>
 public enum WriteFault
 {
-    /// <summary>It fails, and nothing is written.</summary>
+    /// <summary>The write fails, and nothing is written.</summary>
     Fails,
 
-    /// <summary>It is reported as failed although it is on the disk.</summary>
+    /// <summary>The write is reported as failed although it is on the disk.</summary>
     FailsButLands,
 
-    /// <summary>It is reported as failed; the seed decides whether it never lands, has landed, or lands some time later.</summary>
+    /// <summary>The write is reported as failed. The seed decides whether it takes effect never, immediately or later.</summary>
     Unknown,
 
-    /// <summary>The store refuses it and says so; nothing is written.</summary>
+    /// <summary>The store explicitly rejects the write, and nothing is written.</summary>
     Rejected,
 }

@@ -3,15 +3,15 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Election;
 
 /// <summary>
-/// The votes of one election, or pre-election, by one configuration. Each member counts once, however often it answers, and
-/// only if it is a voter of that configuration (§3.4, §4.3).
+/// Counts the votes of one election or pre-vote under one configuration. Each member counts once, however often it responds, and only if it
+/// is a voter of that configuration (§3.4, §4.3).
 /// </summary>
 internal sealed class Ballot(Quorum quorum)
 {
     private ulong _granted;
     private ulong _refused;
 
-    /// <summary>Whether a quorum has granted.</summary>
+    /// <summary>True if a quorum has granted its vote.</summary>
     public bool IsWon => quorum.Elects(_granted);
 
     public void Count(Identity voter, bool granted)
@@ -20,7 +20,7 @@ internal sealed class Ballot(Quorum quorum)
         if (slot < 0)
             return;
 
-        // The first answer stands: a vote is given once in a term.
+        // Only the first response counts: a member votes once per term.
         var bit = 1UL << slot;
         if (((_granted | _refused) & bit) != 0)
             return;
@@ -30,7 +30,7 @@ internal sealed class Ballot(Quorum quorum)
             _refused |= bit;
     }
 
-    /// <summary>The proof without which nobody leads, or null.</summary>
+    /// <summary>Returns the proof of victory that is required to become leader, or null if the election is not won.</summary>
     public WonBallot? Won() => IsWon ? new WonBallot(this) : null;
 
     public Ballot Clone() => new(quorum) { _granted = _granted, _refused = _refused };

@@ -4,13 +4,14 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Election;
 
-/// <summary>Who may stand for election, when, and whom it asks (§3.4, §4.2.2).</summary>
+/// <summary>Decides whether and when a member may start an election, and sends its vote requests (§3.4, §4.2.2).</summary>
 internal static class Campaign
 {
     /// <summary>
-    /// Only a voter campaigns: of its latest configuration, committed or not, or of one before that is not known to be
-    /// superseded yet. For the group may still need a leader whom it removes, until that is committed; it does not count itself
-    /// then (§4.2.2). Never a witness, never with a disk that does not answer, never while its own vote is withheld.
+    /// True if this member may campaign. It must be a voter in its latest configuration, committed or not, or in an earlier one that is not
+    /// yet known to be superseded. The group may still need a leader that is being removed until the removal is committed; such a member
+    /// does not count its own vote (§4.2.2). A member never campaigns if it is a witness, while its storage is stalled, or while it
+    /// withholds its own vote.
     /// </summary>
     public static bool IsPossible(RaftState state) =>
         state.Configurations.WasVoterSince(state.Commit, state.Self)
@@ -23,7 +24,7 @@ internal static class Campaign
     public static TimeSpan Timeout(RaftState state) =>
         ElectionTimeout.Of(state.Options, state.Turn, state.Self.Member, state.Term, state.Attempt, state.Lease);
 
-    /// <summary>Asks every other voter, of both halves if there are two.</summary>
+    /// <summary>Sends the request to every other voter, in both halves of a joint configuration.</summary>
     public static void Ask(RaftState state, Term term, Message question)
     {
         foreach (var member in state.Configurations.Latest!.Members)

@@ -4,13 +4,14 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Election;
 
 /// <summary>
-/// A member's turn to stand for election (§3.4). Chance alone lets two members time out together again and again. So all who may
-/// stand in a configuration are put in an order that is drawn from group and term: everybody draws the same, every term another,
-/// and who stood together in one term does not in the next. Higher priority comes first.
+/// A member's position in the order in which members start an election (§3.4). With random timeouts alone, two members can time out
+/// together repeatedly. All eligible members of a configuration are therefore ordered by a hash of group and term. Every member computes
+/// the same order, and the order changes with each term, so members that campaigned together in one term do not do so in the next. Higher
+/// priority comes first.
 /// </summary>
-/// <param name="Place">How many have their turn before.</param>
-/// <param name="Of">How many turns there are; at least one.</param>
-/// <param name="PrioritySteps">How many steps of priority the member lies below the highest.</param>
+/// <param name="Place">The number of members that come earlier.</param>
+/// <param name="Of">The number of eligible members; at least one.</param>
+/// <param name="PrioritySteps">The difference between the highest priority and this member's priority.</param>
 internal readonly record struct CampaignOrder(int Place, int Of, int PrioritySteps)
 {
     public static CampaignOrder Draw(GroupId group, Configuration? configuration, Identity self, Term term)

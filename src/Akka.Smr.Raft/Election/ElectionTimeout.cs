@@ -5,24 +5,30 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Election;
 
 /// <summary>
-/// Randomized election timeouts (§3.4): a pure function of seed, member, term and attempt, so that members fall out of step
-/// with each other and a run can be repeated. Each turn has its part of the spread, of which only the second quarter is drawn
-/// from: whose deadlines start together, as after a split vote, are at least three quarters of a part away from each other.
+/// Computes randomized election timeouts (§3.4) as a pure function of seed, member, term and attempt, so that members time out at different
+/// moments and a run is reproducible. The timeout range is divided into one slot per position in the <see cref="CampaignOrder"/>, and a
+/// timeout is drawn only from the second quarter of its slot. Members whose timers start together, as after a split vote, therefore time
+/// out at least three quarters of a slot apart.
 /// </summary>
 internal static class ElectionTimeout
 {
-    /// <summary>A timeout in [min, max), later by priority, and never shorter than a lease that the group relies on (§6.4.1).</summary>
+    /// <summary>
+    /// Returns a timeout in [min, max), extended for lower priority, and never shorter than a lease that the group relies on (§6.4.1).
+    /// </summary>
     public static TimeSpan Of(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt, LeaseTerms? lease)
     {
         var spread = options.ElectionTimeoutMax - options.ElectionTimeoutMin;
         return VoteRule.StickyFor(options, lease) + Part(spread, turn, options.Seed, member, term, attempt) + (turn.PrioritySteps * options.PriorityDelay);
     }
 
-    /// <summary>The short wait after a hint that the leader is gone: just enough that not all who saw it campaign at once.</summary>
+    /// <summary>
+    /// Returns the short delay after a hint that the leader has failed. It is just long enough that the members that got the hint do not
+    /// all campaign at once.
+    /// </summary>
     public static TimeSpan AfterHint(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt) =>
         Within((options.ElectionTimeoutMax - options.ElectionTimeoutMin) / 4, options, turn, member, term, attempt);
 
-    /// <summary>The same after a start, when nobody knows yet whether there is a leader.</summary>
+    /// <summary>Returns the short delay after startup, when it is not yet known whether there is a leader.</summary>
     public static TimeSpan AfterStart(RaftOptions options, CampaignOrder turn, MemberId member, Term term) =>
         Within(options.ElectionTimeoutMin / 4, options, turn, member, term, attempt: 0);
 

@@ -3,16 +3,16 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// Carries a change of membership through (§4.3): one at a time, each configuration only when the one before is committed, and
-/// none before the leader has committed in its term (§4.1). All it goes by stands in the log, so a new leader goes on where
-/// the old one fell; only who waits for the outcome is its own. While learners are caught up nothing is decided yet: what is asked for
-/// then takes the place of what was, and whoever waits for a part of it goes on waiting.
+/// Drives a membership change (§4.3). Changes run one at a time. Each configuration is appended only after the previous one is committed,
+/// and none before the leader has committed in its term (§4.1). All state except the waiters is in the log, so a new leader resumes the
+/// change of its predecessor. While learners are catching up, the change is not final: a new request replaces the pending one, and the
+/// earlier waiters keep waiting if the new request includes their change.
 /// </summary>
 internal sealed class ChangeDriver(RaftState state, Followers followers)
 {
     private readonly List<long> _waiters = [];
 
-    /// <summary>The first configuration of a change, or the reason why there is none.</summary>
+    /// <summary>Starts a change and outputs its first configuration, or returns the reason for refusing it.</summary>
     public RefusalReason Begin(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, out Configuration? next)
     {
         next = null;
@@ -35,8 +35,8 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
     }
 
     /// <summary>
-    /// Whoever is to be promoted has to catch up from now on: that a learner kept up once says nothing of whether it lives, and as a
-    /// voter it may be needed for everything (§4.2.1).
+    /// Restarts catch-up for every learner that is to be promoted. Having caught up earlier does not show that a learner is still alive,
+    /// and as a voter it may be needed for every quorum (§4.2.1).
     /// </summary>
     public void Await()
     {
@@ -49,7 +49,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         }
     }
 
-    /// <summary>The next configuration on the way, if it is its time.</summary>
+    /// <summary>Returns the next configuration of the change, or null if none is due.</summary>
     public Configuration? Next(bool hasCommittedInTerm)
     {
         var current = state.Configurations.Latest!;
@@ -67,7 +67,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         return null;
     }
 
-    /// <summary>Whether the leader has led itself out of the configuration, and all is done (§4.2.2).</summary>
+    /// <summary>True if the leader has removed itself from the voters and that change is complete (§4.2.2).</summary>
     public bool HasRemovedLeader() =>
         state.Configurations.LatestIndex <= state.Commit && state.Configurations.Latest is { IsJoint: false } && state.Own is not { IsVoter: true };
 

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// Replicated time (§6.3): it goes on from what was last known, by the leader's monotonic clock, and stands still while nobody
-/// leads. So no single clock that is set wrong, or that was far ahead, can make all sessions expire at once.
+/// Replicated time (§6.3). It continues from the last known value at the rate of the leader's monotonic clock, and pauses while there is no
+/// leader. A single clock that is wrong or was far ahead therefore cannot expire all sessions at once.
 /// </summary>
 internal sealed class ClusterClock(long startTicks, TimeSpan since)
 {

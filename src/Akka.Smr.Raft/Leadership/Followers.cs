@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// The progress of every member, by its slot in the configuration in force, itself included if it is in it. Only who has a
-/// slot is counted.
+/// The progress of every member, indexed by its slot in the active configuration. Includes the leader if it is a member. Only members with
+/// a slot count towards a quorum.
 /// </summary>
 internal sealed class Followers
 {
@@ -43,10 +43,12 @@ internal sealed class Followers
         return null;
     }
 
-    /// <summary>Takes up the configuration in force. Members that stay keep their progress; one that comes back begins a new session.</summary>
+    /// <summary>
+    /// Switches to the active configuration. Remaining members keep their progress. A member that rejoins gets a new replication session.
+    /// </summary>
     public void Adopt()
     {
-        // All who begin with one configuration have one session: a number of its own for each would tell equal members apart.
+        // Members added by the same configuration share a session number. Separate numbers would distinguish otherwise symmetric members.
         _sessions++;
         Quorum = _state.Quorum!;
         var members = Quorum.Configuration.Members;
@@ -67,10 +69,15 @@ internal sealed class Followers
         _bySlot = bySlot;
     }
 
-    /// <summary>What a quorum has verified and made durable; the leader counts itself only as far as its own disk has got (§10.2.1).</summary>
+    /// <summary>
+    /// Returns the highest index that a quorum has verified and made durable. The leader counts only up to its own durable index (§10.2.1).
+    /// </summary>
     public LogIndex Match() => Match(ofWitness: null);
 
-    /// <summary>What would be committed if witnesses had everything. It is on so many data disks that a quorum lacks only witnesses (§11.7.2).</summary>
+    /// <summary>
+    /// Returns the index that would be committed if the witnesses had every entry. Enough full members store the log up to that index that
+    /// a quorum lacks only witnesses (§11.7.2).
+    /// </summary>
     public LogIndex MatchBarWitnesses() => LogIndex.Max(Match(ofWitness: _state.Log.Last.Index.Value), LogIndex.Zero);
 
     /// <summary>The latest round that a quorum has answered (§6.4).</summary>
@@ -82,7 +89,7 @@ internal sealed class Followers
         return Quorum.Reached(values);
     }
 
-    /// <summary>Whether the leader and this one member are a quorum (§6.4).</summary>
+    /// <summary>True if the leader and this member together form a quorum (§6.4).</summary>
     public bool IsQuorumWith(Identity member)
     {
         var pair = 0UL;
@@ -91,7 +98,7 @@ internal sealed class Followers
         return Quorum.Elects(pair);
     }
 
-    /// <summary>The latest time by which a quorum was heard (§6.2).</summary>
+    /// <summary>Returns the latest time at which the leader was in contact with a quorum (§6.2).</summary>
     public TimeSpan ContactAt()
     {
         Span<long> values = stackalloc long[Configuration.MaxMembers];
@@ -100,14 +107,17 @@ internal sealed class Followers
         return new TimeSpan(Quorum.Reached(values));
     }
 
-    /// <summary>Nobody was to speak for a while: their silence does not count. Who has spoken all the same was heard now, and not in the future.</summary>
+    /// <summary>
+    /// Moves the contact times forward by a period of quiescence, in which no responses were expected. A member that responded anyway is
+    /// capped at the current time.
+    /// </summary>
     public void HaveSlept(TimeSpan time)
     {
         foreach (var progress in _bySlot)
             progress.ContactAt = new TimeSpan(Math.Min((progress.ContactAt + time).Ticks, _state.Now.Monotonic.Ticks));
     }
 
-    /// <summary>How long a quorum withholds its votes (§6.4.1).</summary>
+    /// <summary>Returns the time until which a quorum withholds its votes (§6.4.1).</summary>
     public TimeSpan LeaseUntil()
     {
         Span<long> values = stackalloc long[Configuration.MaxMembers];
@@ -116,7 +126,7 @@ internal sealed class Followers
         return new TimeSpan(Quorum.Reached(values));
     }
 
-    /// <summary>Whether members with data alone make a quorum that acknowledges what it is sent (§11.7.2).</summary>
+    /// <summary>True if the full members alone form a quorum that acknowledges the entries sent to it (§11.7.2).</summary>
     public bool DataAnswers()
     {
         var since = _state.Now.Monotonic - _state.Options.ElectionTimeoutMin;

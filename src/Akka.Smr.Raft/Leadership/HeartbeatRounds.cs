@@ -4,8 +4,7 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// The leader's rounds of heartbeats (§3.4, §6.4): each has a number of its own, and the time at which it was sent, from
-/// which a lease is counted (§6.4.1).
+/// The leader's heartbeat rounds (§3.4, §6.4). Each round has a unique number and a send time, from which a lease is counted (§6.4.1).
 /// </summary>
 internal sealed class HeartbeatRounds(RaftState state, Followers followers, ClusterClock clock)
 {
@@ -16,8 +15,8 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     /// <summary>The last round sent.</summary>
     public long Current { get; private set; }
 
-    /// <summary>Sends a round to everybody.</summary>
-    /// <param name="isTick">Whether it is the regular one, after which answers still owed to earlier ones are no longer awaited.</param>
+    /// <summary>Sends a round to all followers.</summary>
+    /// <param name="isTick">True for the periodic round, after which outstanding responses to earlier rounds are no longer awaited.</param>
     public void Send(bool isTick)
     {
         Current++;
@@ -39,7 +38,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
         }
     }
 
-    /// <summary>Tells followers what is newly committed, unless an append has told them; no answer is wanted.</summary>
+    /// <summary>Sends the new commit index to the followers that have not received it with an append. No response is expected.</summary>
     public void TellCommit()
     {
         foreach (var follower in followers.All)
@@ -51,7 +50,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
         }
     }
 
-    /// <summary>Says that no more rounds follow until somebody wants something. No answer is wanted.</summary>
+    /// <summary>Announces quiescence: no more rounds follow until there is work to do. No response is expected.</summary>
     public void End()
     {
         foreach (var follower in followers.All)
@@ -60,14 +59,14 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
                 continue;
             follower.CommitSent = LogIndex.Min(state.Commit, follower.Match);
 
-            // A voter that was held for gone may hear this, and can't tell from its commit index that it is behind. It gets a plain
-            // heartbeat, which wakes it if it sleeps: when no other follows it asks for votes, and so wakes the leader.
+            // A voter that was considered down may receive this, and cannot tell from the commit index that it lags. It gets a plain
+            // heartbeat, which wakes it if it is quiesced. When no further heartbeat follows, it requests votes and so wakes the leader.
             var sleep = QuiescenceRule.LacksNothing(state, follower);
             state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)) { Sleep = sleep });
         }
     }
 
-    /// <summary>Whether a follower has yet to be told.</summary>
+    /// <summary>True if a follower has not yet been sent the current commit index.</summary>
     public bool OwesCommit()
     {
         foreach (var follower in followers.All)
@@ -79,7 +78,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
         return false;
     }
 
-    /// <summary>When a round was sent, or null if that is too long ago to matter.</summary>
+    /// <summary>Returns the send time of a round, or null if the round is too old to matter.</summary>
     public TimeSpan? SentAt(long round) => round > 0 && round <= Current && round > Current - Remembered ? _sentAt[round % Remembered] : null;
 
     private bool IsOwedCommit(Progress follower) => !follower.IsSelf && LogIndex.Min(state.Commit, follower.Match) > follower.CommitSent;

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>The window of appends on their way to one follower (§10.2.1), bounded in appends, entries and bytes.</summary>
+/// <summary>The window of in-flight appends to one follower (§10.2.1), limited by the number of appends, entries and bytes.</summary>
 internal sealed class Inflights(int maxAppends, int maxEntries, long maxBytes)
 {
     private readonly Queue<(long Last, int Entries, long Bytes)> _appends = new();
@@ -9,16 +9,16 @@ internal sealed class Inflights(int maxAppends, int maxEntries, long maxBytes)
 
     public bool IsEmpty => _appends.Count == 0;
 
-    /// <summary>Entries on their way.</summary>
+    /// <summary>The number of entries in flight.</summary>
     public long Entries => _entries;
 
-    /// <summary>Whether one more append may be sent; at least one always may.</summary>
+    /// <summary>True if another append may be sent. An empty window always has room.</summary>
     public bool HasRoom => IsEmpty || (_appends.Count < maxAppends && _entries < maxEntries && _bytes < maxBytes);
 
-    /// <summary>The most entries that the next append may have.</summary>
+    /// <summary>The maximum number of entries in the next append.</summary>
     public int RoomEntries => (int)Math.Max(1, maxEntries - _entries);
 
-    /// <summary>The most bytes that the next append may have, unless its first entry alone is larger.</summary>
+    /// <summary>The maximum size of the next append in bytes, unless its first entry alone is larger.</summary>
     public long RoomBytes => Math.Max(1, maxBytes - _bytes);
 
     public void Add(long last, int entries, long bytes)
@@ -28,7 +28,7 @@ internal sealed class Inflights(int maxAppends, int maxEntries, long maxBytes)
         _bytes += bytes;
     }
 
-    /// <summary>Everything up to an index has arrived.</summary>
+    /// <summary>Frees the appends up to an acknowledged index.</summary>
     public void FreeTo(long index)
     {
         while (_appends.TryPeek(out var append) && append.Last <= index)

@@ -5,8 +5,9 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// Hands the leadership to a member that has caught up (§3.10). While it lasts no command is taken; it ends in time, one way
-/// or the other. Once the election was invited, the leader has no lease any more in this term, even if nothing comes of it.
+/// Transfers leadership to a member that has caught up (§3.10). The leader accepts no commands during a transfer, and a timeout ensures
+/// that the transfer ends. Once it has sent <see cref="TimeoutNow"/>, the leader has no lease for the rest of the term, even if the
+/// transfer fails.
 /// </summary>
 internal sealed class LeadershipTransfer(RaftState state, Followers followers)
 {
@@ -17,23 +18,23 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
 
     public bool IsUnderWay => _target != Identity.None;
 
-    /// <summary>Whether the present target has been invited.</summary>
+    /// <summary>True if <see cref="TimeoutNow"/> was sent to the current target.</summary>
     public bool IsInvited => _invited;
 
-    /// <summary>Whether an election was invited in this term (§6.4.1).</summary>
+    /// <summary>True if <see cref="TimeoutNow"/> was sent to any member in this term (§6.4.1).</summary>
     public bool HasInvited { get; private set; }
 
-    /// <summary>Whether somebody who is heard may lead and holds this entry: it needs no snapshot to catch up.</summary>
+    /// <summary>True if a responsive member is eligible to lead and has this entry, so that it can catch up without a snapshot.</summary>
     public bool MayReach(LogIndex index) => Choose(MemberId.None) is { } best && IsHeard(best) && best.Match >= index;
 
-    /// <summary>Begins, or says why not. Nobody waits for a transfer that the leader itself wants.</summary>
+    /// <summary>Starts a transfer, or returns the reason for refusing it. A transfer that the leader initiates has no waiter.</summary>
     public RefusalReason Begin(long? waiter, MemberId to)
     {
         if (IsUnderWay)
             return RefusalReason.Transferring;
         if (waiter is { } asker && to == state.Self.Member)
         {
-            // It leads already: also what a request hears that is repeated because its first answer was lost.
+            // The target is already the leader. This also answers a request that is retried because its first response was lost.
             state.Effects.Add(Effect.TransferDone(asker, ChangeOutcome.Succeeded, RefusalReason.None, state.Self));
             return RefusalReason.None;
         }
@@ -47,7 +48,7 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
         return RefusalReason.None;
     }
 
-    /// <summary>Invites the target once it has everything, durably.</summary>
+    /// <summary>Sends <see cref="TimeoutNow"/> to the target once it has the whole log durably.</summary>
     public void Advance()
     {
         if (!IsUnderWay)
@@ -62,7 +63,7 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
             Invite(target);
     }
 
-    /// <summary>Gives up what takes too long. Returns whether it just did.</summary>
+    /// <summary>Abandons a transfer that has timed out. Returns true if it did so in this call.</summary>
     public bool OnTick()
     {
         if (!IsUnderWay || state.Now.Monotonic < _deadline)
@@ -71,14 +72,19 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
         return true;
     }
 
-    /// <summary>The disk has stalled, and leadership is given up without waiting: whoever is caught up may begin at once.</summary>
+    /// <summary>
+    /// Sends <see cref="TimeoutNow"/> to the best target if it has caught up. Used when the storage has stalled and the leader steps down
+    /// without waiting.
+    /// </summary>
     public void InviteAnybody()
     {
         if (Choose(MemberId.None) is { } target && target.Match == state.Log.Last.Index)
             Invite(target);
     }
 
-    /// <summary>Leadership has ended. If a later term was begun after the invitation, that is what was wanted.</summary>
+    /// <summary>
+    /// Ends the transfer when leadership is lost. It has succeeded if a later term started after <see cref="TimeoutNow"/> was sent.
+    /// </summary>
     public void OnLeft(Term led)
     {
         if (IsUnderWay)
@@ -117,7 +123,7 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
         return best;
     }
 
-    /// <summary>Who is down may have as much as anybody, and would be waited for in vain.</summary>
+    /// <summary>Ranks responsive members first: a member that is down may be fully caught up, but would never take over.</summary>
     private (bool IsHeard, LogIndex Match, byte Priority) RankOf(Progress member) => (IsHeard(member), member.Match, member.Member.Priority);
 
     private bool IsHeard(Progress member) => state.Now.Monotonic < member.ContactAt + state.Options.ElectionTimeoutMin;

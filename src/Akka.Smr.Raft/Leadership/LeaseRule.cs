@@ -3,12 +3,14 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// When a leader may answer reads by its lease (§6.4.1): a quorum withholds its votes, counted from the sending of the round
-/// that it answered and not from the receipt of the answers, less what clocks may drift.
+/// Decides when a leader may serve reads from its lease (§6.4.1). The lease lasts while a quorum withholds its votes. It is counted from
+/// the send time of the answered round, not from the arrival of the responses, and is reduced by the maximum clock drift.
 /// </summary>
 internal static class LeaseRule
 {
-    /// <summary>What one answer is worth: the shorter of what was promised and what is agreed.</summary>
+    /// <summary>
+    /// Returns the lease expiry that one response supports, using the shorter of the promised and the configured duration.
+    /// </summary>
     public static TimeSpan Until(TimeSpan sentAt, long promisedTicks, LeaseTerms? agreed)
     {
         if (agreed is null || promisedTicks <= 0)
@@ -16,7 +18,9 @@ internal static class LeaseRule
         return sentAt + TimeSpan.FromTicks(Math.Min(promisedTicks, agreed.Duration.Ticks)) - agreed.MaxDrift;
     }
 
-    /// <summary>Whether the lease holds now. Once an election was invited there is none for the rest of the term.</summary>
+    /// <summary>
+    /// True if the lease is valid now. After <see cref="Messages.TimeoutNow"/> was sent, there is no lease for the rest of the term.
+    /// </summary>
     public static bool Holds(RaftState state, Followers followers, bool hasInvitedElection) =>
         state.Lease is not null && !hasInvitedElection && state.Now.Monotonic < followers.LeaseUntil();
 }

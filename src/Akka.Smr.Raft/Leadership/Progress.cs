@@ -4,13 +4,15 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>What a leader knows of one member (§3.5). It dies with the leadership, or when the member leaves the configuration.</summary>
+/// <summary>
+/// The leader's replication state for one member (§3.5). Discarded when leadership ends or the member leaves the configuration.
+/// </summary>
 internal sealed class Progress
 {
-    // What the first probe since probing began has carried, unless that is in doubt since: it need not be sent again.
+    // The entries that the first probe of this probing phase carried, which need not be resent. Cleared once their delivery is in doubt.
     private (LogIndex Last, int Entries, long Bytes) _probed;
 
-    // Answers to rounds up to this one say nothing of the probe that was sent behind them.
+    // Responses to rounds up to this one give no information about the probe, which was sent after them.
     private long _probedAfter;
 
     public Progress(Member member, bool isSelf, long session, LogIndex next, TimeSpan now, RaftOptions options)
@@ -24,78 +26,83 @@ internal sealed class Progress
         CatchUp = new CatchUp(next.Previous, now);
     }
 
-    /// <summary>The member's line in the configuration in force.</summary>
+    /// <summary>The member's entry in the active configuration.</summary>
     public Member Member { get; set; }
 
     public bool IsSelf { get; }
 
-    /// <summary>Names this record in messages: what was said to an earlier one is not credited to it.</summary>
+    /// <summary>Identifies this record in messages, so that responses meant for an earlier record are not credited to this one.</summary>
     public long Session { get; }
 
     public ProgressState State { get; private set; }
 
-    /// <summary>Verified and durable there. Invariant: never falls, always below <see cref="Next"/>.</summary>
+    /// <summary>
+    /// The highest index that is verified and durable on the member. Invariant: never decreases, and is always less than
+    /// <see cref="Next"/>.
+    /// </summary>
     public LogIndex Match { get; private set; }
 
-    /// <summary>What is sent next.</summary>
+    /// <summary>The index of the next entry to send.</summary>
     public LogIndex Next { get; private set; }
 
-    /// <summary>A probe is on its way.</summary>
+    /// <summary>True while a probe is in flight.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>A probe was sent since probing began; the next ones are empty.</summary>
+    /// <summary>True if a probe was sent in this probing phase. Further probes are empty.</summary>
     public bool HasProbed { get; private set; }
 
-    /// <summary>When the member was last heard in this term (§6.2).</summary>
+    /// <summary>The time of the last contact with the member in this term (§6.2).</summary>
     public TimeSpan ContactAt { get; set; }
 
     /// <summary>
-    /// The time of its last response, or null before the first. <see cref="ContactAt"/> also advances without a response: when a term
-    /// starts, and while the group sleeps.
+    /// The time of the member's last response, or null before the first. <see cref="ContactAt"/> also advances without a response: when a
+    /// term starts, and while the group is quiesced.
     /// </summary>
     public TimeSpan? RespondedAt { get; set; }
 
-    /// <summary>The newest version of entries that it has said it reads; zero before it has said anything in this term.</summary>
+    /// <summary>The newest entry version that the member reports it can read. Zero until it has responded in this term.</summary>
     public int SupportedVersion { get; set; }
 
-    /// <summary>Whether it has said that it may be left without heartbeats.</summary>
+    /// <summary>True if the member has reported that it can do without heartbeats.</summary>
     public bool MaySleep { get; set; }
 
-    /// <summary>The latest round that it was sent.</summary>
+    /// <summary>The latest round sent to the member.</summary>
     public long Round { get; set; }
 
-    /// <summary>The latest round it has answered (§6.4).</summary>
+    /// <summary>The latest round that the member has answered (§6.4).</summary>
     public long AckedRound { get; set; }
 
-    /// <summary>How long it withholds its vote, counted from the sending of the round it answered (§6.4.1).</summary>
+    /// <summary>
+    /// The time until which the member withholds its vote, counted from the send time of the round that it answered (§6.4.1).
+    /// </summary>
     public TimeSpan LeaseUntil { get; set; }
 
-    /// <summary>The round whose answer shows whether appends sent before it were lost; zero for none.</summary>
+    /// <summary>The round whose response shows whether the appends sent before it were lost; zero for none.</summary>
     public long MarkedRound { get; set; }
 
-    /// <summary>What <see cref="Next"/> was when that round was sent.</summary>
+    /// <summary>The value of <see cref="Next"/> when the marked round was sent.</summary>
     public LogIndex MarkedNext { get; set; }
 
-    /// <summary>The commit index that it was told.</summary>
+    /// <summary>The commit index last sent to the member.</summary>
     public LogIndex CommitSent { get; set; }
 
-    /// <summary>Since when it owes an acknowledgement without any progress; null if it owes none.</summary>
+    /// <summary>The time since which an acknowledgement has been outstanding without progress, or null if none is outstanding.</summary>
     public TimeSpan? StuckSince { get; set; }
 
-    /// <summary>The snapshot on its way, or null.</summary>
+    /// <summary>The snapshot being transferred, or null.</summary>
     public SnapshotMeta? Transfer { get; private set; }
 
-    /// <summary>When all its chunks had been received there; null while they are being sent.</summary>
+    /// <summary>The time at which the member had received all chunks of the snapshot, or null while they are being sent.</summary>
     public TimeSpan? TransferSentAt { get; set; }
 
     public Inflights Window { get; private set; }
 
-    /// <summary>Whether a learner keeps up (§4.2.1).</summary>
+    /// <summary>The catch-up state of a learner (§4.2.1).</summary>
     public CatchUp CatchUp { get; set; }
 
     public Identity Identity => Member.Identity;
 
-    /// <summary>Everything up to an index is verified and durable there.</summary>
+    /// <summary>Records that all entries up to an index are verified and durable on the member.</summary>
     public void Acknowledge(LogIndex index, TimeSpan now)
     {
         if (index < Match || (index == Match && State == ProgressState.Replicate))
@@ -109,9 +116,7 @@ internal sealed class Progress
             StreamBehindProbe(now);
     }
 
-    /// <summary>
-    /// A probe is on its way. The first one carries entries; with a later one it is in doubt whether they have arrived.
-    /// </summary>
+    /// <summary>Records that a probe was sent. The first probe carries entries. After a second probe, their delivery is in doubt.</summary>
     public void Probed(LogIndex last, int entries, long bytes)
     {
         _probed = HasProbed ? default : (last, entries, bytes);
@@ -121,8 +126,8 @@ internal sealed class Progress
     }
 
     /// <summary>
-    /// It has answered a round. If it has verified what the probe carried, the stream goes on behind it; a probe that was sent before
-    /// the round and is not verified is lost, and another one is due.
+    /// Handles the response to a heartbeat round. If the member has verified the probe's entries, streaming continues after them. If the
+    /// probe was sent before the round and is not verified, it was lost and another one is due.
     /// </summary>
     public void Answered(long round, LogIndex verified, TimeSpan now)
     {
@@ -132,7 +137,7 @@ internal sealed class Progress
             IsPaused = false;
     }
 
-    /// <summary>Entries up to an index are on their way.</summary>
+    /// <summary>Records that the entries up to an index are in flight.</summary>
     public void Sent(LogIndex last, int entries, long bytes, TimeSpan now)
     {
         StuckSince ??= now;
@@ -164,7 +169,10 @@ internal sealed class Progress
         Window.Clear();
     }
 
-    /// <summary>The probe has found agreement; the entries that it carried are on their way to the disk there.</summary>
+    /// <summary>
+    /// Switches to streaming after a probe has found the matching index. The probe's entries count as in flight until the member has made
+    /// them durable.
+    /// </summary>
     private void StreamBehindProbe(TimeSpan now)
     {
         var probed = _probed;

@@ -1,14 +1,14 @@
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>How a leader sends to one follower.</summary>
+/// <summary>The mode in which a leader replicates to one follower.</summary>
 internal enum ProgressState : byte
 {
-    /// <summary>One append at a time, until it is known where the logs agree.</summary>
+    /// <summary>One append at a time, until the matching index is known.</summary>
     Probe,
 
-    /// <summary>A stream of appends, as far as the window allows.</summary>
+    /// <summary>Pipelined appends, as many as the window allows.</summary>
     Replicate,
 
-    /// <summary>Nothing, while a snapshot is on its way.</summary>
+    /// <summary>No appends, because a snapshot is being transferred.</summary>
     Snapshot,
 }

@@ -1,12 +1,12 @@
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// When a leader may let its group sleep: everything that was said is done and known to everybody, so that whoever is woken, or wakes by
-/// itself, finds nothing missing.
+/// Decides when a leader may quiesce its group. All work must be complete and known to all members, so that no member finds anything
+/// missing when it wakes up.
 /// </summary>
 internal static class QuiescenceRule
 {
-    /// <summary>Whether log and members are at rest as of the last round.</summary>
+    /// <summary>True if the log and the members are idle as of the last round.</summary>
     public static bool Allows(RaftState state, Followers followers, long round)
     {
         if (state.Options.SleepAfter == TimeSpan.Zero
@@ -23,11 +23,17 @@ internal static class QuiescenceRule
         return true;
     }
 
-    /// <summary>A witness that votes has no more of the log than it takes to commit; it needs no more to sleep (§11.7.2).</summary>
+    /// <summary>
+    /// True if the follower has all entries that it needs. A voting witness gets entries only as needed for commitment, and needs no more
+    /// to quiesce (§11.7.2).
+    /// </summary>
     public static bool LacksNothing(RaftState state, Progress follower) =>
         follower.Match == state.Log.Last.Index || follower.Member is { IsWitness: true, IsVoter: true };
 
-    /// <summary>A voter that is gone asks for votes when it is back, and so wakes everybody. A learner never does: it is waited for.</summary>
+    /// <summary>
+    /// True for a voter that is down. It requests votes when it returns, which wakes the group. A learner never does, so the leader waits
+    /// for it.
+    /// </summary>
     private static bool IsGone(RaftState state, Progress follower) =>
         follower.Member.IsVoter && follower.Transfer is null && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
 

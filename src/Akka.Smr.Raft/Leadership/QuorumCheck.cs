@@ -1,6 +1,6 @@
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>A leader that has not heard a quorum for an election timeout leads nobody (§6.2).</summary>
+/// <summary>CheckQuorum: a leader that has had no contact with a quorum for an election timeout must step down (§6.2).</summary>
 internal static class QuorumCheck
 {
     public static bool IsInContact(RaftState state, Followers followers)

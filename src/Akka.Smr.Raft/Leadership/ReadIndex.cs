@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// Linearizable reads without writing to the log (§6.4). A read is answered with the commit index as it was when it was taken
-/// up, once a quorum has answered a round that was sent after that. Reads that come meanwhile share the next round.
+/// Serves linearizable reads without writing to the log (§6.4). A read gets the commit index of the moment when its processing started,
+/// once a quorum has answered a heartbeat round sent after that moment. Reads that arrive in the meantime share the next round.
 /// </summary>
 internal sealed class ReadIndex(RaftState state, Followers followers, HeartbeatRounds rounds)
 {
@@ -14,7 +14,7 @@ internal sealed class ReadIndex(RaftState state, Followers followers, HeartbeatR
     private readonly Queue<PendingRead> _waiting = new();
     private int _count;
 
-    /// <summary>Whether nobody waits.</summary>
+    /// <summary>True if no read is pending.</summary>
     public bool IsIdle => _count == 0;
 
     public void Add(ReadOnlyMemory<long> waiters)
@@ -34,14 +34,17 @@ internal sealed class ReadIndex(RaftState state, Followers followers, HeartbeatR
             Enqueue(read);
     }
 
-    /// <summary>Answers at once, by the lease.</summary>
+    /// <summary>Serves local reads immediately, under the lease.</summary>
     public void Serve(ReadOnlyMemory<long> waiters) => state.Effects.Add(Effect.ReadReady(waiters, state.Commit));
 
-    /// <summary>Answers a follower at once: by the lease, or since the two are a quorum.</summary>
+    /// <summary>Serves a follower's read immediately, under the lease or because leader and follower form a quorum.</summary>
     public void Serve(Identity from, ReadIndexRequest request) =>
         state.Send(from, new ReadIndexResponse(request.Incarnation, request.Context, true, state.Commit));
 
-    /// <summary>Goes on as far as it can. Nothing is answered before the leader has committed in its own term (§6.4).</summary>
+    /// <summary>
+    /// Confirms pending reads and starts the next round if needed. No read is served before the leader has committed in its own term
+    /// (§6.4).
+    /// </summary>
     public void Advance(bool hasCommittedInTerm)
     {
         if (_count == 0 || !hasCommittedInTerm)

@@ -5,10 +5,13 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>Brings every follower's log into agreement with the leader's (§3.5, §10.2.1): appends, their answers, and snapshots for who is too far behind (§5.3).</summary>
+/// <summary>
+/// Replicates the leader's log to every follower (§3.5, §10.2.1). Sends appends, handles their responses, and sends snapshots to followers
+/// that lag too far (§5.3).
+/// </summary>
 internal sealed class Replication(RaftState state, Followers followers)
 {
-    /// <summary>Sends to everybody what may be sent.</summary>
+    /// <summary>Sends each follower as much as its state allows.</summary>
     public void PushAll()
     {
         foreach (var follower in followers.All)
@@ -30,7 +33,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             follower.MarkedRound = 0;
             if (follower.State == ProgressState.Replicate && message.Verified.Next < follower.MarkedNext)
             {
-                // What was sent before that round has not come before it: it is lost.
+                // Entries sent before that round did not arrive before it, so they were lost.
                 follower.Probe(LogIndex.Max(follower.Match, message.Verified).Next);
             }
         }
@@ -49,7 +52,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             return;
         }
 
-        // It had all chunks, and has nothing to show for them after a while: it has crashed in between and must get them again.
+        // The follower had all chunks but has still not installed the snapshot. It has crashed in between and needs the chunks again.
         if (follower.Transfer is { } transfer
             && transfer.Transfer == message.Transfer
             && follower.TransferSentAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic)
@@ -61,7 +64,7 @@ internal sealed class Replication(RaftState state, Followers followers)
                 return;
             }
 
-            // The host may have deleted it in favour of a newer one, which is what the follower is offered instead.
+            // The host may have replaced that snapshot with a newer one. Offer the follower the newer one instead.
             follower.Probe(follower.Match.Next);
             Pin();
         }
@@ -75,7 +78,7 @@ internal sealed class Replication(RaftState state, Followers followers)
                 continue;
             if (succeeded)
             {
-                // What counts is the follower's acknowledgement, which follows when it has installed them.
+                // The transfer is complete only with the follower's acknowledgement, which follows the installation.
                 follower.TransferSentAt = state.Now.Monotonic;
                 continue;
             }
@@ -87,7 +90,9 @@ internal sealed class Replication(RaftState state, Followers followers)
         Pin();
     }
 
-    /// <summary>Regularly: an offer may be lost, and a follower may be gone in the middle of a transfer.</summary>
+    /// <summary>
+    /// Periodically resends snapshot offers, which may be lost, and cancels transfers to followers that have stopped responding.
+    /// </summary>
     public void OnTick()
     {
         foreach (var follower in followers.All)
@@ -101,7 +106,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         }
     }
 
-    /// <summary>Streaming into the void is of no use: the next answer to a heartbeat starts it again.</summary>
+    /// <summary>Stops streaming to an unreachable member. Its next heartbeat response restarts replication.</summary>
     public void OnUnreachable(MemberId member)
     {
         foreach (var follower in followers.All)
@@ -113,14 +118,14 @@ internal sealed class Replication(RaftState state, Followers followers)
         }
     }
 
-    /// <summary>The leadership, or a member, has gone: nothing more is sent to it.</summary>
+    /// <summary>Cancels the snapshot transfer to a follower, because leadership has ended or the member was removed.</summary>
     public void Stop(Progress follower)
     {
         if (follower.Transfer is { } transfer && !follower.Member.IsWitness)
             state.Effects.Add(Effect.CancelSnapshot(follower.Identity, transfer.Transfer));
     }
 
-    /// <summary>Keeps the log behind every transfer under way, so that its follower can go on from there.</summary>
+    /// <summary>Retains the log entries after every snapshot being transferred, so that its follower can continue from there.</summary>
     public void Pin()
     {
         LogIndex? pinned = null;
@@ -153,7 +158,7 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     private void OnRejected(Progress follower, AppendResponse message)
     {
-        // A rejection of what is known to match, or of another probe than the last, is old.
+        // A rejection is stale if it concerns an index that is known to match, or a probe other than the last.
         var isCurrent = follower.State switch
         {
             ProgressState.Probe => message.Index == follower.Next.Previous,
@@ -175,7 +180,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             return;
         if (follower.Next <= state.Log.Base.Index)
         {
-            // Whoever did not answer the last offer is not offered another before it is heard.
+            // A follower that did not respond to the last offer gets no other until it responds again.
             if (!follower.IsPaused)
                 Offer(follower);
             return;
@@ -220,14 +225,15 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     private void SendAppend(Progress follower, LogIndex previous, ReadOnlyMemory<Entry> entries)
     {
-        var term = state.Log.TermAt(previous) ?? throw new InvariantException($"Entry {previous} before an append is not in the log.");
+        var term = state.Log.TermAt(previous) ?? throw new InvariantException($"Cannot send an append: the preceding entry {previous} is not in the log.");
         state.Send(follower.Identity, new AppendEntries(follower.Session, new EntryId(previous, term), state.Commit, entries));
     }
 
     /// <summary>
-    /// What may be sent at all. A witness gets only what is durable here: were it the only one to have an entry, its vote would be
-    /// needed by members that can never have a log as long as its own. Nor is that enough where the leader's disk is one that may be
-    /// lost: a witness that votes gets last what it takes to commit, so that what it has is on (quorum - witnesses) data disks (§11.7.2).
+    /// Returns the highest index that may be sent to the follower. A witness gets only entries that are durable on the leader. If it alone
+    /// had an entry, its vote would be needed by members whose logs can never be as long as its own. That is not enough if the leader's
+    /// storage can be lost, so a voting witness gets an entry last, when only witnesses are missing for commitment. Every entry that it has
+    /// is then on (quorum - witnesses) full members (§11.7.2).
     /// </summary>
     private LogIndex LastFor(Progress follower)
     {
@@ -260,11 +266,11 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     private void Offer(Progress follower)
     {
-        // A snapshot that was just installed here can be passed on only when it is durable.
+        // A snapshot that was just installed locally can be sent on only when it is durable.
         if (state.Snapshot is not { } snapshot || snapshot.Id.Index < state.Log.Base.Index)
             return;
 
-        // A witness takes no bytes. Everybody else waits for the one that takes the place of a damaged one.
+        // A witness needs no snapshot data. Other followers wait until the corrupt snapshot has been replaced.
         if (state.IsSnapshotDamaged && !follower.Member.IsWitness)
             return;
         follower.Install(snapshot);

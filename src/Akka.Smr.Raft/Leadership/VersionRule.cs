@@ -4,14 +4,15 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
-/// An entry of a newer version enters the log only when every member reads it: one that does not could neither follow nor start again
-/// from its own disk. Members say what they read in every answer to a heartbeat.
+/// Admits an entry of a newer version to the log only when every member can read it. A member that cannot read it could neither follow nor
+/// restart from its own storage. Members report their supported version in every heartbeat response.
 /// </summary>
 internal static class VersionRule
 {
     /// <summary>
-    /// What all members read, or null if that is not known. Who is silent is taken at the word of the log: what it holds was read by all
-    /// who were members then, so that one that is down does not take back for all what has begun with it.
+    /// Returns the newest version that all members can read, or null if that is unknown. For a member that has not responded, the log is
+    /// used as evidence: its entries were readable by all members at the time. A member that is down therefore does not disable a version
+    /// that the group already uses.
     /// </summary>
     public static int? Common(RaftState state, Followers followers)
     {
@@ -39,8 +40,9 @@ internal static class VersionRule
     }
 
     /// <summary>
-    /// Timers and answers from outside have no older form to fall back to, and a member that is down must not hold them up. Only a state machine
-    /// that runs on all members asks for them; were one that is down of an older version still, it would refuse them and wait for its update.
+    /// True if every member that is up can read the version. Timers and effect results have no older format to fall back to, and a member
+    /// that is down must not block them. Only a state machine that runs on all members requests them. If a member that is down still runs
+    /// an older version, it refuses these entries and waits for its upgrade.
     /// </summary>
     private static bool IsReadByAllThatAreUp(int version, RaftState state, Followers followers)
     {
@@ -54,7 +56,9 @@ internal static class VersionRule
         return true;
     }
 
-    /// <summary>Limits of sessions make a configuration one of the third version. Where some are in force, all read it already.</summary>
+    /// <summary>
+    /// A configuration with session limits needs entry version 3. If limits are already active, all members can read that version.
+    /// </summary>
     public static bool Allows(MembershipIntent intent, RaftState state, Followers followers) =>
         intent.Sessions is null || state.Configurations.Latest is { Sessions: not null } || Common(state, followers) >= EntryCodec.SessionLimitsVersion;
 }

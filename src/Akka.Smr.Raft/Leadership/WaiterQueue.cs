@@ -2,7 +2,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft.Leadership;
 
-/// <summary>Who waits for which entry, from admission until the entry is handed out to be applied.</summary>
+/// <summary>Maps log entries to their waiters, from admission until the entry is issued to the host to be applied.</summary>
 internal sealed class WaiterQueue(LogIndex first)
 {
     private const long Nobody = long.MinValue;
@@ -11,7 +11,7 @@ internal sealed class WaiterQueue(LogIndex first)
     private long _first = first.Value;
     private int _count;
 
-    /// <summary>The next entry of the log has this waiter, or none.</summary>
+    /// <summary>Adds the waiter of the next log entry, or null if it has none.</summary>
     public void Add(long? waiter)
     {
         if (_count == _ring.Length)
@@ -21,15 +21,15 @@ internal sealed class WaiterQueue(LogIndex first)
     }
 
     /// <summary>
-    /// Entries are handed out to be applied. Gives who waits for each of them, zero for nobody, or nothing if nobody waits at all: from now
-    /// on the host answers.
+    /// Removes the waiters of entries that are issued to be applied; the host answers them from now on. Returns the waiter of each entry,
+    /// with zero for none, or empty memory if no entry has a waiter.
     /// </summary>
     public ReadOnlyMemory<long> Take(LogIndex first, int count)
     {
         long[]? waiters = null;
         for (var i = 0; i < count; i++)
         {
-            // What earlier terms have left in the log nobody waits for here.
+            // Entries from earlier terms have no waiters on this leader.
             if (first.Value + i < _first || _count == 0)
                 continue;
             var waiter = _ring[_first & (_ring.Length - 1)];
@@ -42,7 +42,7 @@ internal sealed class WaiterQueue(LogIndex first)
         return waiters;
     }
 
-    /// <summary>Tells everybody left that the outcome is unknown here.</summary>
+    /// <summary>Reports an unknown outcome to all remaining waiters.</summary>
     public void LoseAll(EffectBuffer effects, Term term)
     {
         for (var i = 0; i < _count; i++)

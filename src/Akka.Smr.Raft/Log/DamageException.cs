@@ -1,4 +1,4 @@
 namespace Akka.Smr.Raft.Log;
 
-/// <summary>What was stored or received is damaged. It never leaves the core: the replica halts.</summary>
+/// <summary>Signals that stored or received data is corrupt. It never escapes the core: the replica halts instead.</summary>
 internal sealed class DamageException(string message) : Exception(message);

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// One entry of the replicated log (§3.5). It never changes, so that the log, the messages to peers and the state machine share one object.
-/// <see cref="EntryCodec"/> writes it, with its hash, wherever it becomes bytes.
+/// One entry of the replicated log (§3.5). It is immutable, so the log, the messages to peers and the state machine share one object.
+/// <see cref="EntryCodec"/> serializes it together with its hash.
 /// </summary>
 public sealed class Entry
 {
@@ -26,43 +26,47 @@ public sealed class Entry
     /// <summary>Index and term.</summary>
     public EntryId Id { get; }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The kind of entry.</summary>
     public EntryKind Kind { get; }
 
-    /// <summary>Replicated time: the leader's monotonic time, continued from leader to leader. Never less than in the entry before.</summary>
+    /// <summary>
+    /// Replicated time: the leader's monotonic time, continued from leader to leader. Never less than in the previous entry.
+    /// </summary>
     public long ClusterTimeTicks { get; }
 
     /// <summary>The leader's wall clock, for information only.</summary>
     public long UtcTicks { get; }
 
-    /// <summary>The bytes; empty in a stripped entry.</summary>
+    /// <summary>The payload; empty in a stripped entry.</summary>
     public ReadOnlyMemory<byte> Payload { get; }
 
-    /// <summary>A hash of everything above. A stripped entry keeps the hash of the whole one.</summary>
+    /// <summary>A hash of id, kind, timestamps and payload. A stripped entry keeps the hash of the complete entry.</summary>
     public ulong Hash { get; }
 
-    /// <summary>Whether the bytes were left away for a witness.</summary>
+    /// <summary>True if the payload was omitted for a witness.</summary>
     public bool IsStripped { get; }
 
-    /// <summary>Its position.</summary>
+    /// <summary>The entry's position in the log.</summary>
     public LogIndex Index => Id.Index;
 
-    /// <summary>The term that created it.</summary>
+    /// <summary>The term in which the entry was created.</summary>
     public Term Term => Id.Term;
 
-    /// <summary>What it costs in bounds that are counted in bytes.</summary>
+    /// <summary>The size that counts against byte limits.</summary>
     public int Size => EntryCodec.HeaderBytes + Payload.Length;
 
-    /// <summary>Whether the hash fits the content. A stripped entry cannot be judged.</summary>
+    /// <summary>True if the hash matches the content. Always true for a stripped entry, which cannot be verified.</summary>
     public bool IsSound => IsStripped || Hash == EntryHash.Of(Id, Kind, ClusterTimeTicks, UtcTicks, Payload.Span);
 
-    /// <summary>The same entry as a witness keeps it. Configurations stay whole, for a witness votes by them.</summary>
+    /// <summary>
+    /// Returns the entry as a witness stores it, without payload. Configurations stay complete, because a witness needs them to vote.
+    /// </summary>
     public Entry Stripped() =>
         IsStripped || Kind == EntryKind.Configuration || Payload.IsEmpty
             ? this
             : new Entry(Id, Kind, ClusterTimeTicks, UtcTicks, ReadOnlyMemory<byte>.Empty, Hash, isStripped: true);
 
-    /// <summary>An entry as it was read from disk or wire, with the hash that was written.</summary>
+    /// <summary>Recreates an entry that was read from storage or the network, with its recorded hash.</summary>
     internal static Entry Restored(EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload, ulong hash, bool isStripped) =>
         new(id, kind, clusterTimeTicks, utcTicks, payload, hash, isStripped);
 

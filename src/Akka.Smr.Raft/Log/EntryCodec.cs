@@ -3,34 +3,35 @@ using System.Buffers.Binary;
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// The one binary form of an entry, for journal and wire alike: version, flags, kind, index, term, cluster time, UTC, hash,
-/// length, payload, all little-endian. A reader refuses versions it does not know. All versions have this one layout: the second,
-/// fourth and fifth say that an entry is of a kind which an older reader would pass over as if it were nothing, the third that it is a
-/// configuration in a form which older readers can't read.
+/// The binary format of an entry, for both the journal and the network: version, flags, kind, index, term, cluster time, UTC, hash, length
+/// and payload, all little-endian. A reader rejects unknown versions. All versions share this layout. Versions 2, 4 and 5 mark entry kinds
+/// that an older reader would silently skip. Version 3 marks a configuration in a format that older readers cannot read.
 /// </summary>
 public static class EntryCodec
 {
-    /// <summary>The newest version that is read. It is written only once every member reads it.</summary>
+    /// <summary>The newest version that can be read. It is written only once every member can read it.</summary>
     public const byte Version = 5;
 
-    /// <summary>The version of vetted commands.</summary>
+    /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;
 
-    /// <summary>The version of configurations with limits of sessions.</summary>
+    /// <summary>The version of configurations with session limits.</summary>
     public const byte SessionLimitsVersion = 3;
 
-    /// <summary>The version of timers, of answers to calls to the outside, and of changes of the state machine's version.</summary>
+    /// <summary>The version of timer entries, effect results and changes of the state machine's version.</summary>
     public const byte WorldVersion = 4;
 
     /// <summary>The version of checked commands; see <see cref="EntryKind.IsChecked"/>.</summary>
     public const byte CheckedVersion = 5;
 
-    /// <summary>What precedes the payload.</summary>
+    /// <summary>The size of the header that precedes the payload.</summary>
     public const int HeaderBytes = 3 + (5 * sizeof(long)) + sizeof(int);
 
     private const byte StrippedFlag = 1;
 
-    /// <summary>The version in which entries of a kind are written; of configurations, the first ones.</summary>
+    /// <summary>
+    /// Returns the version in which entries of a kind are written. For configurations, returns the version of their original format.
+    /// </summary>
     public static byte VersionOf(EntryKind kind) =>
         kind.IsChecked ? CheckedVersion
         : kind == EntryKind.TimeDue || kind == EntryKind.EffectAnswer || kind == EntryKind.MachineVersion || kind == EntryKind.RestorePart
@@ -63,8 +64,8 @@ public static class EntryCodec
     }
 
     /// <summary>
-    /// Reads one entry from the start of <paramref name="source"/>. Returns null, and consumes nothing, for anything that
-    /// is not a sound entry of a known version. The payload refers to <paramref name="source"/>.
+    /// Reads one entry from the start of <paramref name="source"/>. Returns null and consumes nothing if the data is not a valid entry of a
+    /// known version. The payload refers to <paramref name="source"/>.
     /// </summary>
     public static Entry? TryRead(ReadOnlyMemory<byte> source, out int consumed)
     {
@@ -99,7 +100,7 @@ public static class EntryCodec
         return entry;
     }
 
-    /// <summary>A configuration begins with a version of its own, and only the first one is as old as entries are.</summary>
+    /// <summary>A configuration's payload starts with its own format version. Only format 1 is written as entry version 1.</summary>
     private static byte VersionOf(EntryKind kind, ReadOnlySpan<byte> payload) =>
         kind == EntryKind.Configuration && !payload.IsEmpty && payload[0] > 1 ? SessionLimitsVersion : VersionOf(kind);
 }

@@ -4,8 +4,8 @@ using System.Numerics;
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// The hash in every entry. It guards against damage, not against malice, and it is written to disk and wire: its result
-/// for given input never changes.
+/// The hash stored in every entry. It detects corruption, not tampering. It is persisted and sent to peers, so its result for a given input
+/// must never change.
 /// </summary>
 internal static class EntryHash
 {
@@ -22,12 +22,12 @@ internal static class EntryHash
         return Finish(Fold(hash, payload));
     }
 
-    /// <summary>A hash of plain bytes, continued from <paramref name="seed"/>.</summary>
+    /// <summary>Hashes raw bytes, continuing from <paramref name="seed"/>.</summary>
     public static ulong OfBytes(ulong seed, ReadOnlySpan<byte> bytes) => Finish(Fold(Mix(seed, (ulong)bytes.Length), bytes));
 
     private static ulong Fold(ulong hash, ReadOnlySpan<byte> bytes)
     {
-        // Two lanes, so that the multiplications of one do not wait for those of the other.
+        // Two independent accumulators let the CPU overlap their multiplications.
         var first = hash;
         var second = hash ^ Prime2;
         while (bytes.Length >= 16)

@@ -1,10 +1,10 @@
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// What an entry is. The set is open: the core reads only <see cref="Noop"/> and <see cref="Configuration"/>;
-/// every other kind belongs to the host and passes through untouched.
+/// The kind of a log entry. The set is open: the core interprets only <see cref="Noop"/> and <see cref="Configuration"/>. Every other kind
+/// belongs to the host and passes through unchanged.
 /// </summary>
-/// <param name="Value">The number that is written to disk and wire; never reused.</param>
+/// <param name="Value">The number that is stored and sent. Numbers are never reused.</param>
 public readonly record struct EntryKind(byte Value)
 {
     private const byte CheckedOffset = 16;
@@ -18,40 +18,40 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>A command of the user's state machine.</summary>
     public static EntryKind Command => new(2);
 
-    /// <summary>The opening of a client session (§6.3); its index is the session's id.</summary>
+    /// <summary>Opens a client session (§6.3). The entry's index is the session's id.</summary>
     public static EntryKind OpenSession => new(3);
 
-    /// <summary>The orderly end of a client session (§6.3).</summary>
+    /// <summary>Closes a client session gracefully (§6.3).</summary>
     public static EntryKind CloseSession => new(4);
 
     /// <summary>A command inside a client session (§6.3).</summary>
     public static EntryKind SessionCommand => new(5);
 
     /// <summary>
-    /// A <see cref="Command"/> that every member has said it can run: a replica that can't must stop, never pass over it. Readers of the
-    /// first version would pass over it, so it is written in the second one, which they refuse.
+    /// A <see cref="Command"/> that every member has confirmed it can execute. A replica that cannot execute it must stop, never skip it.
+    /// Readers of entry version 1 would skip it, so it is written in version 2, which they reject.
     /// </summary>
     public static EntryKind VettedCommand => new(6);
 
-    /// <summary>A <see cref="SessionCommand"/>, vetted likewise.</summary>
+    /// <summary>A <see cref="SessionCommand"/> that is vetted in the same way as a <see cref="VettedCommand"/>.</summary>
     public static EntryKind VettedSessionCommand => new(7);
 
     /// <summary>
-    /// Time has passed: the state machine's first timer goes off that is due by the entry's cluster time, if there is one. The entry names
-    /// none, so that a timer which was called off after this was proposed never goes off.
+    /// Advances time: fires the state machine's first timer that is due at the entry's cluster time, if any. The entry names no timer, so a
+    /// timer that was cancelled after the entry was proposed never fires.
     /// </summary>
     public static EntryKind TimeDue => new(8);
 
-    /// <summary>What became of a call to the outside that a command has asked for.</summary>
+    /// <summary>The result of a side effect that a command requested.</summary>
     public static EntryKind EffectAnswer => new(9);
 
-    /// <summary>Another version of the state machine is in force from here on.</summary>
+    /// <summary>Activates another version of the state machine from this entry on.</summary>
     public static EntryKind MachineVersion => new(11);
 
-    /// <summary>A part of the backup from which the group is founded.</summary>
+    /// <summary>A part of the backup from which the group is bootstrapped.</summary>
     public static EntryKind RestorePart => new(12);
 
-    /// <summary>Whether it is a command that every member has said it can run.</summary>
+    /// <summary>True for a command that every member has confirmed it can execute.</summary>
     public bool IsVetted => Unchecked == VettedCommand || Unchecked == VettedSessionCommand;
 
     /// <summary>
@@ -80,7 +80,7 @@ public readonly record struct EntryKind(byte Value)
         4 => "close-session",
         5 => "session-command",
 
-        // To whoever looks at the log they are what they were before.
+        // Vetted commands are displayed like ordinary ones.
         6 => "command",
         7 => "session-command",
         8 => "timer",

@@ -1,4 +1,4 @@
 namespace Akka.Smr.Raft.Log;
 
-/// <summary>An invariant is broken. It never leaves the core: the replica halts, in release builds too.</summary>
+/// <summary>Signals a violated invariant. It never escapes the core: the replica halts instead, also in release builds.</summary>
 internal sealed class InvariantException(string message) : Exception(message);

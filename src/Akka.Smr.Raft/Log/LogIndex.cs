@@ -1,10 +1,10 @@
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>A position in the replicated log. The first entry has index 1; zero means "before the first".</summary>
-/// <param name="Value">The number itself; never negative.</param>
+/// <param name="Value">The index; never negative.</param>
 public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
-    /// <summary>The value before any other.</summary>
+    /// <summary>The index before the first entry.</summary>
     public static LogIndex Zero => default;
 
     /// <summary>The index after this one.</summary>
@@ -25,15 +25,15 @@ public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
     /// <inheritdoc />
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> comes before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(LogIndex left, LogIndex right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(LogIndex left, LogIndex right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not come after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is less than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(LogIndex left, LogIndex right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not come before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is greater than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(LogIndex left, LogIndex right) => left.Value >= right.Value;
 }

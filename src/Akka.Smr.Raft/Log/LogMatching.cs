@@ -1,18 +1,21 @@
 namespace Akka.Smr.Raft.Log;
 
-/// <summary>What follower and leader conclude when their logs do not match (§3.5).</summary>
+/// <summary>Finds the point at which the logs of follower and leader diverge (§3.5).</summary>
 internal static class LogMatching
 {
     /// <summary>
-    /// The follower's hint: the last entry that can possibly match, given that the leader has <paramref name="previous"/>. Whole
-    /// terms that the leader cannot have at that place are skipped.
+    /// Returns the follower's hint: its last entry that can possibly match, given that the leader has <paramref name="previous"/>. Skips
+    /// whole terms that the leader cannot have at that index.
     /// </summary>
     public static EntryId Hint(RaftLog log, EntryId previous) => log.LastWithTermAtMost(previous.Term, previous.Index);
 
-    /// <summary>The leader's answer to a hint: its own last entry that can possibly match.</summary>
+    /// <summary>Returns the leader's last index that can possibly match, given the follower's hint.</summary>
     public static LogIndex BackUp(RaftLog log, EntryId hint) => log.LastWithTermAtMost(hint.Term, hint.Index).Index;
 
-    /// <summary>How many of these entries the log already holds. Stops the caller when one index and term has two contents.</summary>
+    /// <summary>
+    /// Counts the leading entries that the log already contains. Sets <paramref name="damaged"/>, on which the caller must halt, if an
+    /// entry has the same index and term as a stored one but different content.
+    /// </summary>
     public static int CountHeld(RaftLog log, ReadOnlySpan<Entry> entries, out bool damaged)
     {
         damaged = false;
@@ -34,7 +37,7 @@ internal static class LogMatching
         return held;
     }
 
-    /// <summary>Whether the log holds exactly these entries, as far as it still has their places.</summary>
+    /// <summary>True if the log contains exactly these entries, ignoring those that were compacted.</summary>
     public static bool HoldsRetained(RaftLog log, ReadOnlySpan<Entry> entries)
     {
         foreach (var entry in entries)
@@ -46,7 +49,10 @@ internal static class LogMatching
         return true;
     }
 
-    /// <summary>Whether entries can be an append at all: contiguous after <paramref name="previous"/>, terms never falling nor above the sender's.</summary>
+    /// <summary>
+    /// True if the entries form a valid append: they are contiguous after <paramref name="previous"/>, and their terms never decrease or
+    /// exceed the sender's term.
+    /// </summary>
     public static bool IsWellFormed(EntryId previous, ReadOnlySpan<Entry> entries, Term sender)
     {
         if (previous.Index.Value < 0 || previous.Term > sender || (previous.Index == LogIndex.Zero && previous.Term != Term.Zero))

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// A stretch of the log in one array. A place in the array is written once: whoever would overwrite it, after a truncation
-/// or in a clone, copies the stretch first. That is what makes slices immutable without copying them.
+/// A range of the log, stored in one array. Each array slot is written once. A log that would overwrite a slot, after a truncation or in a
+/// clone, copies the segment first. This makes slices immutable without copying them.
 /// </summary>
 internal sealed class LogSegment
 {
@@ -20,10 +20,10 @@ internal sealed class LogSegment
         _written = written;
     }
 
-    /// <summary>The index of the first place.</summary>
+    /// <summary>The log index of the first slot.</summary>
     public long First { get; }
 
-    /// <summary>The index after the last place that the segment may ever have.</summary>
+    /// <summary>The log index after the last slot that the segment can ever have.</summary>
     public long Limit => ((First / Capacity) + 1) * Capacity;
 
     public Entry[] Items { get; }
@@ -35,12 +35,12 @@ internal sealed class LogSegment
         return new LogSegment(first, new Entry[first % Capacity == 0 ? room : Math.Min(room, SmallestArray)], 0);
     }
 
-    /// <summary>Whether the place at an index was never written, by any log that shares the segment, and there is room.</summary>
+    /// <summary>True if the slot for this index exists and has never been written by any log that shares the segment.</summary>
     public bool CanAppendAt(long index) => index - First == _written && _written < Items.Length;
 
     public void Append(Entry entry) => Items[_written++] = entry;
 
-    /// <summary>A segment of one's own with everything below an index, and room for more.</summary>
+    /// <summary>Returns an unshared copy with the entries before an index and room for more.</summary>
     public LogSegment CopyBelow(long index)
     {
         var kept = (int)(index - First);
@@ -50,7 +50,7 @@ internal sealed class LogSegment
         return new LogSegment(First, items, kept);
     }
 
-    /// <summary>A segment of one's own without anything below an index, at which something was written.</summary>
+    /// <summary>Returns an unshared copy without the entries before an index. The slot at that index must have been written.</summary>
     public LogSegment CopyFrom(long index)
     {
         var gone = (int)(index - First);

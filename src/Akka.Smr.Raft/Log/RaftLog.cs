@@ -1,14 +1,14 @@
 namespace Akka.Smr.Raft.Log;
 
 /// <summary>
-/// The retained log (§3.5): every entry above <see cref="Base"/>. Slices handed out never change, whatever happens to the
-/// log afterwards, and clones share what they have in common.
+/// The retained log (§3.5): every entry after <see cref="Base"/>. A returned slice never changes, whatever happens to the log later. Clones
+/// share their common segments.
 /// </summary>
 internal sealed class RaftLog
 {
     private readonly List<LogSegment> _segments;
 
-    // Runs of one term, oldest first: a conflict is skipped term by term and not entry by entry (§3.5).
+    // The first entry of each run of one term, oldest first. Lets a conflict be skipped term by term instead of entry by entry (§3.5).
     private readonly List<EntryId> _runs;
 
     public RaftLog(EntryId start)
@@ -27,13 +27,13 @@ internal sealed class RaftLog
         Bytes = other.Bytes;
     }
 
-    /// <summary>The last entry that is no longer there; its term still matches appends.</summary>
+    /// <summary>The last compacted entry. Its term is still used to match appends.</summary>
     public EntryId Base { get; private set; }
 
     /// <summary>The last entry, or <see cref="Base"/> if there is none. Invariant: never below <see cref="Base"/>.</summary>
     public EntryId Last { get; private set; }
 
-    /// <summary>What the retained entries cost.</summary>
+    /// <summary>The total size of the retained entries.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Number of retained entries.</summary>
@@ -50,7 +50,7 @@ internal sealed class RaftLog
         }
     }
 
-    /// <summary>The term at an index, or null where the log does not know one.</summary>
+    /// <summary>Returns the term at an index, or null if the index is outside the known range.</summary>
     public Term? TermAt(LogIndex index)
     {
         if (index == Last.Index)
@@ -60,7 +60,7 @@ internal sealed class RaftLog
         return index > Base.Index && index < Last.Index ? this[index].Term : null;
     }
 
-    /// <summary>Whether the log holds this very entry.</summary>
+    /// <summary>True if the log contains an entry with this index and term.</summary>
     public bool Holds(EntryId id) => TermAt(id.Index) is { } term && term == id.Term;
 
     public void Append(Entry entry)
@@ -88,7 +88,9 @@ internal sealed class RaftLog
         Bytes += entry.Size;
     }
 
-    /// <summary>Removes every entry at or above <paramref name="from"/>. The arrays keep them for whoever holds a slice.</summary>
+    /// <summary>
+    /// Removes every entry at or after <paramref name="from"/>. The arrays keep the entries, so existing slices stay valid.
+    /// </summary>
     public void TruncateFrom(LogIndex from)
     {
         if (from <= Base.Index)
@@ -105,7 +107,7 @@ internal sealed class RaftLog
             _runs.Clear();
     }
 
-    /// <summary>Lets go of every entry at or below <paramref name="upTo"/>.</summary>
+    /// <summary>Discards every entry at or before <paramref name="upTo"/>.</summary>
     public void CompactTo(LogIndex upTo)
     {
         if (upTo <= Base.Index)
@@ -119,7 +121,7 @@ internal sealed class RaftLog
             dropped++;
         _segments.RemoveRange(0, dropped);
 
-        // A segment keeps alive whatever it holds: of large entries, hundreds of megabytes.
+        // A segment keeps all of its entries reachable, which can be hundreds of megabytes if they are large.
         if (_segments.Count > 0 && _segments[0].First <= upTo.Value)
             _segments[0] = _segments[0].CopyFrom(upTo.Value + 1);
 
@@ -132,7 +134,7 @@ internal sealed class RaftLog
         _runs.RemoveRange(0, runs);
     }
 
-    /// <summary>Forgets everything and starts after <paramref name="start"/>.</summary>
+    /// <summary>Discards all entries and restarts the log after <paramref name="start"/>.</summary>
     public void Reset(EntryId start)
     {
         _segments.Clear();
@@ -142,7 +144,10 @@ internal sealed class RaftLog
         Bytes = 0;
     }
 
-    /// <summary>Entries from <paramref name="from"/>, within both limits but at least one if there is one, none above <paramref name="upTo"/>.</summary>
+    /// <summary>
+    /// Returns entries from <paramref name="from"/> up to at most <paramref name="upTo"/>. Respects both limits, but returns at least one
+    /// entry if the range has any.
+    /// </summary>
     public ReadOnlyMemory<Entry> Slice(LogIndex from, LogIndex upTo, int maxEntries, long maxBytes)
     {
         var end = Math.Min(LogIndex.Min(upTo, Last.Index).Value, from.Value + maxEntries - 1);
@@ -189,7 +194,7 @@ internal sealed class RaftLog
 
     private LogSegment SegmentOf(LogIndex index)
     {
-        // Segments are aligned, so the distance from the first one says where to look.
+        // Segments are aligned, so the distance from the first one gives the position in the list.
         var distance = (index.Value / LogSegment.Capacity) - (_segments[0].First / LogSegment.Capacity);
         return _segments[(int)distance];
     }

@@ -1,15 +1,15 @@
 namespace Akka.Smr.Raft.Log;
 
-/// <summary>A term of office: at most one leader is elected in each (§3.3).</summary>
-/// <param name="Value">The number itself; never negative.</param>
+/// <summary>A Raft term. At most one leader is elected in each term (§3.3).</summary>
+/// <param name="Value">The term number; never negative.</param>
 public readonly record struct Term(long Value) : IComparable<Term>
 {
-    /// <summary>The value before any other.</summary>
+    /// <summary>The term before the first election.</summary>
     public static Term Zero => default;
 
     /// <summary>
-    /// The latest term that is believed. No group comes near it; a number beyond is damage or malice, and taken up it would leave
-    /// no room for a next election.
+    /// The highest term that is accepted. No group comes near it. A higher number indicates corruption or an attack, and adopting it would
+    /// leave no room for further elections.
     /// </summary>
     public static Term Latest => new(long.MaxValue / 2);
 
@@ -31,15 +31,15 @@ public readonly record struct Term(long Value) : IComparable<Term>
     /// <inheritdoc />
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> comes before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is less than <paramref name="right"/>.</summary>
     public static bool operator <(Term left, Term right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> comes after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is greater than <paramref name="right"/>.</summary>
     public static bool operator >(Term left, Term right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not come after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is less than or equal to <paramref name="right"/>.</summary>
     public static bool operator <=(Term left, Term right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not come before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> is greater than or equal to <paramref name="right"/>.</summary>
     public static bool operator >=(Term left, Term right) => left.Value >= right.Value;
 }

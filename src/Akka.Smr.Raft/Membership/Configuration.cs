@@ -3,15 +3,15 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// Who is in the group (§4.1). A joint configuration (§4.3) has voters that are outgoing, incoming or both. Immutable; members
-/// are sorted by id, one line for each identity.
+/// The members of a group (§4.1). In a joint configuration (§4.3), a voter is outgoing, incoming or both. Immutable. Members are sorted by
+/// id, with one entry per identity.
 /// </summary>
 public sealed class Configuration
 {
-    /// <summary>The most voters that either half may have.</summary>
+    /// <summary>The maximum number of voters in each half.</summary>
     public const int MaxVoters = 7;
 
-    /// <summary>The most members of all roles together: a set of members is a 64-bit mask with room to spare.</summary>
+    /// <summary>The maximum number of members of all roles together. A set of members fits into a 64-bit mask with room to spare.</summary>
     public const int MaxMembers = 32;
 
     private readonly Member[] _members;
@@ -29,36 +29,41 @@ public sealed class Configuration
     /// <summary>All members, sorted by identity.</summary>
     public ReadOnlySpan<Member> Members => _members;
 
-    /// <summary>Whether it has two halves, each of which must agree.</summary>
+    /// <summary>True if this is a joint configuration, which needs a majority in each of its two halves.</summary>
     public bool IsJoint { get; }
 
-    /// <summary>The terms of lease reads, or null if there are none.</summary>
+    /// <summary>The parameters of lease reads, or null if lease reads are disabled.</summary>
     public LeaseTerms? Lease { get; }
 
-    /// <summary>The limits of client sessions, which decide what is applied; null for a group that has not agreed on any: there each member has its own.</summary>
+    /// <summary>
+    /// The limits of client sessions, which affect which commands are applied. Null if the group has not agreed on limits; each member then
+    /// uses its own.
+    /// </summary>
     public SessionOptions? Sessions { get; }
 
-    /// <summary>What the group is on its way to, or null when it has arrived.</summary>
+    /// <summary>The target membership of the change in progress, or null if there is none.</summary>
     public MembershipIntent? Intent { get; }
 
     /// <summary>
-    /// What was asked for last: what the group is on its way to, or else what it is. Whoever wants something changed begins from here,
-    /// and so undoes nothing that others have begun.
+    /// The membership that was requested last: the target of the change in progress, or else the current membership. Base a new change on
+    /// this value, so that it does not undo a change that another caller started.
     /// </summary>
     public MembershipIntent Intended => Intent ?? new MembershipIntent(_members, Lease);
 
-    /// <summary>Creates a configuration. Throws <see cref="ArgumentException"/> when a member stands in it twice or it is too large.</summary>
+    /// <summary>
+    /// Creates a configuration. Throws <see cref="ArgumentException"/> if a member is listed twice or there are too many members.
+    /// </summary>
     public static Configuration Create(IEnumerable<Member> members, LeaseTerms? lease = null, MembershipIntent? intent = null, SessionOptions? sessions = null)
     {
         ArgumentNullException.ThrowIfNull(members);
         var sorted = new List<Member>(members);
         sorted.Sort(static (left, right) => Compare(left.Identity, right.Identity));
         if (sorted.Count > MaxMembers)
-            throw new ArgumentException($"A configuration of {sorted.Count} members exceeds {MaxMembers}.", nameof(members));
+            throw new ArgumentException($"A configuration can have at most {MaxMembers} members, but has {sorted.Count}.", nameof(members));
         for (var i = 1; i < sorted.Count; i++)
         {
             if (sorted[i].Identity == sorted[i - 1].Identity)
-                throw new ArgumentException($"Member {sorted[i].Identity} stands in the configuration twice.", nameof(members));
+                throw new ArgumentException($"Member {sorted[i].Identity} is listed twice in the configuration.", nameof(members));
         }
 
         return new Configuration([.. sorted], lease, intent, sessions);
@@ -76,7 +81,7 @@ public sealed class Configuration
         return -1;
     }
 
-    /// <summary>The line of an identity, or null.</summary>
+    /// <summary>Returns the member with this identity, or null.</summary>
     public Member? Find(Identity identity)
     {
         var slot = SlotOf(identity);

@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The binary form of a configuration, in entries and in snapshots. A reader refuses versions it does not know. The second version has
-/// limits of sessions behind each terms of leases, and is written only where there are any.
+/// The binary format of a configuration, in entries and in snapshots. A reader rejects unknown versions. Version 2 adds session limits
+/// after each set of lease parameters, and is written only if there are session limits.
 /// </summary>
 public static class ConfigurationCodec
 {
@@ -36,7 +36,7 @@ public static class ConfigurationCodec
         return writer.ToArray();
     }
 
-    /// <summary>Decodes a configuration, or returns null for anything else.</summary>
+    /// <summary>Decodes a configuration. Returns null if the bytes are not a valid one.</summary>
     public static Configuration? TryDecode(ReadOnlySpan<byte> bytes)
     {
         var reader = new Reader(bytes);

@@ -3,8 +3,8 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The configurations of the retained log. The last one is in force from the moment it is appended (§4.1), and no longer
-/// once its entry is truncated. Only the first can be null: a member that waits to be added knows no group.
+/// The configurations in the retained log. The last one is active from the moment it is appended (§4.1) until its entry is truncated. Only
+/// the first can be null, for a member that is waiting to be added to a group.
 /// </summary>
 internal sealed class ConfigurationHistory
 {
@@ -19,16 +19,16 @@ internal sealed class ConfigurationHistory
         _quorum = other._quorum;
     }
 
-    /// <summary>What is in force.</summary>
+    /// <summary>The active configuration.</summary>
     public Configuration? Latest => _history[^1].Configuration;
 
-    /// <summary>Since where.</summary>
+    /// <summary>The log index of the active configuration.</summary>
     public LogIndex LatestIndex => _history[^1].Index;
 
-    /// <summary>Number of configurations remembered.</summary>
+    /// <summary>The number of retained configurations.</summary>
     public int Count => _history.Count;
 
-    /// <summary>The quorum of what is in force, or null where nothing is.</summary>
+    /// <summary>The quorum of the active configuration, or null if there is none.</summary>
     public Quorum? Quorum => Latest is null ? null : ReferenceEquals(_quorum?.Configuration, Latest) ? _quorum : _quorum = new Quorum(Latest);
 
     public void Append(LogIndex index, Configuration configuration)
@@ -38,7 +38,7 @@ internal sealed class ConfigurationHistory
         _history.Add((index, configuration));
     }
 
-    /// <summary>Rolls back what was truncated. Returns whether something else is in force now.</summary>
+    /// <summary>Removes the configurations of truncated entries. Returns true if the active configuration has changed.</summary>
     public bool TruncateFrom(LogIndex from)
     {
         var before = _history.Count;
@@ -47,7 +47,7 @@ internal sealed class ConfigurationHistory
         return _history.Count != before;
     }
 
-    /// <summary>Forgets what can no longer be asked for: everything before the configuration as of <paramref name="upTo"/>.</summary>
+    /// <summary>Discards all configurations before the one that is active at <paramref name="upTo"/>.</summary>
     public void CompactTo(LogIndex upTo)
     {
         while (_history.Count > 1 && _history[1].Index <= upTo)
@@ -60,7 +60,7 @@ internal sealed class ConfigurationHistory
         _history.Add((index, configuration));
     }
 
-    /// <summary>The configuration as of an index, with the place of its entry (§5.1).</summary>
+    /// <summary>Returns the configuration that is active at an index, with the index of its entry (§5.1).</summary>
     public (LogIndex Index, Configuration? Configuration) AsOf(LogIndex index)
     {
         for (var i = _history.Count - 1; i > 0; i--)
@@ -72,7 +72,7 @@ internal sealed class ConfigurationHistory
         return _history[0];
     }
 
-    /// <summary>Whether someone votes in the configuration as of an index, or in any later one.</summary>
+    /// <summary>True if the member is a voter in the configuration that is active at an index, or in any later one.</summary>
     public bool WasVoterSince(LogIndex index, Identity identity)
     {
         for (var i = _history.Count - 1; i >= 0; i--)

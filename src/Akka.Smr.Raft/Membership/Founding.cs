@@ -3,10 +3,10 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// How a group begins: the founder, the expected member with the lowest id, collects who the expected members are and on which
-/// disks, and draws up one configuration. Everybody starts from that one; it is part of each replica's first record, so nobody
-/// votes for itself before it is durable. Two halves of one deployment that both found a group have two group ids, and never
-/// hear each other.
+/// Bootstraps a group. The founder, which is the expected member with the lowest id, collects the member and storage ids of all expected
+/// members and builds the initial configuration. Every member starts from that configuration. It is part of each replica's first record, so
+/// no member votes for itself before it is durable. If two halves of one deployment each bootstrap a group, the groups have different ids
+/// and ignore each other's messages.
 /// </summary>
 public sealed class Founding
 {
@@ -14,34 +14,34 @@ public sealed class Founding
     private readonly LeaseTerms? _lease;
     private readonly SessionOptions? _sessions;
 
-    /// <summary>Begins to collect.</summary>
-    /// <param name="expected">Who shall be in the group.</param>
-    /// <param name="lease">The terms of lease reads, or null for none.</param>
-    /// <param name="sessions">The limits of client sessions, or null while a member can't read them.</param>
+    /// <summary>Starts collecting members.</summary>
+    /// <param name="expected">The initial members of the group.</param>
+    /// <param name="lease">The parameters of lease reads, or null to disable them.</param>
+    /// <param name="sessions">The limits of client sessions, or null if a member cannot read them.</param>
     public Founding(IEnumerable<MemberId> expected, LeaseTerms? lease = null, SessionOptions? sessions = null)
     {
         sessions?.Validate();
         _sessions = sessions;
         if (lease is { AreValid: false })
-            throw new ArgumentException($"Nobody could keep the terms of lease reads: {lease}.", nameof(lease));
+            throw new ArgumentException($"The lease parameters {lease} are invalid: the duration must be positive and at most {LeaseTerms.MaxDuration}, and the drift must be non-negative and less than the duration.", nameof(lease));
         _lease = lease;
         ArgumentNullException.ThrowIfNull(expected);
         foreach (var member in expected)
             _expected[member] = null;
         if (_expected.Count is 0 or > Configuration.MaxVoters)
-            throw new ArgumentException($"A group is founded by one to {Configuration.MaxVoters} members, not by {_expected.Count}.", nameof(expected));
+            throw new ArgumentException($"A group must be bootstrapped with 1 to {Configuration.MaxVoters} members, but got {_expected.Count}.", nameof(expected));
     }
 
-    /// <summary>Who draws up the configuration. Only the founder's counts.</summary>
+    /// <summary>The member that builds the initial configuration. Only its configuration is used.</summary>
     public MemberId Founder => _expected.First().Key;
 
-    /// <summary>The founding configuration, once everybody is known; it never changes any more.</summary>
+    /// <summary>The initial configuration, or null until all members are known. It never changes once it is set.</summary>
     public Configuration? Configuration { get; private set; }
 
     /// <summary>
-    /// Someone says who it is. Until everybody is known, the last word of each counts, for a disk may be wiped meanwhile.
-    /// Returns whether it is expected, as what it says it is, and, once the configuration stands, whether it stands in it with this disk.
-    /// Witnesses stay below the quorum.
+    /// Registers a member's announcement of its identity. Until all members are known, each member's latest announcement counts, because
+    /// its storage may be wiped in the meantime. Returns true if the member is expected and its kind and priority are acceptable; witnesses
+    /// must stay fewer than a quorum. Once the configuration is built, returns true only if it contains the member with this storage id.
     /// </summary>
     public bool Introduce(Member member)
     {

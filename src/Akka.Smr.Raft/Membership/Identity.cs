@@ -1,11 +1,11 @@
 namespace Akka.Smr.Raft.Membership;
 
-/// <summary>Who speaks, votes and acknowledges: a member together with the disk it does so from.</summary>
+/// <summary>A member together with its storage. Messages, votes and acknowledgements are attributed to this pair.</summary>
 /// <param name="Member">The member.</param>
-/// <param name="Storage">Its disk.</param>
+/// <param name="Storage">The id of the member's storage.</param>
 public readonly record struct Identity(MemberId Member, StorageId Storage)
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No member.</summary>
     public static Identity None => default;
 
     /// <inheritdoc />

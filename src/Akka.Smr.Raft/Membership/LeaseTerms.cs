@@ -1,16 +1,18 @@
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The group's agreement on lease reads (§6.4.1). It is replicated, because a lease holds only as far as every voter
-/// withholds its vote for as long as the leader relies on it.
+/// The group's parameters for lease reads (§6.4.1); unrelated to Raft terms. They are replicated, because a lease is safe only if every
+/// voter withholds its vote for as long as the leader relies on the lease.
 /// </summary>
-/// <param name="Duration">How long a voter withholds its vote after it heard its leader.</param>
-/// <param name="MaxDrift">How much of that the leader leaves unused, for clocks that run at different rates.</param>
+/// <param name="Duration">The time for which a voter withholds its vote after a message from its leader.</param>
+/// <param name="MaxDrift">The part of the duration that the leader leaves unused, to allow for clocks that run at different rates.</param>
 public sealed record LeaseTerms(TimeSpan Duration, TimeSpan MaxDrift)
 {
-    /// <summary>The longest lease: nobody is elected sooner after a leader is lost.</summary>
+    /// <summary>The maximum lease duration. After a leader fails, no new one can be elected until its lease has expired.</summary>
     public static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(1);
 
-    /// <summary>Whether a group can agree on these: a positive duration, at most <see cref="MaxDuration"/>, of which drift leaves something.</summary>
+    /// <summary>
+    /// True if the duration is positive and at most <see cref="MaxDuration"/>, and the drift is non-negative and less than the duration.
+    /// </summary>
     public bool AreValid => Duration > TimeSpan.Zero && Duration <= MaxDuration && MaxDrift >= TimeSpan.Zero && MaxDrift < Duration;
 }

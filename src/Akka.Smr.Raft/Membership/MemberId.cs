@@ -1,10 +1,10 @@
 namespace Akka.Smr.Raft.Membership;
 
-/// <summary>The name of a member in its group. It says who, never on which disk: see <see cref="StorageId"/>.</summary>
-/// <param name="Value">The number itself; positive.</param>
+/// <summary>The id of a member in its group. It does not identify the member's storage; see <see cref="StorageId"/>.</summary>
+/// <param name="Value">The id; positive.</param>
 public readonly record struct MemberId(long Value) : IComparable<MemberId>
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No member.</summary>
     public static MemberId None => default;
 
     /// <inheritdoc />
@@ -13,15 +13,15 @@ public readonly record struct MemberId(long Value) : IComparable<MemberId>
     /// <inheritdoc />
     public override string ToString() => Value.ToString(System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>Whether <paramref name="left"/> sorts before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> sorts before <paramref name="right"/>.</summary>
     public static bool operator <(MemberId left, MemberId right) => left.Value < right.Value;
 
-    /// <summary>Whether <paramref name="left"/> sorts after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> sorts after <paramref name="right"/>.</summary>
     public static bool operator >(MemberId left, MemberId right) => left.Value > right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not sort after <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> does not sort after <paramref name="right"/>.</summary>
     public static bool operator <=(MemberId left, MemberId right) => left.Value <= right.Value;
 
-    /// <summary>Whether <paramref name="left"/> does not sort before <paramref name="right"/>.</summary>
+    /// <summary>True if <paramref name="left"/> does not sort before <paramref name="right"/>.</summary>
     public static bool operator >=(MemberId left, MemberId right) => left.Value >= right.Value;
 }

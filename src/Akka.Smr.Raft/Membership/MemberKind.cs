@@ -1,14 +1,14 @@
 namespace Akka.Smr.Raft.Membership;
 
-/// <summary>What a member keeps. It belongs to the identity and never changes in place.</summary>
+/// <summary>Specifies what a member stores. The kind belongs to the identity and never changes in place.</summary>
 public enum MemberKind : byte
 {
-    /// <summary>The log and the state machine.</summary>
+    /// <summary>Stores the log and the state machine.</summary>
     Full = 0,
 
     /// <summary>
-    /// Index, term, kind and hash of each entry, and configurations whole: it votes and counts, but has no data, never
-    /// campaigns, and is never transferred to.
+    /// Stores only the index, term, kind and hash of each entry, plus complete configurations. A witness votes and counts towards quorums,
+    /// but has no data, never campaigns and is never the target of a leadership transfer.
     /// </summary>
     Witness = 1,
 }

@@ -1,15 +1,15 @@
 namespace Akka.Smr.Raft.Membership;
 
-/// <summary>What a configuration says of a member.</summary>
+/// <summary>A member's role in a configuration.</summary>
 [Flags]
 public enum MemberRole : byte
 {
-    /// <summary>It receives the log and counts nowhere (§4.2.1).</summary>
+    /// <summary>Receives the log but counts towards no quorum (§4.2.1).</summary>
     Learner = 0,
 
-    /// <summary>It counts in the configuration that is, or that a joint one is going to.</summary>
+    /// <summary>A voter of a simple configuration, or of the new half of a joint one.</summary>
     Voter = 1,
 
-    /// <summary>It counts in the configuration that a joint one is leaving (§4.3).</summary>
+    /// <summary>A voter of the old half of a joint configuration (§4.3).</summary>
     OutgoingVoter = 2,
 }

@@ -3,12 +3,12 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// From the configuration in force to the one intended (§4.3), a configuration at a time: new voters first learn (§4.2.1), then
-/// both halves decide together, then the new one alone. Pure: who drives it is the leader, whichever leads.
+/// Computes the configurations that lead from the active one to the intended one (§4.3). New voters first join as learners (§4.2.1), then
+/// the joint configuration decides, then the new one alone. These are pure functions, called by whichever member is the leader.
 /// </summary>
 internal static class MembershipChange
 {
-    /// <summary>Whether an intent is allowed at all, after this configuration.</summary>
+    /// <summary>True if the intent is a valid successor of the current configuration.</summary>
     public static bool IsValid(Configuration current, MembershipIntent intent, int maxWitnesses)
     {
         var voters = 0;
@@ -22,7 +22,7 @@ internal static class MembershipChange
             if (member.Id.Value <= 0 || member.Identity.Storage.Value == 0)
                 return false;
 
-            // What a disk holds cannot change by decree: a witness has no data, and a promotion in place would pretend it had.
+            // A member's kind cannot change in place: a witness has no data, and promoting it would pretend that it had.
             if (current.Find(member.Identity) is { } present && present.Kind != member.Kind)
                 return false;
             voters += member.IsIncomingVoter ? 1 : 0;
@@ -38,8 +38,8 @@ internal static class MembershipChange
     }
 
     /// <summary>
-    /// Whether a change that still waits for its learners is carried out by the next one as well: wherever it would make a difference to
-    /// what is in force, the next one makes the same.
+    /// True if the next change includes a change that is still waiting for its learners: it makes every modification to the active
+    /// configuration that the waiting one would make.
     /// </summary>
     public static bool Includes(Configuration current, MembershipIntent next, MembershipIntent waiting)
     {
@@ -59,7 +59,7 @@ internal static class MembershipChange
             && (waiting.Sessions is null || waiting.Sessions == current.Sessions || waiting.Sessions == next.Sessions);
     }
 
-    /// <summary>The first configuration on the way.</summary>
+    /// <summary>Returns the first configuration of a change.</summary>
     public static Configuration Begin(Configuration current, MembershipIntent intent)
     {
         if (HasSameVoters(current, intent))
@@ -67,7 +67,7 @@ internal static class MembershipChange
         return NeedsLearning(current, intent) ? Learning(current, intent) : Joint(current, intent);
     }
 
-    /// <summary>Two halves: the voters in force, and those intended (§4.3).</summary>
+    /// <summary>Returns the joint configuration of the current and the intended voters (§4.3).</summary>
     public static Configuration Joint(Configuration current, MembershipIntent intent)
     {
         var members = new List<Member>();
@@ -86,17 +86,19 @@ internal static class MembershipChange
         return Configuration.Create(members, current.Lease, intent, current.Sessions);
     }
 
-    /// <summary>The intended configuration alone. A voter that is intended to learn becomes a learner only now.</summary>
+    /// <summary>
+    /// Leaves the joint configuration for the intended one. A voter that is demoted becomes a learner only at this point.
+    /// </summary>
     public static Configuration Leave(Configuration joint) =>
         Configuration.Create(joint.Intent!.Members, joint.Intent.Lease, sessions: joint.Intent.Sessions ?? joint.Sessions);
 
-    /// <summary>Whether a member has to keep up before the change goes on.</summary>
+    /// <summary>True if the member must catch up before the change continues.</summary>
     public static bool IsToBePromoted(Member member, MembershipIntent intent) =>
         !member.IsVoter && Find(intent, member.Identity) is { IsIncomingVoter: true };
 
     /// <summary>
-    /// Names of sessions may only grow longer: one that is too long is told that its command had no effect, and under the limits before it
-    /// may have had one.
+    /// The limit on session names may only grow. A command whose session name is too long is reported as having had no effect, but under
+    /// the earlier limit it may have had one.
     /// </summary>
     private static bool AreAllowed(SessionOptions? current, SessionOptions? intended) =>
         intended is null || (intended.AreValid && intended.MaxNameBytes >= (current?.MaxNameBytes ?? 0));
@@ -106,7 +108,7 @@ internal static class MembershipChange
         var members = new List<Member>();
         foreach (var member in current.Members)
         {
-            // Learners of a change that gave way to this one.
+            // Drops the learners of a change that this one has replaced.
             if (member.IsVoter || Find(intent, member.Identity) is not null)
                 members.Add(member);
         }

@@ -3,14 +3,17 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The whole membership intended: who shall vote, who shall learn, and on which terms. Roles here are only
-/// <see cref="MemberRole.Voter"/> and <see cref="MemberRole.Learner"/>. While it is being carried out it lives in the
-/// configuration, so that it survives a change of leader.
+/// The complete target of a membership change: voters, learners and lease parameters. The only roles allowed are
+/// <see cref="MemberRole.Voter"/> and <see cref="MemberRole.Learner"/>. While the change is in progress, the intent is stored in the
+/// configuration, so that it survives a leader change.
 /// </summary>
-/// <param name="Members">Every member intended.</param>
-/// <param name="Lease">The terms of lease reads, or null for none.</param>
+/// <param name="Members">All intended members.</param>
+/// <param name="Lease">The parameters of lease reads, or null to disable them.</param>
 public sealed record MembershipIntent(IReadOnlyList<Member> Members, LeaseTerms? Lease = null)
 {
-    /// <summary>Other limits of client sessions; null for those in force. What a group has once agreed on is changed and never given up.</summary>
+    /// <summary>
+    /// New limits for client sessions, or null to keep the active ones. Once a group has agreed on limits, they can be changed but not
+    /// removed.
+    /// </summary>
     public SessionOptions? Sessions { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The one place that knows what a quorum is: votes, commit, check-quorum, read rounds and leases all ask here. Of a joint
-/// configuration both halves must agree, each by its own majority (§4.3).
+/// The single definition of a quorum, used for votes, commitment, CheckQuorum, read rounds and leases. A joint configuration needs a
+/// majority in each half (§4.3).
 /// </summary>
 internal sealed class Quorum
 {
@@ -18,7 +18,7 @@ internal sealed class Quorum
 
     public Configuration Configuration { get; }
 
-    /// <summary>Whether these members, as a mask of slots, can elect a leader.</summary>
+    /// <summary>True if these members, given as a bit mask of slots, can elect a leader.</summary>
     public bool Elects(ulong members) =>
         HasMajority(_incoming, members) && (_outgoing.Length == 0 || HasMajority(_outgoing, members));
 
@@ -39,7 +39,7 @@ internal sealed class Quorum
 
     private static long MajorityOf(int[] half, ReadOnlySpan<long> bySlot)
     {
-        // A half without voters decides nothing.
+        // A half without voters never reaches a majority.
         if (half.Length == 0)
             return long.MinValue;
 

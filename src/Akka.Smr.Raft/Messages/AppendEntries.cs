@@ -2,11 +2,11 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft.Messages;
 
-/// <summary>Entries, or a probe without any (§3.5).</summary>
-/// <param name="Session">Names the leader's record of this follower; acknowledgements echo it.</param>
+/// <summary>Replicates entries, or probes the follower's log if it has none (§3.5).</summary>
+/// <param name="Session">Identifies the leader's progress record for this follower. Acknowledgements echo it.</param>
 /// <param name="Previous">The entry just before the first one.</param>
 /// <param name="Commit">The leader's commit index.</param>
-/// <param name="Entries">Contiguous, following <paramref name="Previous"/>.</param>
+/// <param name="Entries">Contiguous entries after <paramref name="Previous"/>.</param>
 public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Commit, ReadOnlyMemory<Entry> Entries) : Message
 {
     /// <inheritdoc />
@@ -16,11 +16,14 @@ public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Comm
             : $"Append(s{Session} after {Previous}: {Entries.Span[0].Id}..{Entries.Span[^1].Id}, commit {Commit})";
 }
 
-/// <summary>The answer to <see cref="AppendEntries"/>, or an acknowledgement that became possible when a write finished.</summary>
-/// <param name="Session">Echoed.</param>
-/// <param name="Success">Whether <see cref="AppendEntries.Previous"/> was found.</param>
-/// <param name="Index">If so, everything up to here is verified against this leader and durable; if not, the index of the previous entry asked for.</param>
-/// <param name="Hint">If not: where the follower's log may agree, after its conflicting term is skipped (§3.5).</param>
+/// <summary>The response to <see cref="AppendEntries"/>, or an acknowledgement that is sent when a write completes.</summary>
+/// <param name="Session">Copied from the request.</param>
+/// <param name="Success">True if the follower's log contains <see cref="AppendEntries.Previous"/>.</param>
+/// <param name="Index">
+/// On success, the index up to which the log is verified against this leader and durable. On failure, the index of the request's previous
+/// entry.
+/// </param>
+/// <param name="Hint">On failure, the last entry at which the follower's log may match, after skipping its conflicting term (§3.5).</param>
 public sealed record AppendResponse(long Session, bool Success, LogIndex Index, EntryId Hint) : Message
 {
     /// <inheritdoc />

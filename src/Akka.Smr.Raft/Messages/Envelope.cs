@@ -4,15 +4,13 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>
-/// What every message carries, apart from its body, so that many groups can share one connection. A message of another
-/// group or epoch, or addressed to another disk, is dropped unread.
+/// Wraps a message body with its addressing, so that many groups can share one connection. A message from another group or epoch, or
+/// addressed to another storage id, is dropped without being processed.
 /// </summary>
 /// <param name="Group">The sender's group and epoch.</param>
-/// <param name="From">The sender and its disk.</param>
-/// <param name="To">The addressee and the disk it is meant for.</param>
-/// <param name="Term">
-/// The sender's term; in a pre-vote request the term asked for, and in a granted pre-vote response the same.
-/// </param>
+/// <param name="From">The sender and its storage id.</param>
+/// <param name="To">The recipient and its expected storage id.</param>
+/// <param name="Term">The sender's term. In a pre-vote request and in a granted pre-vote response, the requested term.</param>
 /// <param name="Body">The message itself.</param>
 public sealed record Envelope(GroupId Group, Identity From, Identity To, Term Term, Message Body)
 {

@@ -3,37 +3,46 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>
-/// The leader lives (§3.4). A message of its own, so that it is answered at once even while a disk is busy, and so that
-/// many groups' heartbeats can be sent together.
+/// Signals that the leader is alive (§3.4). It is separate from appends so that it is answered immediately even while the storage is busy,
+/// and so that the heartbeats of many groups can be batched.
 /// </summary>
-/// <param name="Session">Names the leader's record of this follower.</param>
-/// <param name="Round">The leader's round; rounds only grow within a term (§6.4).</param>
+/// <param name="Session">Identifies the leader's progress record for this follower.</param>
+/// <param name="Round">The heartbeat round. Round numbers only increase within a term (§6.4).</param>
 /// <param name="Commit">The leader's commit index, or this follower's match index if that is less.</param>
-/// <param name="ClusterTimeTicks">Cluster time as the leader counts it.</param>
+/// <param name="ClusterTimeTicks">The leader's cluster time.</param>
 public sealed record Heartbeat(long Session, long Round, LogIndex Commit, long ClusterTimeTicks) : Message
 {
-    /// <summary>Whether nobody waits for the answer, so that it may wait a moment for those of other groups to the same node.</summary>
+    /// <summary>
+    /// True if the response is not urgent, so that it may be delayed briefly and batched with those of other groups for the same node.
+    /// </summary>
     public bool MayWait { get; init; }
 
-    /// <summary>Whether it is the last one until somebody wants something: the leader sleeps from now on, and who has all that it has sleeps too.</summary>
+    /// <summary>
+    /// True for the last heartbeat before the group quiesces. The leader sends no more until there is work to do, and a follower that is
+    /// fully caught up quiesces too.
+    /// </summary>
     public bool Sleep { get; init; }
 
     /// <inheritdoc />
     public override string ToString() => Sleep ? $"Sleep(s{Session}, commit {Commit})" : $"Heartbeat(s{Session} r{Round}, commit {Commit})";
 }
 
-/// <summary>The answer to <see cref="Heartbeat"/>, as soon as the term is durable.</summary>
-/// <param name="Session">Echoed.</param>
-/// <param name="Round">Echoed.</param>
-/// <param name="Verified">How far the follower's log is verified against this leader, durable or not: shows what was lost on the way.</param>
-/// <param name="LeasePromiseTicks">How long the follower withholds its vote from now on, by the lease terms in force there; zero for none (§6.4.1).</param>
-/// <param name="SupportedVersion">The newest format the follower reads.</param>
+/// <summary>The response to <see cref="Heartbeat"/>, sent as soon as the term is durable.</summary>
+/// <param name="Session">Copied from the request.</param>
+/// <param name="Round">Copied from the request.</param>
+/// <param name="Verified">
+/// The index up to which the follower's log is verified against this leader, durable or not. Reveals lost appends.
+/// </param>
+/// <param name="LeasePromiseTicks">
+/// The time for which the follower withholds its vote from now on, under its active lease parameters; zero for none (§6.4.1).
+/// </param>
+/// <param name="SupportedVersion">The newest entry version that the follower can read.</param>
 public sealed record HeartbeatResponse(long Session, long Round, LogIndex Verified, long LeasePromiseTicks, int SupportedVersion) : Message
 {
-    /// <summary>Echoed.</summary>
+    /// <summary>Copied from the request.</summary>
     public bool MayWait { get; init; }
 
-    /// <summary>Whether the follower may be left without heartbeats while nobody wants anything of the group.</summary>
+    /// <summary>True if the follower can do without heartbeats while the group is idle.</summary>
     public bool MaySleep { get; init; }
 
     /// <inheritdoc />

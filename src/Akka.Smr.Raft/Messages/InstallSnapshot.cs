@@ -4,22 +4,25 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>
-/// The follower needs a snapshot (§5.3). This only offers it; the chunks travel beside the core. It is repeated until it
-/// is answered by an installed index, so that no single loss ends a transfer. To a witness it is all there is.
+/// Offers a snapshot to a follower that needs one (§5.3). The chunks are transferred outside the core. The offer is resent until the
+/// follower reports the installed index, so that a single lost message does not end a transfer. For a witness, the offer is the whole
+/// snapshot.
 /// </summary>
-/// <param name="Session">Names the leader's record of this follower.</param>
-/// <param name="Meta">What is offered.</param>
+/// <param name="Session">Identifies the leader's progress record for this follower.</param>
+/// <param name="Meta">The offered snapshot.</param>
 public sealed record InstallSnapshot(long Session, SnapshotMeta Meta) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"InstallSnapshot(s{Session} {Meta.Id})";
 }
 
-/// <summary>The answer to <see cref="InstallSnapshot"/>.</summary>
-/// <param name="Session">Echoed.</param>
-/// <param name="Transfer">Which offer it answers.</param>
-/// <param name="Installed">Whether everything up to <paramref name="Index"/> is durable; otherwise the chunks are being awaited.</param>
-/// <param name="Index">What is verified and durable.</param>
+/// <summary>The response to <see cref="InstallSnapshot"/>.</summary>
+/// <param name="Session">Copied from the request.</param>
+/// <param name="Transfer">Identifies the offer.</param>
+/// <param name="Installed">
+/// True if everything up to <paramref name="Index"/> is durable. False if the follower is waiting for the chunks.
+/// </param>
+/// <param name="Index">The index up to which the log is verified and durable.</param>
 public sealed record InstallSnapshotResponse(long Session, TransferId Transfer, bool Installed, LogIndex Index) : Message
 {
     /// <inheritdoc />

@@ -1,4 +1,4 @@
 namespace Akka.Smr.Raft.Messages;
 
-/// <summary>The body of an <see cref="Envelope"/>. Bodies never change and are shared between sender, wire and receiver.</summary>
+/// <summary>The body of an <see cref="Envelope"/>. Bodies are immutable and are shared by sender, transport and receiver.</summary>
 public abstract record Message;

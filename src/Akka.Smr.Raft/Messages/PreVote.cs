@@ -2,16 +2,21 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft.Messages;
 
-/// <summary>Would you vote for me? Asked before a term is raised (§9.6). The envelope's term is the one asked for.</summary>
-/// <param name="Last">The end of the log of the one who asks.</param>
+/// <summary>
+/// Asks whether the recipient would grant its vote, before the sender increments its term (§9.6). The envelope carries the requested term.
+/// </summary>
+/// <param name="Last">The last entry of the sender's log.</param>
 public sealed record PreVote(EntryId Last) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"PreVote(last {Last})";
 }
 
-/// <summary>The answer to <see cref="PreVote"/>. Granted, its envelope echoes the term asked for; refused, it carries the real one.</summary>
-/// <param name="Granted">Whether a vote would be given.</param>
+/// <summary>
+/// The response to <see cref="PreVote"/>. If granted, its envelope echoes the requested term. If refused, it carries the responder's
+/// current term.
+/// </summary>
+/// <param name="Granted">True if a vote would be granted.</param>
 public sealed record PreVoteResponse(bool Granted) : Message
 {
     /// <inheritdoc />

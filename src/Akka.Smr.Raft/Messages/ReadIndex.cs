@@ -4,19 +4,19 @@ namespace Akka.Smr.Raft.Messages;
 
 /// <summary>A follower asks its leader for a read index (§6.4).</summary>
 /// <param name="Incarnation">The follower's incarnation, so that no context is ever used twice.</param>
-/// <param name="Context">Counts the requests of an incarnation.</param>
-/// <param name="Lease">Whether the leader may answer by its lease.</param>
+/// <param name="Context">The number of the request within the incarnation.</param>
+/// <param name="Lease">True if the leader may answer from its lease.</param>
 public sealed record ReadIndexRequest(long Incarnation, long Context, bool Lease) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"ReadIndex({Incarnation}:{Context})";
 }
 
-/// <summary>The answer to <see cref="ReadIndexRequest"/>.</summary>
-/// <param name="Incarnation">Echoed.</param>
-/// <param name="Context">Echoed.</param>
-/// <param name="Confirmed">Whether the leader could confirm it.</param>
-/// <param name="Index">What must be applied before the read is served.</param>
+/// <summary>The response to <see cref="ReadIndexRequest"/>.</summary>
+/// <param name="Incarnation">Copied from the request.</param>
+/// <param name="Context">Copied from the request.</param>
+/// <param name="Confirmed">True if the leader could confirm the read index.</param>
+/// <param name="Index">The index that must be applied before the read is served.</param>
 public sealed record ReadIndexResponse(long Incarnation, long Context, bool Confirmed, LogIndex Index) : Message
 {
     /// <inheritdoc />

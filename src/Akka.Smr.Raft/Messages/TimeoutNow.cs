@@ -1,6 +1,6 @@
 namespace Akka.Smr.Raft.Messages;
 
-/// <summary>The leader hands over: campaign at once, by force, without a pre-vote (§3.10).</summary>
+/// <summary>Tells the target of a leadership transfer to start a forced election immediately, without a pre-vote (§3.10).</summary>
 public sealed record TimeoutNow : Message
 {
     /// <inheritdoc />

@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <summary>Stands for election in a new term (§3.4). Its own vote counts when it is durable, as everybody's does.</summary>
+/// <summary>Campaigns for election in a new term (§3.4). Its own vote, like any other, counts only once it is durable.</summary>
 internal sealed class Candidate : Role
 {
     private readonly Ballot _ballot;

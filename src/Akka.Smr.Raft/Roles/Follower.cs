@@ -6,20 +6,22 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <summary>Takes what the leader of its term says, and campaigns when it says nothing any more (§3.4, §3.5). One object for each term at least.</summary>
+/// <summary>
+/// Replicates the log of its term's leader, and campaigns when the leader falls silent (§3.4, §3.5). An instance never outlives its term.
+/// </summary>
 internal sealed class Follower : Role
 {
     private readonly ForwardedReads _reads;
     private TimeSpan _deadline;
 
-    // Verified against the leader of this term, durable or not. Invariant: never falls, never above the end of the log.
+    // The index verified against this term's leader, durable or not. Invariant: never decreases and never exceeds the last log index.
     private LogIndex _verified;
 
-    // The newest replication session of this term's leader, and what was acknowledged in it.
+    // The newest replication session of this term's leader, and the index acknowledged in it.
     private long _session;
     private LogIndex _acknowledged;
 
-    // Since when it sleeps, as its leader does; null while it is awake. Asleep it has no deadline.
+    // The time at which the follower quiesced along with its leader, or null while active. A quiesced follower has no deadline.
     private TimeSpan? _sleepsSince;
 
     public Follower(RaftState state)
@@ -41,8 +43,8 @@ internal sealed class Follower : Role
     }
 
     /// <summary>
-    /// What follows when a later term is entered. A follower's deadline stands: a term alone is no sign of a leader, and a
-    /// candidate that cannot win must not keep others from standing (§3.4).
+    /// Creates the follower for a later term. An existing follower's deadline is kept: a new term alone does not prove that there is a
+    /// leader, and a candidate that cannot win must not keep others from campaigning (§3.4).
     /// </summary>
     public static Follower InNewTerm(RaftState state, Role before)
     {
@@ -58,11 +60,12 @@ internal sealed class Follower : Role
 
     public override bool IsAsleep => _sleepsSince is not null;
 
-    /// <summary>What is committed is the same in every leader's log, and so is verified too (§3.6.3).</summary>
+    /// <summary>The verified index. Committed entries are the same in every leader's log, so they count as verified (§3.6.3).</summary>
     public LogIndex Verified => LogIndex.Max(_verified, State.Commit);
 
     /// <summary>
-    /// Somebody else than the leader speaks, who may not know that it sleeps: it has the shortest election timeout to say that it lives.
+    /// Wakes up on activity that does not come from the leader, and whose source may not know that the group is quiesced. The leader gets
+    /// the minimum election timeout to show that it is alive.
     /// </summary>
     public override void OnCalled()
     {
@@ -79,7 +82,7 @@ internal sealed class Follower : Role
         if (State.Now.Monotonic < _deadline)
             return this;
 
-        // The whole process was asleep, most likely: what the leader has sent meanwhile waits to be read first.
+        // The whole process was most likely paused. First process what the leader has sent in the meantime.
         if (State.Now.Monotonic - _deadline >= State.Options.ElectionTimeoutMax)
         {
             Rearm();
@@ -126,7 +129,7 @@ internal sealed class Follower : Role
 
     public override Role OnPeerHint(MemberId member, PeerHintKind kind)
     {
-        // A hint ends this member's own stickiness and wait, never anything else; a lease that was promised stays promised.
+        // A hint only ends this member's stickiness and shortens its wait. A promised lease remains in effect.
         var followed = VoteRule.AwaitsItsCandidate(State) ? State.Hard.Vote : State.Leader;
         if (kind != PeerHintKind.Lost || member != followed.Member || followed == Identity.None)
             return this;
@@ -139,7 +142,9 @@ internal sealed class Follower : Role
         return this;
     }
 
-    /// <summary>Others may have started just now, and nobody lead: it does not wait for a whole election timeout to ask them.</summary>
+    /// <summary>
+    /// Shortens the first election timeout, because the other members may have just started too and there may be no leader.
+    /// </summary>
     public void OnStartedWithOthers() => CampaignIn(ElectionTimeout.AfterStart(State.Options, State.Turn, State.Self.Member, State.Term));
 
     public override void OnLeft()
@@ -164,7 +169,7 @@ internal sealed class Follower : Role
         var before = State.Hard.Vote;
         var next = base.OnRequestVote(from, message);
 
-        // Whoever has given its vote lets the candidate have its time (§3.4).
+        // After voting, give the candidate a full election timeout (§3.4).
         if (State.Hard.Vote != before)
             Rearm();
         return next;
@@ -178,16 +183,17 @@ internal sealed class Follower : Role
         Hear(from, message.Session);
         State.HearClusterTime(message.ClusterTimeTicks, State.Term);
 
-        // A heartbeat never tells more than this disk has acknowledged to its sender in this term: who lacks that has lost it (§3.8).
+        // A heartbeat's commit index never exceeds what this member has acknowledged to the sender in this term. A shorter log means data
+        // loss (§3.8).
         if (message.Commit > State.Log.Last.Index)
         {
             throw new DamageException(
-                $"The leader of term {State.Term} remembers that this disk has acknowledged everything up to {message.Commit}, but its log ends at {State.Log.Last}: acknowledged entries are missing.");
+                $"The leader of term {State.Term} reports that this replica has acknowledged all entries up to {message.Commit}, but the local log ends at {State.Log.Last}: acknowledged entries are missing.");
         }
 
         State.CommitTo(LogIndex.Min(message.Commit, Verified));
 
-        // Round zero brings only news of the commit index.
+        // Round zero is only a commit notification and needs no response.
         if (message.Round != 0)
         {
             State.Send(from, new HeartbeatResponse(message.Session, message.Round, Verified, PromisedTicks, EntryCodec.Version)
@@ -197,7 +203,7 @@ internal sealed class Follower : Role
             });
         }
 
-        // Whoever has more than the leader speaks of, or less, stays awake, and wakes it by and by.
+        // A follower whose log is longer or shorter than the leader's commit index stays active, and eventually wakes the leader.
         if (message.Sleep && message.Commit == State.Log.Last.Index && State.Commit == message.Commit)
             (_sleepsSince, _deadline) = (State.Now.Monotonic, TimeSpan.MaxValue);
         return this;
@@ -216,10 +222,10 @@ internal sealed class Follower : Role
         var entries = message.Entries;
         if (previous.Index < State.Commit)
         {
-            // What is committed matches, in every leader's log (§3.6.3); it may even be compacted here.
+            // Committed entries match in every leader's log (§3.6.3). They may even be compacted here.
             var known = (int)Math.Min(entries.Length, State.Commit.Value - previous.Index.Value);
             if (!LogMatching.HoldsRetained(State.Log, entries.Span[..known]))
-                throw new InvariantException($"A committed entry behind {previous} differs from that of the leader of term {State.Term}.");
+                throw new InvariantException($"A committed entry after {previous} differs from that of the leader of term {State.Term}.");
             entries = entries[known..];
             previous = new EntryId(State.Commit, State.Log.TermAt(State.Commit) ?? throw new InvariantException($"Commit index {State.Commit} is not in the log."));
         }
@@ -236,7 +242,7 @@ internal sealed class Follower : Role
         var isNews = Take(previous, entries.Span);
         State.CommitTo(LogIndex.Min(message.Commit, _verified));
 
-        // New entries are acknowledged when they are durable; whatever brings none is a question and answered at once.
+        // New entries are acknowledged once they are durable. An append without new entries is a probe and is answered immediately.
         if (isNews)
             AcknowledgeNews();
         else if (!IsFull)
@@ -262,7 +268,7 @@ internal sealed class Follower : Role
                 State.Send(from, new InstallSnapshotResponse(message.Session, message.Meta.Transfer, Acknowledgeable >= message.Meta.Id.Index, Acknowledgeable));
                 break;
             default:
-                throw new InvariantException("A verdict on a snapshot has no answer.");
+                throw new InvariantException("The result of a snapshot offer has no handler.");
         }
 
         return this;
@@ -273,7 +279,7 @@ internal sealed class Follower : Role
         if (from != State.Leader)
             return this;
 
-        // What a read waits for is committed, and need not be heard again before it is applied here.
+        // The read index is committed, so it can be applied without waiting for another commit notification.
         if (message.Confirmed)
             State.CommitTo(LogIndex.Min(message.Index, Verified));
         _reads.OnResponse(message);
@@ -281,24 +287,27 @@ internal sealed class Follower : Role
     }
 
     /// <summary>
-    /// A log over its bound takes nothing more while a snapshot can make room, and says nothing to appends meanwhile: to any word the
-    /// leader would answer with a whole window of entries, to be refused again.
+    /// True if the log exceeds its size limit and a snapshot can free space. The follower then accepts no entries and does not respond to
+    /// appends, because any response would make the leader send a full window of entries, only to be refused again.
     /// </summary>
     private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasNewsToSave;
 
-    /// <summary>Verified against this leader, and durable: no acknowledgement can say more (§10.2.1).</summary>
+    /// <summary>The highest index that may be acknowledged: verified against this leader, and durable (§10.2.1).</summary>
     private LogIndex Acknowledgeable => LogIndex.Min(Verified, State.Storage.Durable);
 
-    /// <summary>How long the vote is withheld from now on. Terms that are not durable here promise nothing: a restart would forget them (§6.4.1).</summary>
+    /// <summary>
+    /// The time for which the vote is withheld from now on. Zero while the lease parameters are not locally durable, because a restart
+    /// would lose them (§6.4.1).
+    /// </summary>
     private long PromisedTicks =>
         State.Lease is { } lease && State.Configurations.LatestIndex <= State.Storage.Durable ? lease.Duration.Ticks : 0;
 
-    /// <summary>Brings the log into agreement with the leader's (§3.5). Returns whether entries were added.</summary>
+    /// <summary>Makes the log match the leader's (§3.5). Returns true if entries were appended.</summary>
     private bool Take(EntryId previous, ReadOnlySpan<Entry> entries)
     {
         var held = LogMatching.CountHeld(State.Log, entries, out var damaged);
         if (damaged)
-            throw new InvariantException($"Entry {entries[held].Id} has two contents.");
+            throw new InvariantException($"Entry {entries[held].Id} from the leader differs from the local entry with the same index and term.");
 
         var fresh = entries[held..];
         if (!fresh.IsEmpty && fresh[0].Index <= State.Log.Last.Index)
@@ -356,7 +365,9 @@ internal sealed class Follower : Role
         _deadline = State.Now.Monotonic + Campaign.Timeout(State);
     }
 
-    /// <summary>Its leader led while both slept, as far as anybody knows, and so time went on in the group (§6.3).</summary>
+    /// <summary>
+    /// Adds the quiesced period to cluster time: as far as is known, the leader kept its leadership during that period (§6.3).
+    /// </summary>
     private void CountSleep()
     {
         if (_sleepsSince is { } since)

@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Raft.Roles;
 
 /// <summary>
-/// A follower's reads, which its leader confirms (§6.4). One question is on its way at a time; what comes meanwhile joins
-/// the next one. Contexts are never used twice, not even by the next incarnation.
+/// A follower's reads, which its leader confirms (§6.4). One request is in flight at a time; reads that arrive in the meantime join the
+/// next one. A context is never reused, not even by the next incarnation.
 /// </summary>
 internal sealed class ForwardedReads(RaftState state)
 {
@@ -28,7 +28,7 @@ internal sealed class ForwardedReads(RaftState state)
             return;
         }
 
-        // A lease serves a batch only if every read in it agrees.
+        // A batch may use the lease only if every read in it allows that.
         _waitingLease = mode == ReadMode.Lease && (_waiting.Count == 0 || _waitingLease);
         _waiting.Add(waiters);
         _count += waiters.Length;

@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <summary>What members answer to their leader, and ask it.</summary>
+/// <summary>Handles the responses and requests that members send to their leader.</summary>
 internal sealed partial class Leader
 {
     protected override Role OnAppendResponse(Identity from, AppendResponse message)
@@ -39,8 +39,9 @@ internal sealed partial class Leader
     }
 
     /// <summary>
-    /// The question proves as much as an answer to a round: its sender was still in this term after its reads had come (§6.4). So is the leader now.
-    /// Where those two are a quorum, as among three voters, no later term had a leader when the reads came, and no round is needed.
+    /// The request proves as much as a response to a heartbeat round: its sender was still in this term after its reads had arrived (§6.4),
+    /// and so is the leader now. If the two form a quorum, as among three voters, no later term had a leader when the reads arrived, and no
+    /// round is needed.
     /// </summary>
     protected override Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
     {
@@ -51,7 +52,10 @@ internal sealed partial class Leader
         return this;
     }
 
-    /// <summary>The record of who has spoken, if it is counted at all, and if it answers what was said in this session.</summary>
+    /// <summary>
+    /// Records contact with the sender and returns its progress. Returns null if the sender is not a member or the response belongs to
+    /// another replication session.
+    /// </summary>
     private Progress? Hear(Identity from, long session)
     {
         if (_followers.Find(from) is not { IsSelf: false } follower || follower.Session != session)

@@ -2,13 +2,16 @@ using Akka.Smr.Raft.Leadership;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <content>Many groups live on a node, and most of them are asked for nothing most of the time: such a leader stays silent, and leads on.</content>
+/// <content>
+/// Quiescence. A node hosts many groups, and most are idle most of the time. The leader of an idle group stops sending heartbeats but
+/// remains the leader.
+/// </content>
 internal sealed partial class Leader
 {
-    // When anybody wanted something last.
+    // The time of the last request.
     private TimeSpan _calledAt;
 
-    // Null while it is awake.
+    // The time at which the leader quiesced, or null while it is active.
     private TimeSpan? _sleepsSince;
 
     public override bool IsAsleep => _sleepsSince is not null;
@@ -16,8 +19,8 @@ internal sealed partial class Leader
     private bool HasRested => State.Now.Monotonic - _calledAt >= State.Options.SleepAfter;
 
     /// <summary>
-    /// Awake again, it tells everybody at once. Its quorum has all the time to answer that it always has: until then it leads, as far as it
-    /// knows, and answers nothing without a round of its own.
+    /// Wakes up and sends a heartbeat round immediately. The quorum gets its usual time to respond. Until then the leader assumes that it
+    /// still leads, and serves nothing without a round of its own.
     /// </summary>
     public override void OnCalled()
     {
@@ -29,7 +32,7 @@ internal sealed partial class Leader
         Tick();
     }
 
-    /// <summary>In place of another round, if nobody has wanted anything for long enough and nothing is under way.</summary>
+    /// <summary>Quiesces instead of sending another round, if the group has been idle long enough and nothing is in progress.</summary>
     private bool FallsAsleep()
     {
         if (!_isReady || !HasRested || _transfer.IsUnderWay || !_reads.IsIdle || !QuiescenceRule.Allows(State, _followers, _rounds.Current))

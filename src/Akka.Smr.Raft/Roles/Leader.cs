@@ -7,8 +7,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Roles;
 
 /// <summary>
-/// Leads its term (§3.5). Handlers only note what they learn; what follows from it, from commit to the next append, is drawn at
-/// the end of the step, once and in one order.
+/// The leader of a term (§3.5). Handlers only record new information. Its consequences, from commitment to the next append, are processed
+/// once at the end of the step, in a fixed order.
 /// </summary>
 internal sealed partial class Leader : Role
 {
@@ -24,12 +24,12 @@ internal sealed partial class Leader : Role
     private readonly EntryId _noop;
     private TimeSpan _nextTick;
 
-    // When followers are told what no append has told them; never while nothing is owed.
+    // The time at which followers are sent a commit index that no append has carried. MaxValue while there is none to send.
     private TimeSpan _newsDue = TimeSpan.MaxValue;
     private long _uncommittedBytes;
     private bool _isReady;
 
-    // Rounds up to this one were answered under other lease terms.
+    // Rounds up to this one were answered under different lease parameters.
     private long _leaseAfterRound;
 
     private Leader(RaftState state)
@@ -77,30 +77,30 @@ internal sealed partial class Leader : Role
 
     public override TimeSpan Deadline => IsAsleep ? TimeSpan.MaxValue : _newsDue < _nextTick ? _newsDue : _nextTick;
 
-    /// <summary>A leader that hears its quorum is not to be disturbed either (§4.2.3).</summary>
+    /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
     public override bool Sticks => QuorumCheck.IsInContact(State, _followers) || base.Sticks;
 
-    /// <summary>What the checkers want to see.</summary>
+    /// <summary>The followers' progress, for checkers.</summary>
     public Followers Followers => _followers;
 
-    /// <summary>Whether a lease read would be served now.</summary>
+    /// <summary>True if a lease read would be served now.</summary>
     public bool HoldsLease => HasCommittedInTerm && LeaseRule.Holds(State, _followers, _transfer.HasInvited);
 
     /// <summary>
-    /// Whether the quorum is out of contact, though no tick has seen it yet: a process that has slept may find commands in its mail
-    /// before its timer. It admits none, as it leads nobody (§6.2).
+    /// True if contact with the quorum is lost, even if no tick has noticed it yet. A process that was paused may receive commands before
+    /// its timer fires. It admits none, because it must step down (§6.2).
     /// </summary>
     private bool HasLostQuorum => !QuorumCheck.IsInContact(State, _followers);
 
-    /// <summary>What time it is in the group.</summary>
+    /// <summary>Returns the group's cluster time.</summary>
     public long ClusterTimeAt(Instant now) => _clock.Read(now);
 
     private bool HasCommittedInTerm => State.Commit >= _noop.Index;
 
     /// <summary>
-    /// Begins the term: a no-op first, so that what earlier terms left can be committed (§3.6.2, §6.4). In the log of a group that was
-    /// founded with limits of sessions the founding configuration takes its place, once: whoever is brought up by the log alone has no
-    /// other way to know them, and needs them for the first command.
+    /// Starts the term with a no-op entry, so that entries of earlier terms can be committed (§3.6.2, §6.4). In a group that was
+    /// bootstrapped with session limits, the initial configuration replaces the no-op once. A member that catches up through the log alone
+    /// has no other way to learn the limits, and needs them for the first command.
     /// </summary>
     public static Leader Start(RaftState state, WonBallot ballot)
     {
@@ -221,7 +221,7 @@ internal sealed partial class Leader : Role
 
     public override Role OnSnapshotStaged(TransferId transfer)
     {
-        // A leader has everything that is committed; the transfer comes from before its election.
+        // A leader has all committed entries. The transfer dates from before its election.
         State.Staging = null;
         return this;
     }
@@ -232,7 +232,10 @@ internal sealed partial class Leader : Role
         return this;
     }
 
-    /// <summary>A leader that has only a damaged snapshot, and can't take another, is of no use to whoever needs one: somebody else had better lead.</summary>
+    /// <summary>
+    /// Transfers leadership if the only snapshot is corrupt and no replacement could be taken, because this leader cannot serve a follower
+    /// that needs a snapshot.
+    /// </summary>
     public override Role OnSnapshotNotTaken()
     {
         if (State.IsSnapshotDamaged && !_transfer.IsUnderWay && _transfer.MayReach(State.Snapshot!.Id.Index))
@@ -254,7 +257,7 @@ internal sealed partial class Leader : Role
         AdvanceCommit();
         if (_change.Next(HasCommittedInTerm) is { } next)
         {
-            // Who leaves the joint configuration may have on the disks of the one half what the other had yet to acknowledge (§4.3).
+            // On leaving the joint configuration, the new half may already have entries that the old half had not acknowledged (§4.3).
             Configure(next);
             AdvanceCommit();
         }
@@ -338,7 +341,7 @@ internal sealed partial class Leader : Role
         State.Effects.Add(Effect.Admitted(proposals, new EntryId(first, State.Term)));
     }
 
-    /// <summary>A configuration is in force from the moment it is appended (§4.1).</summary>
+    /// <summary>Appends a configuration, which becomes active immediately (§4.1).</summary>
     private void Configure(Configuration configuration)
     {
         foreach (var follower in _followers.All)
@@ -347,7 +350,7 @@ internal sealed partial class Leader : Role
                 _replication.Stop(follower);
         }
 
-        // What was promised under other terms is not counted any more (§6.4.1).
+        // Promises made under different lease parameters no longer count (§6.4.1).
         if (configuration.Lease != State.Lease)
         {
             foreach (var follower in _followers.All)
@@ -370,7 +373,7 @@ internal sealed partial class Leader : Role
         State.IssueApplies(_takeWaiters);
     }
 
-    /// <summary>A leader that has removed itself passes the leadership on before it goes (§4.2.2).</summary>
+    /// <summary>Transfers leadership before a leader that has removed itself steps down (§4.2.2).</summary>
     private Follower? HandOver()
     {
         if (!_transfer.IsUnderWay && _transfer.Begin(null, MemberId.None) != RefusalReason.None)

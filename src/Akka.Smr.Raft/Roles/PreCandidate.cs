@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <summary>Asks whether an election could be won, before it disturbs anybody with a new term (§9.6).</summary>
+/// <summary>Checks whether an election could be won, before disrupting the group with a new term (§9.6).</summary>
 internal sealed class PreCandidate : Role
 {
     private readonly Ballot _ballot;
@@ -55,13 +55,13 @@ internal sealed class PreCandidate : Role
         var before = State.Hard.Vote;
         base.OnRequestVote(from, message);
 
-        // Whoever has given its vote lets the candidate have its time, and stands for nothing itself (§3.4).
+        // After voting, give the candidate a full election timeout and stop campaigning (§3.4).
         return State.Hard.Vote == before ? this : new Follower(State);
     }
 
     protected override Role OnPreVoteResponse(Identity from, Term term, PreVoteResponse message)
     {
-        // Only an answer to this very question counts: one for an earlier term is old.
+        // Only a response to this pre-vote counts. One for an earlier term is stale.
         if (message.Granted && term != Asked)
             return this;
         return Count(from, message.Granted);

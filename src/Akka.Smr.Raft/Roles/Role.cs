@@ -7,26 +7,26 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Roles;
 
 /// <summary>
-/// One of the roles (§3.3). Every handler returns the role that comes next, itself or another; a transition is the making of
-/// an object, and what a role alone knows dies with it. Messages arrive here in the current term (the term rule has been
-/// applied), except for pre-votes, which have none.
+/// Base class of the Raft roles (§3.3). Every handler returns the next role, which may be the same instance. A transition creates a new
+/// object, and role-specific state is discarded with the old one. The term rule has already been applied, so messages arrive in the current
+/// term, except for pre-votes, which carry a requested term.
 /// </summary>
 internal abstract class Role(RaftState state)
 {
     public abstract RoleKind Kind { get; }
 
-    /// <summary>When <see cref="OnTimer"/> is due.</summary>
+    /// <summary>The time at which <see cref="OnTimer"/> is due.</summary>
     public abstract TimeSpan Deadline { get; }
 
-    /// <summary>Whether pre-votes and votes are refused for the sake of a leader that lives (§4.2.3).</summary>
+    /// <summary>True if pre-votes and votes are refused because the leader is alive (§4.2.3).</summary>
     public virtual bool Sticks => VoteRule.Sticks(State);
 
-    /// <summary>Whether it speaks to nobody, and awaits no word, until it is called.</summary>
+    /// <summary>True if the replica is quiesced: it sends no messages and expects none until <see cref="OnCalled"/>.</summary>
     public virtual bool IsAsleep => false;
 
     protected RaftState State { get; } = state;
 
-    /// <summary>Somebody wants something of the group, and what it is comes next: no time to sleep.</summary>
+    /// <summary>Called before a request to the group is handled. Ends or postpones quiescence.</summary>
     public virtual void OnCalled()
     {
     }
@@ -75,22 +75,22 @@ internal abstract class Role(RaftState state)
         return this;
     }
 
-    /// <summary>A record is durable; the state knows it already.</summary>
+    /// <summary>Called when a record is durable. The state has already been updated.</summary>
     public virtual Role OnPersisted() => this;
 
     public virtual Role OnApplied() => this;
 
-    /// <summary>The disk does not answer any more.</summary>
+    /// <summary>Called when the storage stops responding.</summary>
     public virtual Role OnStorageStalled() => this;
 
     public virtual Role OnSnapshotSendEnded(MemberId to, TransferId transfer, bool succeeded) => this;
 
-    /// <summary>A snapshot that was asked for will not come; the state knows it already.</summary>
+    /// <summary>Called when a requested snapshot has failed. The state has already been updated.</summary>
     public virtual Role OnSnapshotNotTaken() => this;
 
     public virtual Role OnPeerHint(MemberId member, PeerHintKind kind) => this;
 
-    /// <summary>All chunks of a transfer are durable here (§5.3).</summary>
+    /// <summary>Called when all chunks of a transfer are locally durable (§5.3).</summary>
     public virtual Role OnSnapshotStaged(TransferId transfer)
     {
         if (State.Staging is not { } meta || meta.Transfer != transfer)
@@ -100,14 +100,14 @@ internal abstract class Role(RaftState state)
         return SnapshotInstallation.Take(State, meta) ? new Follower(State) : this;
     }
 
-    /// <summary>The end of every step that this role survives.</summary>
+    /// <summary>Called at the end of every step after which this role is still current.</summary>
     public virtual Role OnStepEnd()
     {
         State.IssueApplies();
         return this;
     }
 
-    /// <summary>Another role follows: whoever waits for this one is told.</summary>
+    /// <summary>Called when another role replaces this one. Notifies this role's waiters.</summary>
     public virtual void OnLeft()
     {
     }
@@ -116,7 +116,7 @@ internal abstract class Role(RaftState state)
 
     public abstract void Encode(IStateWriter writer);
 
-    /// <summary>Anyone may be voted for: a configuration that does not know the candidate may simply be older (§4.2.2).</summary>
+    /// <summary>Any candidate may get the vote, even one that is not in the local configuration, which may be outdated (§4.2.2).</summary>
     protected virtual Role OnRequestVote(Identity from, RequestVote message)
     {
         var granted = VoteRule.Grants(State, from, message.Last, message.Force);
@@ -142,7 +142,7 @@ internal abstract class Role(RaftState state)
 
     protected virtual Role OnPreVoteResponse(Identity from, Term term, PreVoteResponse message) => this;
 
-    /// <summary>Meant for a follower that is caught up; anyone else has moved on.</summary>
+    /// <summary>The message is meant for a follower that has caught up. In any other role it is stale.</summary>
     protected virtual Role OnTimeoutNow(Identity from) => this;
 
     protected virtual Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
@@ -155,7 +155,7 @@ internal abstract class Role(RaftState state)
 
     private Role OnPreVote(Identity from, Term asked, PreVote message)
     {
-        // A granted answer echoes the term asked for; a refusal carries the real one, which the asker adopts (§9.6).
+        // A grant echoes the requested term. A refusal carries the current term, which the sender adopts (§9.6).
         if (VoteRule.WouldGrant(State, asked, message.Last, Sticks))
             State.Send(from, asked, new PreVoteResponse(true));
         else

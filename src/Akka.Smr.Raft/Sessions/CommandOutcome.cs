@@ -1,14 +1,14 @@
 namespace Akka.Smr.Raft.Sessions;
 
-/// <summary>How a session's command ended. It stands in snapshots: the numbers never change.</summary>
+/// <summary>The outcome of a session's command. Stored in snapshots, so the numbers must never change.</summary>
 internal enum CommandOutcome : byte
 {
-    /// <summary>It was not run.</summary>
+    /// <summary>The command was not executed.</summary>
     NotRun = 0,
 
-    /// <summary>It was done.</summary>
+    /// <summary>The command succeeded.</summary>
     Done = 1,
 
-    /// <summary>It was judged, and has changed nothing.</summary>
+    /// <summary>The command was executed and failed without changing the state.</summary>
     Failed = 2,
 }

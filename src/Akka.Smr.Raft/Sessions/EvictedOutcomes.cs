@@ -3,22 +3,24 @@ using System.Runtime.InteropServices;
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// What is left of the replies that a session remembers no more: how each of its commands ended, a byte for every number from the
-/// low-water mark to the highest one forgotten, so that a window's worth at the most.
+/// The outcomes of a session's commands whose replies were evicted. Holds one byte for each sequence number from the low-water mark to the
+/// highest evicted one, which is at most one window.
 /// </summary>
 internal sealed class EvictedOutcomes
 {
-    // The last one is never NotRun. The first ones, up to the low-water mark, are gone, and only removed when they are as many as the
-    // rest, so that each is moved once at the most.
+    // The last element is never NotRun. Elements up to the low-water mark are obsolete, but are removed only when they are as many as the
+    // rest, so that each element is moved at most once.
     private readonly List<CommandOutcome> _endings = [];
     private long _first;
 
     public bool IsEmpty => _endings.Count == 0;
 
-    /// <summary>How a command above the low-water mark ended; <see cref="CommandOutcome.NotRun"/> if its reply was not forgotten.</summary>
+    /// <summary>
+    /// The outcome of a command above the low-water mark, or <see cref="CommandOutcome.NotRun"/> if its reply was not evicted.
+    /// </summary>
     public CommandOutcome this[long sequence] => sequence - _first < _endings.Count ? _endings[(int)(sequence - _first)] : CommandOutcome.NotRun;
 
-    /// <summary>All endings above the low-water mark, in the order of their numbers.</summary>
+    /// <summary>Returns all outcomes above the low-water mark, in sequence order.</summary>
     public ReadOnlySpan<byte> Above(long lowWater) =>
         MemoryMarshal.Cast<CommandOutcome, byte>(CollectionsMarshal.AsSpan(_endings)[GoneBelow(lowWater)..]);
 
@@ -33,7 +35,7 @@ internal sealed class EvictedOutcomes
         _endings[place] = ending;
     }
 
-    /// <summary>Nothing at or below the mark is asked for again.</summary>
+    /// <summary>Discards the outcomes at or below the mark, which are never requested again.</summary>
     public void RaiseLowWater(long to)
     {
         var gone = GoneBelow(to);

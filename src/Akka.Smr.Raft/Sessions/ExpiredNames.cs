@@ -1,28 +1,28 @@
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// The names of sessions that have ended, so that a late copy of a first command does not open its session anew and run again.
-/// Only so many are remembered, by a hash of 128 bits; two names of one hash would mean that a new name is taken for an ended
-/// one, which a caller survives by choosing another.
+/// The names of sessions that have ended, so that a late duplicate of a first command does not reopen its session and execute again. A
+/// limited number is kept, as 128-bit hashes. A hash collision would make a new name look expired; the caller can recover by choosing
+/// another name.
 /// </summary>
 internal sealed class ExpiredNames(int most)
 {
     private int _most = most;
     private readonly HashSet<UInt128> _hashes = [];
 
-    // The oldest first; the set is only asked, never walked through, since its order differs between processes.
+    // Oldest first. The set is used only for lookups, because its enumeration order differs between processes.
     private readonly Queue<UInt128> _byAge = new();
 
     public int Count => _byAge.Count;
 
-    /// <summary>The hashes, the oldest first.</summary>
+    /// <summary>The hashes, oldest first.</summary>
     public IReadOnlyCollection<UInt128> ByAge => _byAge;
 
     public bool Contains(string name) => _hashes.Contains(HashOf(name));
 
     public void Add(string name) => Add(HashOf(name));
 
-    /// <summary>Adds a name by its hash, and forgets the oldest if there are too many.</summary>
+    /// <summary>Adds a name by its hash, and evicts the oldest if the limit is exceeded.</summary>
     public void Add(UInt128 hash)
     {
         if (!_hashes.Add(hash))
@@ -31,7 +31,7 @@ internal sealed class ExpiredNames(int most)
         Bound(_most);
     }
 
-    /// <summary>Has another bound from now on, for which the oldest may have to go.</summary>
+    /// <summary>Sets a new limit and evicts the oldest names that exceed it.</summary>
     public void Bound(int names)
     {
         _most = names;
@@ -39,7 +39,7 @@ internal sealed class ExpiredNames(int most)
             _hashes.Remove(_byAge.Dequeue());
     }
 
-    /// <summary>FNV-1a over the characters. It stands in snapshots: its result for given input never changes.</summary>
+    /// <summary>FNV-1a over the characters. The result is stored in snapshots, so it must never change for a given input.</summary>
     private static UInt128 HashOf(string name)
     {
         var hash = new UInt128(0x6C62272E07BB0142, 0x62B821756295C58D);

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// The replies of all sessions, in the order in which they were recorded, which is the log's. What goes beyond the bound pushes out
-/// the oldest: only the replies, for how a command ended stays known to its session.
+/// The replies of all sessions, in the order in which they were recorded, which is log order. When the limit is exceeded, the oldest
+/// replies are evicted. Their sessions still keep the outcomes of those commands.
 /// </summary>
 internal sealed class RecordedReplies(int mostBytes)
 {
@@ -12,16 +12,16 @@ internal sealed class RecordedReplies(int mostBytes)
 
     private readonly LinkedList<RecordedReply> _byAge = new();
 
-    // Clients mostly need no more replies than they ask for new ones: then the nodes go round, and none is allocated.
+    // Clients usually release replies as fast as new ones are recorded, so nodes are recycled and none is allocated.
     private readonly LinkedList<RecordedReply> _spares = new();
 
-    /// <summary>The oldest first.</summary>
+    /// <summary>The replies, oldest first.</summary>
     public IReadOnlyCollection<RecordedReply> ByAge => _byAge;
 
-    /// <summary>Invariant: the costs of all in <see cref="ByAge"/>, and never above the bound.</summary>
+    /// <summary>The total cost of the replies in <see cref="ByAge"/>. Invariant: never exceeds the limit.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Has another bound from now on, for which older replies may have to go.</summary>
+    /// <summary>Sets a new limit and evicts the oldest replies that exceed it.</summary>
     public void Bound(int bytes)
     {
         _mostBytes = bytes;
@@ -29,7 +29,10 @@ internal sealed class RecordedReplies(int mostBytes)
             ForgetOldest();
     }
 
-    /// <summary>Remembers a reply, for which older ones may have to go. One that is above the bound by itself pushes out nothing: it is forgotten at once.</summary>
+    /// <summary>
+    /// Stores a reply and evicts older ones if necessary. A reply that alone exceeds the limit is evicted immediately and displaces no
+    /// others.
+    /// </summary>
     public void Add(in RecordedReply reply)
     {
         if (reply.Cost > _mostBytes)
@@ -44,7 +47,7 @@ internal sealed class RecordedReplies(int mostBytes)
         reply.Session.Remember(AddLast(reply));
     }
 
-    /// <summary>Lets go of a reply that nobody will ask for. Its session lets go of the node, which may serve another one.</summary>
+    /// <summary>Removes a reply that will not be requested again. Its session must drop the node, which may be reused.</summary>
     public void Remove(LinkedListNode<RecordedReply> node)
     {
         Bytes -= node.ValueRef.Cost;

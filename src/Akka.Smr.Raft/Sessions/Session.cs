@@ -1,33 +1,37 @@
 namespace Akka.Smr.Raft.Sessions;
 
-/// <summary>One client's session: what was run above its low-water mark, and the replies as long as they are remembered.</summary>
+/// <summary>
+/// One client's session: the outcomes of the commands above its low-water mark, and their replies until they are evicted.
+/// </summary>
 internal sealed class Session(long id, string name)
 {
     private const int MostIdlePlaces = 64;
 
-    // By number, and in the table's order of age at the same time. Numbers mostly come in order and go in order: the first ones, which
-    // are gone, are only removed when they are as many as the rest, so that each is moved once at the most.
+    // Sorted by sequence number; the nodes also belong to the table's list by age. Replies are mostly added and removed in order. Leading
+    // slots that are obsolete are removed only when they are as many as the rest, so that each element is moved at most once.
     private readonly List<LinkedListNode<RecordedReply>> _replies = [];
     private int _gone;
 
-    // Most sessions never forget a reply that they could be asked for.
+    // Created lazily: most sessions never lose a reply that could still be requested.
     private EvictedOutcomes? _remnants;
 
     public long Id { get; } = id;
 
-    /// <summary>The caller's own name for it, as hexadecimal digits; empty for none.</summary>
+    /// <summary>The name chosen by the caller, in hexadecimal; empty if there is none.</summary>
     public string Name { get; } = name;
 
-    /// <summary>Invariant: never falls; nothing at or below it is kept.</summary>
+    /// <summary>Invariant: never decreases, and nothing at or below it is kept.</summary>
     public long LowWater { get; private set; }
 
-    /// <summary>Cluster time of its last command.</summary>
+    /// <summary>The cluster time of the session's last command.</summary>
     public long ActiveAtTicks { get; set; }
 
-    /// <summary>The endings, from the low-water mark on, of the commands whose replies are forgotten.</summary>
+    /// <summary>The outcomes of the commands whose replies were evicted, starting after the low-water mark.</summary>
     public ReadOnlySpan<byte> Remnants => _remnants is null ? [] : _remnants.Above(LowWater);
 
-    /// <summary>How a command above the low-water mark ended, and its reply; null if that is forgotten.</summary>
+    /// <summary>
+    /// Returns the outcome of a command above the low-water mark, and outputs its reply, or null if the reply was evicted.
+    /// </summary>
     public CommandOutcome EndingOf(long sequence, out LinkedListNode<RecordedReply>? reply)
     {
         var place = PlaceOf(sequence);
@@ -35,10 +39,10 @@ internal sealed class Session(long id, string name)
         return reply?.ValueRef.Ending ?? _remnants?[sequence] ?? CommandOutcome.NotRun;
     }
 
-    /// <summary>Takes a reply to a command that it does not know yet.</summary>
+    /// <summary>Adds the reply of a command that the session has not recorded yet.</summary>
     public void Remember(LinkedListNode<RecordedReply> reply) => _replies.Insert(~PlaceOf(reply.ValueRef.Sequence), reply);
 
-    /// <summary>Keeps how a command ended, and no reply.</summary>
+    /// <summary>Keeps the outcome of a command without its reply.</summary>
     public void Forget(long sequence, CommandOutcome ending)
     {
         var place = PlaceOf(sequence);
@@ -68,7 +72,7 @@ internal sealed class Session(long id, string name)
             _remnants = null;
     }
 
-    /// <summary>Lets go of all replies, for the session has ended.</summary>
+    /// <summary>Releases all replies because the session has ended.</summary>
     public void End(RecordedReplies all)
     {
         for (; _gone < _replies.Count; _gone++)
@@ -84,15 +88,16 @@ internal sealed class Session(long id, string name)
         _replies.RemoveRange(0, _gone);
         _gone = 0;
 
-        // The places of a window that was full once are given back, or many such sessions would hold more than the bound on replies counts.
+        // Shrink a list that once held a full window. Otherwise many such sessions would use more memory than the limit on replies accounts
+        // for.
         if (_replies.Capacity > Math.Max(MostIdlePlaces, 4 * _replies.Count))
             _replies.Capacity = Math.Max(MostIdlePlaces, 2 * _replies.Count);
     }
 
-    /// <summary>Where a number stands, or the complement of where it would stand.</summary>
+    /// <summary>Returns the position of a sequence number, or the bitwise complement of its insertion point.</summary>
     private int PlaceOf(long sequence)
     {
-        // Almost every number is the highest so far.
+        // Fast path: almost every number is the highest so far.
         if (_gone == _replies.Count || _replies[^1].ValueRef.Sequence < sequence)
             return ~_replies.Count;
         var (low, high) = (_gone, _replies.Count - 1);

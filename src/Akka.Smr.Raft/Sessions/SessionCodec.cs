@@ -5,9 +5,9 @@ using System.Text;
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// The binary form of a session table: the sessions in the order of activity, then all replies and the expired names in the order
-/// of age. All these orders are the same on every replica, and what is read goes on in them. Earlier versions, which did not tell
-/// the age of replies, are not read: two replicas that guessed it would forget different ones.
+/// The binary format of a session table: the sessions in order of activity, then all replies and the expired names in order of age. These
+/// orders are the same on every replica and are preserved on reading. Earlier versions did not record the age of replies and are rejected,
+/// because replicas that guessed it would evict different replies.
 /// </summary>
 internal static class SessionCodec
 {
@@ -46,7 +46,7 @@ internal static class SessionCodec
         }
     }
 
-    /// <summary>Reads what was written into replies and names that are empty, and gives the sessions.</summary>
+    /// <summary>Reads a table. Fills the given empty collections of replies and names, and returns the sessions.</summary>
     public static List<Session> Read(ReadOnlySpan<byte> source, RecordedReplies replies, ExpiredNames expired)
     {
         if (source.IsEmpty || source[0] != Version)
@@ -59,7 +59,7 @@ internal static class SessionCodec
         {
             var session = ReadSession(ref rest, replies);
             if (!byId.TryAdd(session.Id, session) || (session.Name.Length > 0 && !names.Add(session.Name)))
-                throw new InvalidDataException("The session table has a session twice.");
+                throw new InvalidDataException("The session table contains a duplicate session.");
             sessions.Add(session);
         }
 
@@ -71,7 +71,7 @@ internal static class SessionCodec
             expired.Add(new UInt128((ulong)ReadLong(ref rest), lower));
         }
 
-        return rest.IsEmpty ? sessions : throw new InvalidDataException("The session table is longer than it says.");
+        return rest.IsEmpty ? sessions : throw new InvalidDataException("The session table has unexpected bytes after its end.");
     }
 
     private static Session ReadSession(ref ReadOnlySpan<byte> rest, RecordedReplies replies)
@@ -93,7 +93,7 @@ internal static class SessionCodec
     private static RecordedReply ReadReply(ref ReadOnlySpan<byte> rest, Dictionary<long, Session> sessions)
     {
         if (!sessions.TryGetValue(ReadLong(ref rest), out var session))
-            throw new InvalidDataException("The session table has a reply of no session.");
+            throw new InvalidDataException("The session table contains a reply for an unknown session.");
         var sequence = ReadLong(ref rest);
         if (sequence > session.LowWater && sequence - session.LowWater > MaxWindowCommands)
         {
@@ -102,12 +102,12 @@ internal static class SessionCodec
         }
 
         if (sequence <= session.LowWater || session.EndingOf(sequence, out _) != CommandOutcome.NotRun)
-            throw new InvalidDataException("The session table has a reply twice, or one that its client has.");
+            throw new InvalidDataException("The session table contains a duplicate reply, or a reply at or below its session's low-water mark.");
         return new RecordedReply(session, sequence, EndingOf(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
     }
 
     private static CommandOutcome EndingOf(byte value) =>
-        (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed ? (CommandOutcome)value : throw new InvalidDataException("The session table has a command of an unknown ending.");
+        (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed ? (CommandOutcome)value : throw new InvalidDataException("The session table contains an invalid command outcome.");
 
     private static void WriteLong(IBufferWriter<byte> destination, long value)
     {

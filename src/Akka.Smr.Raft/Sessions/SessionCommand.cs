@@ -3,20 +3,20 @@ using System.Buffers.Binary;
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// A command inside a session, as it stands in an entry's payload. The session is named by its id, or by a name that the caller
-/// has chosen; then the id is zero, and the first command opens it.
+/// A command inside a session, as stored in an entry's payload. The session is identified by its id or by a name that the caller has
+/// chosen. With a name, the id is zero and the first command opens the session.
 /// </summary>
-/// <param name="SessionId">The index of the entry that opened it; zero with a name.</param>
-/// <param name="Name">The name chosen by the caller; empty with an id.</param>
-/// <param name="Sequence">Counts the client's commands, from one.</param>
-/// <param name="LowWater">The client has the replies to all commands up to here, and will not ask for them again.</param>
+/// <param name="SessionId">The index of the entry that opened the session; zero if a name is used.</param>
+/// <param name="Name">The name chosen by the caller; empty if an id is used.</param>
+/// <param name="Sequence">The command's sequence number in the session, starting at one.</param>
+/// <param name="LowWater">The low-water mark: the client has the replies to all commands up to this number and will not retry them.</param>
 /// <param name="Body">The command itself.</param>
 public readonly record struct SessionCommand(long SessionId, ReadOnlyMemory<byte> Name, long Sequence, long LowWater, ReadOnlyMemory<byte> Body)
 {
     private const byte Version = 1;
     private const int HeaderBytes = 1 + (3 * sizeof(long)) + sizeof(ushort);
 
-    /// <summary>How many bytes stand before the body, with a name of so many bytes.</summary>
+    /// <summary>Returns the number of bytes before the body, for a name of the given length.</summary>
     public static int BytesBeforeBody(int nameBytes) => HeaderBytes + nameBytes;
 
     /// <summary>Encodes the command.</summary>
@@ -28,9 +28,9 @@ public readonly record struct SessionCommand(long SessionId, ReadOnlyMemory<byte
         return bytes;
     }
 
-    /// <summary>Encodes all but the body, for a caller whose body is in its place already.</summary>
-    /// <param name="destination">Its first <see cref="BytesBeforeBody"/> bytes are written.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It has fewer.</exception>
+    /// <summary>Encodes everything except the body, for a caller that has already written the body in place.</summary>
+    /// <param name="destination">The buffer whose first <see cref="BytesBeforeBody"/> bytes are written.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The buffer is too short.</exception>
     /// <exception cref="OverflowException">The name has more than 65,535 bytes.</exception>
     public void EncodeHead(Span<byte> destination)
     {
@@ -43,7 +43,9 @@ public readonly record struct SessionCommand(long SessionId, ReadOnlyMemory<byte
         Name.Span.CopyTo(span[HeaderBytes..]);
     }
 
-    /// <summary>Decodes a command; name and body refer to <paramref name="bytes"/>. Returns false for anything else.</summary>
+    /// <summary>
+    /// Decodes a command. Name and body refer to <paramref name="bytes"/>. Returns false if the bytes are not a valid command.
+    /// </summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out SessionCommand command)
     {
         command = default;

@@ -2,16 +2,19 @@ using System.Buffers;
 
 namespace Akka.Smr.Raft.Sessions;
 
-/// <content>Named sessions that go to the table of another group, with the part of the state that they have spoken to.</content>
+/// <content>Moves named sessions to another group's table, along with the part of the state that their commands addressed.</content>
 public sealed partial class SessionTable
 {
     /// <summary>
-    /// Writes some named sessions with their replies, for another table's <see cref="Import"/>. Ended sessions are known by hashes alone, so nobody can
-    /// choose among them: all go along. Nothing changes here.
+    /// Writes selected named sessions and their replies for <see cref="Import"/> into another table. Ended sessions are known only by their
+    /// hashes and cannot be filtered, so all of them are included. This table does not change.
     /// </summary>
-    /// <param name="goes">Chooses sessions by their names.</param>
-    /// <param name="mark">What the other table's last import of this one's has returned: names that had ended by then are left out. Zero for none.</param>
-    /// <param name="destination">Takes the bytes.</param>
+    /// <param name="goes">Selects sessions by name.</param>
+    /// <param name="mark">
+    /// The value that the other table returned from its last import from this table, or zero for none. Names that had ended by then are
+    /// omitted.
+    /// </param>
+    /// <param name="destination">Receives the bytes.</param>
     public void Export(Func<ReadOnlySpan<byte>, bool> goes, UInt128 mark, IBufferWriter<byte> destination)
     {
         var sessions = Named(goes);
@@ -21,17 +24,18 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// Takes in what another table has exported, be it more than <see cref="SessionOptions.MaxSessions"/>. The sessions count as active now, and one that
-    /// is here already knows what either knew. Ended names that come push out no more than half of <see cref="SessionOptions.MaxExpiredNames"/>.
+    /// Imports the sessions that another table has exported, even beyond <see cref="SessionOptions.MaxSessions"/>. The sessions count as
+    /// active now, and one that already exists here is merged. Imported ended names never evict the newest local ones, up to half of
+    /// <see cref="SessionOptions.MaxExpiredNames"/>.
     /// </summary>
-    /// <returns>The mark for the next export; zero if no ended name has come, so that the one before holds.</returns>
-    /// <exception cref="InvalidDataException">The bytes are no export. Nothing has changed.</exception>
+    /// <returns>The mark for the next export, or zero if no ended name was imported, in which case the previous mark stays valid.</returns>
+    /// <exception cref="InvalidDataException">The bytes are not a valid export. The table is unchanged.</exception>
     public UInt128 Import(ReadOnlySpan<byte> source, long clusterTimeTicks)
     {
         var (replies, ended) = (new RecordedReplies(int.MaxValue), new ExpiredNames(int.MaxValue));
         var sessions = SessionCodec.Read(source, replies, ended);
 
-        // Ids are indexes of the other log. Below zero they meet none of this one's.
+        // The imported ids are indexes of the other log. Negative ids cannot collide with this log's.
         var id = _byId.Keys.Append(0).Min();
         foreach (var coming in sessions)
         {
@@ -54,8 +58,11 @@ public sealed partial class SessionTable
         return ended.ByAge.LastOrDefault();
     }
 
-    /// <summary>Lets go of named sessions that live in another table now. They have not ended, so the host must keep their commands away from here.</summary>
-    /// <param name="isGone">Chooses sessions by their names.</param>
+    /// <summary>
+    /// Removes named sessions that have moved to another table. They are not recorded as ended, so the host must keep their commands away
+    /// from this table.
+    /// </summary>
+    /// <param name="isGone">Selects sessions by name.</param>
     public void Drop(Func<ReadOnlySpan<byte>, bool> isGone)
     {
         foreach (var session in Named(isGone))

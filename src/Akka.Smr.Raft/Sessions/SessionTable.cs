@@ -4,22 +4,21 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// Client sessions (§6.3): what makes a command that is sent twice run once. It is part of the replicated state: the host asks it
-/// at apply, in log order, with cluster time, and saves it in snapshots; no role of the protocol knows it. To say that a session
-/// has expired is to say that nobody here knows whether the command was run before.
+/// Client sessions (§6.3), which deduplicate commands so that a retried command executes only once. The table is part of the replicated
+/// state. The host consults it when applying entries, in log order and with cluster time, and saves it in snapshots. The Raft roles do not
+/// use it. "Expired" means that the table no longer knows whether the command was executed before.
 /// <para>
-/// An id is the index of an entry and never given twice: what comes for a session that has ended is told so forever. A name is
-/// chosen by its caller, and whether its first command is new or comes late cannot be seen from the command. So the table
-/// remembers the names of ended sessions, expired or closed, up to <see cref="SessionOptions.MaxExpiredNames"/>, the last ended
-/// ones. What is promised: no command under a name runs twice as long as no copy of its first command is applied after its
-/// session has ended and that many other named sessions have ended since; such a copy would be taken as new. Whoever may repeat
-/// a command so late opens a session by <see cref="Open"/>. And a name serves for one session: with the next, its caller
-/// chooses another.
+/// A session id is the index of an entry and is never reused, so a command for an ended session is always reported as expired. A name is
+/// chosen by the caller, and a first command does not show whether it is new or a late duplicate. The table therefore keeps the names of
+/// the most recently expired or closed sessions, up to <see cref="SessionOptions.MaxExpiredNames"/>. The guarantee: no command of a named
+/// session executes twice, unless a duplicate of its first command is applied after the session and that many other named sessions have
+/// ended. Such a duplicate would be treated as new. A caller that may retry that late must open its session with <see cref="Open"/>. A name
+/// is valid for one session only; the caller must choose another for the next.
 /// </para>
 /// <para>
-/// Replies are remembered until their clients have them, and no more of them than <see cref="SessionOptions.MaxReplyBytes"/> in the
-/// whole table: what is recorded beyond it pushes out those that were recorded longest ago. How their commands ended stays known, a
-/// byte for each, as long as their numbers lie above the low-water mark. So none runs again; its repetition is only told less.
+/// Replies are kept until their clients have acknowledged them, up to <see cref="SessionOptions.MaxReplyBytes"/> for the whole table.
+/// Beyond that, the oldest replies are evicted. The outcomes of their commands are still kept, one byte each, while their sequence numbers
+/// are above the low-water mark. No command therefore executes again; a retry only gets the outcome without the reply.
 /// </para>
 /// </summary>
 public sealed partial class SessionTable
@@ -28,7 +27,7 @@ public sealed partial class SessionTable
     private readonly Dictionary<long, LinkedListNode<Session>> _byId = [];
     private readonly Dictionary<string, LinkedListNode<Session>> _byName = new(StringComparer.Ordinal);
 
-    // The longest idle first. Cluster time never falls, so moving a session to the end keeps the order.
+    // Least recently active first. Cluster time never decreases, so moving a session to the end preserves the order.
     private readonly LinkedList<Session> _byActivity = new();
     private readonly RecordedReplies _replies;
     private readonly ExpiredNames _expiredNames;
@@ -46,15 +45,15 @@ public sealed partial class SessionTable
     /// <summary>Number of live sessions.</summary>
     public int Count => _byActivity.Count;
 
-    /// <summary>What the remembered replies count as; never above <see cref="SessionOptions.MaxReplyBytes"/>.</summary>
+    /// <summary>The accounted size of the stored replies. Never exceeds <see cref="SessionOptions.MaxReplyBytes"/>.</summary>
     public long ReplyBytes => _replies.Bytes;
 
-    /// <summary>Whether a session is live.</summary>
+    /// <summary>True if the session is live.</summary>
     public bool IsLive(long sessionId) => _byId.ContainsKey(sessionId);
 
     /// <summary>
-    /// The group has agreed on other limits. The host says so where their entry is applied, so that all replicas forget the same things at
-    /// the same place in the log. Sessions that are live stay so, be they more than there may be from now on.
+    /// Switches to new limits that the group has agreed on. The host calls this when it applies their entry, so that all replicas evict the
+    /// same data at the same log index. Live sessions are kept even if they exceed the new limit.
     /// </summary>
     public void Adopt(SessionOptions options)
     {
@@ -66,8 +65,8 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// Ends every session that has been idle for too long at this cluster time. The host calls it for every entry before
-    /// anything else, so that all replicas expire the same sessions at the same place in the log.
+    /// Ends every session that has been idle for too long at this cluster time. The host calls this first for every entry, so that all
+    /// replicas expire the same sessions at the same log index.
     /// </summary>
     public void ExpireAt(long clusterTimeTicks)
     {
@@ -75,7 +74,7 @@ public sealed partial class SessionTable
             Remove(oldest);
     }
 
-    /// <summary>Opens a session for the entry that asks for it. Its id is the entry's index. Never ends another one for it.</summary>
+    /// <summary>Opens a session whose id is the index of the requesting entry. Never evicts another session to make room.</summary>
     public SessionVerdict Open(LogIndex index, long clusterTimeTicks)
     {
         if (_byId.ContainsKey(index.Value))
@@ -86,7 +85,7 @@ public sealed partial class SessionTable
         return SessionVerdict.Execute;
     }
 
-    /// <summary>Ends a session in good order. A command that comes for it later, by id or by name, is told that it has expired.</summary>
+    /// <summary>Closes a session. A later command for it, by id or by name, is reported as expired.</summary>
     public bool Close(long sessionId)
     {
         if (!_byId.TryGetValue(sessionId, out var node))
@@ -95,7 +94,10 @@ public sealed partial class SessionTable
         return true;
     }
 
-    /// <summary>Judges a command of the entry at <paramref name="index"/>. For <see cref="SessionVerdict.Replay"/> it also gives the reply.</summary>
+    /// <summary>
+    /// Decides how to handle the command of the entry at <paramref name="index"/>. For <see cref="SessionVerdict.Replay"/>, also outputs
+    /// the stored reply.
+    /// </summary>
     public SessionVerdict Judge(in SessionCommand command, LogIndex index, long clusterTimeTicks, out ReadOnlyMemory<byte> reply)
     {
         reply = default;
@@ -118,8 +120,8 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// What is remembered of a command that can't be run, for it may have been run before. Null if it certainly was not, as far as the
-    /// log is applied. Nothing changes by it.
+    /// Looks up a command that cannot be executed now but may have been executed before. Returns null if it definitely was not, as far as
+    /// the log is applied. Does not change the table.
     /// </summary>
     public SessionVerdict? Recall(in SessionCommand command, out ReadOnlyMemory<byte> reply)
     {
@@ -131,9 +133,9 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// Keeps the reply of a command that was judged <see cref="SessionVerdict.Execute"/>, until its client needs it no more or there is
-    /// no room for it, and for good whether the command <paramref name="hasFailed"/>, which is to say that it has changed nothing. A reply
-    /// that is no failure must be the same on every replica; a failure may have other words on each, of less than 4 KiB.
+    /// Stores the reply of a command that got <see cref="SessionVerdict.Execute"/>, until its client no longer needs it or it is evicted.
+    /// The flag <paramref name="hasFailed"/>, which means that the command changed nothing, is kept even after eviction. A successful reply
+    /// must be the same on every replica. The text of a failure may differ between replicas and must be less than 4 KiB.
     /// </summary>
     public void Record(in SessionCommand command, ReadOnlyMemory<byte> reply, bool hasFailed = false)
     {
@@ -156,10 +158,10 @@ public sealed partial class SessionTable
         return true;
     }
 
-    /// <summary>Writes the table for a snapshot; equal tables give equal bytes on every replica.</summary>
+    /// <summary>Writes the table for a snapshot. Equal tables produce equal bytes on every replica.</summary>
     public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
 
-    /// <summary>Reads a table from a snapshot. Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    /// <summary>Reads a table from a snapshot. Throws <see cref="InvalidDataException"/> if the bytes are not a valid table.</summary>
     public static SessionTable Load(ReadOnlySpan<byte> source, SessionOptions options)
     {
         var table = new SessionTable(options);
@@ -189,7 +191,8 @@ public sealed partial class SessionTable
     }
 
     /// <summary>
-    /// A name opens once, and with its first command only: an unknown name with a later one was known once, and has expired.
+    /// Opens a named session, which happens once and only with its first command. An unknown name with a later command belongs to an
+    /// expired session.
     /// </summary>
     private SessionVerdict OpenByName(in SessionCommand command, LogIndex index, long clusterTimeTicks)
     {

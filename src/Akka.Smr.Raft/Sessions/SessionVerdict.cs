@@ -1,32 +1,32 @@
 namespace Akka.Smr.Raft.Sessions;
 
-/// <summary>What the session table says to a command.</summary>
+/// <summary>The session table's decision about a command.</summary>
 public enum SessionVerdict : byte
 {
-    /// <summary>It was not run before: run it, then record its reply.</summary>
+    /// <summary>The command is new: execute it, then record its reply.</summary>
     Execute,
 
-    /// <summary>It was run before: give the recorded reply.</summary>
+    /// <summary>The command was executed before: return the recorded reply.</summary>
     Replay,
 
-    /// <summary>Its client has said that it needs no reply to it any more: whether it was run is unknown here.</summary>
+    /// <summary>The client has declared that it no longer needs the reply. It is unknown whether the command was executed.</summary>
     Stale,
 
-    /// <summary>Its session is not there any more: whether it was run is unknown here.</summary>
+    /// <summary>The session no longer exists. It is unknown whether the command was executed.</summary>
     Expired,
 
-    /// <summary>It lies too far above its client's low-water mark, and was certainly not run.</summary>
+    /// <summary>The sequence number is too far above the client's low-water mark. The command was definitely not executed.</summary>
     OutsideWindow,
 
-    /// <summary>There is no room for another session, and it was certainly not run.</summary>
+    /// <summary>There is no room for another session. The command was definitely not executed.</summary>
     TableFull,
 
-    /// <summary>It makes no sense, and was certainly not run.</summary>
+    /// <summary>The command is malformed and was definitely not executed.</summary>
     Invalid,
 
-    /// <summary>It was run before and was done, and its reply is remembered no more.</summary>
+    /// <summary>The command succeeded earlier, and its reply was evicted.</summary>
     Forgotten,
 
-    /// <summary>It was run before and failed, so that it has changed nothing, and its reply is remembered no more.</summary>
+    /// <summary>The command failed earlier without changing the state, and its reply was evicted.</summary>
     FailureForgotten,
 }

@@ -1,23 +1,23 @@
 namespace Akka.Smr.Raft.Snapshots;
 
-/// <summary>What a receiver does with a chunk.</summary>
+/// <summary>The action that a receiver takes for a snapshot chunk.</summary>
 public enum ChunkVerdict : byte
 {
-    /// <summary>It is the next one: write it behind the others, then acknowledge <see cref="SnapshotTransfer.Received"/>.</summary>
+    /// <summary>The chunk is the next one: append it, then acknowledge <see cref="SnapshotTransfer.Received"/>.</summary>
     Write,
 
-    /// <summary>It is the next one and the last: write it; everything is there and the digest is right.</summary>
+    /// <summary>The chunk is the next and last one: append it. The snapshot is complete and the digest matches.</summary>
     Complete,
 
-    /// <summary>It was here before: drop it, and acknowledge again.</summary>
+    /// <summary>The chunk was received before: drop it and acknowledge again.</summary>
     Duplicate,
 
-    /// <summary>One before it is missing: drop it, and acknowledge so that the sender goes back.</summary>
+    /// <summary>An earlier chunk is missing: drop this one and acknowledge, so that the sender rewinds.</summary>
     Gap,
 
-    /// <summary>It belongs to another transfer: drop it and stay silent.</summary>
+    /// <summary>The chunk belongs to another transfer: drop it without responding.</summary>
     Foreign,
 
-    /// <summary>All chunks are there and the digest is wrong: what was written is of no use, and the transfer starts over.</summary>
+    /// <summary>All chunks have arrived but the digest does not match. The written data is useless, and the transfer restarts.</summary>
     Damaged,
 }

@@ -4,8 +4,8 @@ using System.Numerics;
 namespace Akka.Smr.Raft.Snapshots;
 
 /// <summary>
-/// The digest of a snapshot's bytes, computed as they come. It does not depend on how the bytes are cut into chunks, and it is
-/// written to disk and wire: its result for given input never changes.
+/// Computes the digest of a snapshot incrementally. The result does not depend on chunk boundaries. It is persisted and sent to peers, so
+/// it must never change for a given input.
 /// </summary>
 public struct SnapshotDigest : IEquatable<SnapshotDigest>
 {
@@ -36,7 +36,7 @@ public struct SnapshotDigest : IEquatable<SnapshotDigest>
         return digest.Value;
     }
 
-    /// <summary>Takes the next bytes.</summary>
+    /// <summary>Appends the next bytes.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -70,10 +70,10 @@ public struct SnapshotDigest : IEquatable<SnapshotDigest>
     /// <inheritdoc />
     public override readonly int GetHashCode() => (int)Value;
 
-    /// <summary>Whether both have seen the same bytes.</summary>
+    /// <summary>True if both digests have the same state.</summary>
     public static bool operator ==(SnapshotDigest left, SnapshotDigest right) => left.Equals(right);
 
-    /// <summary>Whether they have seen different bytes.</summary>
+    /// <summary>True if the digests have different states.</summary>
     public static bool operator !=(SnapshotDigest left, SnapshotDigest right) => !left.Equals(right);
 
     private static ulong Mix(ulong hash, ulong value) => BitOperations.RotateLeft(hash ^ (value * Prime2), 31) * Prime1;

@@ -2,19 +2,19 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Raft.Snapshots;
 
-/// <summary>What a member does with a snapshot that a leader offers, and with one that has arrived (§5.3).</summary>
+/// <summary>Handles a snapshot that a leader offers, and installs it once it has arrived (§5.3).</summary>
 internal static class SnapshotInstallation
 {
     public enum Verdict
     {
-        /// <summary>The log holds everything already.</summary>
+        /// <summary>The log already contains everything that the snapshot covers.</summary>
         Covered,
 
-        /// <summary>The chunks are being awaited.</summary>
+        /// <summary>The member is waiting for the chunks.</summary>
         Awaited,
     }
 
-    /// <summary>Judges an offer by the leader of the current term.</summary>
+    /// <summary>Handles an offer from the leader of the current term.</summary>
     public static Verdict Consider(RaftState state, Identity from, SnapshotMeta meta)
     {
         if (IsCovered(state, meta))
@@ -30,7 +30,7 @@ internal static class SnapshotInstallation
             return Verdict.Covered;
         }
 
-        // The same bytes may come from another leader now; the host keeps the chunks it has.
+        // A new leader may offer the same snapshot. The host then keeps the chunks that it has.
         var same = state.Staging?.Transfer == meta.Transfer;
         if (!same || state.StagingFrom != from)
         {
@@ -42,7 +42,7 @@ internal static class SnapshotInstallation
         return Verdict.Awaited;
     }
 
-    /// <summary>Takes a snapshot whose bytes are durable here. Returns whether it replaced the log.</summary>
+    /// <summary>Installs a locally durable snapshot unless the log already covers it. Returns true if the log was replaced.</summary>
     public static bool Take(RaftState state, SnapshotMeta meta)
     {
         if (IsCovered(state, meta))
@@ -52,8 +52,8 @@ internal static class SnapshotInstallation
     }
 
     /// <summary>
-    /// Whether the snapshot brings nothing: at or below the commit index it is old, and a log that holds its last entry holds
-    /// all of it, so that the entries behind it, and their configurations, stay.
+    /// True if the snapshot adds nothing. At or below the commit index it is stale. A log that contains the snapshot's last entry contains
+    /// all earlier ones too, so the later entries and their configurations are kept.
     /// </summary>
     private static bool IsCovered(RaftState state, SnapshotMeta meta)
     {

@@ -4,15 +4,17 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Snapshots;
 
 /// <summary>
-/// What a snapshot is (§5.1), without its bytes. A group's founding is one too: at index zero with an empty state, or, for a
-/// group that was restored or split off, at the index it starts from.
+/// The metadata of a snapshot (§5.1). A group's initial state is also a snapshot: at index zero with an empty state, or at the starting
+/// index of a group that was restored or split off.
 /// </summary>
-/// <param name="Group">The group it belongs to.</param>
-/// <param name="Id">The last entry it covers.</param>
-/// <param name="Configuration">The configuration in force as of that entry, possibly joint.</param>
-/// <param name="ConfigurationIndex">Where that configuration was appended.</param>
-/// <param name="ClusterTimeTicks">Cluster time as of that entry.</param>
-/// <param name="Creator">The disk on which it was made: two members' snapshots of one index need not have the same bytes.</param>
+/// <param name="Group">The group that the snapshot belongs to.</param>
+/// <param name="Id">The last entry that the snapshot covers.</param>
+/// <param name="Configuration">The configuration that is active at that entry, possibly joint.</param>
+/// <param name="ConfigurationIndex">The log index of that configuration.</param>
+/// <param name="ClusterTimeTicks">The cluster time of that entry.</param>
+/// <param name="Creator">
+/// The storage on which the snapshot was created. Two members' snapshots of the same index may have different bytes.
+/// </param>
 /// <param name="Length">Number of bytes.</param>
 /// <param name="Digest">Hash of the bytes.</param>
 public sealed record SnapshotMeta(
@@ -25,10 +27,10 @@ public sealed record SnapshotMeta(
     long Length,
     ulong Digest)
 {
-    /// <summary>What names the bytes.</summary>
+    /// <summary>Identifies the snapshot's bytes.</summary>
     public TransferId Transfer => new(Creator, Id, Length, Digest);
 
-    /// <summary>The founding of a new group: empty state, nothing in the log.</summary>
+    /// <summary>Returns the initial snapshot of a new group, with an empty state and an empty log.</summary>
     public static SnapshotMeta Founding(GroupId group, Configuration configuration) =>
         new(group, EntryId.Zero, configuration, LogIndex.Zero, 0, default, 0, 0);
 

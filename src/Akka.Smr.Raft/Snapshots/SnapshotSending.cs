@@ -1,8 +1,8 @@
 namespace Akka.Smr.Raft.Snapshots;
 
 /// <summary>
-/// The sending end of a snapshot's chunks (§5.3): a window of chunks on their way, acknowledged by position. When nothing moves
-/// for a while, or the receiver reports a gap, it goes back to what was acknowledged last.
+/// The sending side of a snapshot transfer (§5.3). Keeps a window of chunks in flight, which are acknowledged by offset. Rewinds to the
+/// last acknowledged offset if there is no progress for a while or the receiver reports a gap.
 /// </summary>
 public sealed class SnapshotSending
 {
@@ -13,12 +13,12 @@ public sealed class SnapshotSending
     private long _wentBackTo = -1;
     private TimeSpan _movedAt;
 
-    /// <summary>Begins to send.</summary>
-    /// <param name="transfer">What is sent.</param>
+    /// <summary>Starts a transfer.</summary>
+    /// <param name="transfer">The snapshot to send.</param>
     /// <param name="chunkBytes">The size of all chunks but the last.</param>
-    /// <param name="windowChunks">How many may be on their way.</param>
-    /// <param name="retryAfter">How long to wait for an acknowledgement.</param>
-    /// <param name="now">The present time.</param>
+    /// <param name="windowChunks">The maximum number of chunks in flight.</param>
+    /// <param name="retryAfter">The time to wait for an acknowledgement before resending.</param>
+    /// <param name="now">The current time.</param>
     public SnapshotSending(TransferId transfer, int chunkBytes, int windowChunks, TimeSpan retryAfter, TimeSpan now)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(chunkBytes);
@@ -31,19 +31,19 @@ public sealed class SnapshotSending
         _movedAt = now;
     }
 
-    /// <summary>What is sent.</summary>
+    /// <summary>The snapshot being sent.</summary>
     public TransferId Transfer { get; }
 
-    /// <summary>What the receiver has.</summary>
+    /// <summary>The number of bytes that the receiver has acknowledged.</summary>
     public long Acknowledged { get; private set; }
 
-    /// <summary>Whether the receiver has everything.</summary>
+    /// <summary>True if the receiver has acknowledged all bytes.</summary>
     public bool IsDone => Acknowledged >= Transfer.Length;
 
-    /// <summary>When <see cref="OnTick"/> should be called, if nothing moves before.</summary>
+    /// <summary>The time at which to call <see cref="OnTick"/> if there is no progress before then.</summary>
     public TimeSpan Deadline => IsDone ? TimeSpan.MaxValue : _movedAt + _retryAfter;
 
-    /// <summary>The next chunk to send, while the window has room.</summary>
+    /// <summary>Gets the next chunk to send. Returns false if the window is full or all chunks are sent.</summary>
     public bool TryNext(out long offset, out int length)
     {
         offset = _next;
@@ -56,7 +56,10 @@ public sealed class SnapshotSending
         return true;
     }
 
-    /// <summary>The receiver has everything below a position. Positions may come late or twice; one that lies back means that it has started over.</summary>
+    /// <summary>
+    /// Handles an acknowledgement of all bytes before an offset. Acknowledgements may be late or duplicated. A lower offset can also mean
+    /// that the receiver has restarted the transfer.
+    /// </summary>
     public void OnAcknowledged(TransferId transfer, long received, bool isGap, TimeSpan now)
     {
         if (transfer != Transfer || received < 0 || received > Transfer.Length)
@@ -68,7 +71,7 @@ public sealed class SnapshotSending
             _movedAt = now;
         }
 
-        // A receiver that lost what it had answers from further back, and so do answers that come late: only time can tell them apart.
+        // A lower offset comes from a receiver that lost its data or from a delayed acknowledgement. Only the timeout can tell them apart.
         if (isGap && received == Acknowledged && _wentBackTo != received)
         {
             _wentBackTo = received;
@@ -77,7 +80,10 @@ public sealed class SnapshotSending
         }
     }
 
-    /// <summary>Goes back when nothing has moved for too long. A receiver that has started over says so in <paramref name="received"/>, if it was heard meanwhile.</summary>
+    /// <summary>
+    /// Rewinds if there has been no progress for too long. <paramref name="received"/> is the offset that the receiver has reported in the
+    /// meantime, if any; a lower one means that it has restarted the transfer.
+    /// </summary>
     public void OnTick(TimeSpan now, long? received = null)
     {
         if (now < Deadline)

@@ -1,26 +1,26 @@
 namespace Akka.Smr.Raft.Snapshots;
 
 /// <summary>
-/// The receiving end of a snapshot's chunks (§5.3), beside the core and as pure as it: it sees which transfer a chunk belongs
-/// to, where it stands and what it holds, and says what to do with it. Chunks are taken in order, so that nothing has to be kept
-/// but a position; the sender goes back when one is missing.
+/// The receiving side of a snapshot transfer (§5.3). It runs outside the replica and is equally pure: given a chunk's transfer id, offset
+/// and content, it returns the action to take. Chunks are accepted only in order, so only an offset needs to be tracked. The sender rewinds
+/// if a chunk is missing.
 /// </summary>
 public sealed class SnapshotTransfer
 {
     private SnapshotDigest _digest;
 
-    /// <summary>What is expected, or null.</summary>
+    /// <summary>The expected snapshot, or null.</summary>
     public SnapshotMeta? Expected { get; private set; }
 
-    /// <summary>How many bytes have come, without a gap. This is what is acknowledged.</summary>
+    /// <summary>The number of contiguous bytes received. This is the value to acknowledge.</summary>
     public long Received { get; private set; }
 
-    /// <summary>Whether everything has come and the digest is right.</summary>
+    /// <summary>True if all bytes have arrived and the digest matches.</summary>
     public bool IsComplete { get; private set; }
 
     /// <summary>
-    /// Begins to expect a snapshot. Returns whether what has come so far still counts: only if the very same bytes are expected,
-    /// as when a new leader passes on the snapshot that the old one had begun to send. Otherwise what was written is to be deleted.
+    /// Starts expecting a snapshot. Returns true if the data received so far is still valid. That is the case only for exactly the same
+    /// bytes, as when a new leader continues the transfer that the old one started. Otherwise the caller must delete the written data.
     /// </summary>
     public bool Expect(SnapshotMeta snapshot)
     {
@@ -30,13 +30,13 @@ public sealed class SnapshotTransfer
         if (!isSame)
             StartOver();
 
-        // There may be nothing to wait for.
+        // An empty snapshot has no chunks to wait for.
         if (snapshot.Length == 0)
             IsComplete = _digest.Value == snapshot.Digest || snapshot.Digest == 0;
         return isSame;
     }
 
-    /// <summary>Judges one chunk, and counts it if it is the next.</summary>
+    /// <summary>Classifies one chunk, and accepts it if it is the next.</summary>
     public ChunkVerdict Take(TransferId transfer, long offset, ReadOnlySpan<byte> bytes)
     {
         if (Expected is null || Expected.Transfer != transfer || offset < 0 || bytes.IsEmpty || offset + bytes.Length > Expected.Length)
@@ -60,7 +60,7 @@ public sealed class SnapshotTransfer
         return ChunkVerdict.Damaged;
     }
 
-    /// <summary>Expects nothing any more.</summary>
+    /// <summary>Stops expecting a snapshot.</summary>
     public void Forget()
     {
         Expected = null;

@@ -3,9 +3,9 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Raft.Storage;
 
-/// <summary>What a member must never forget besides its log (§3.4): the term it has seen, and whom it voted for in it.</summary>
+/// <summary>The state that a member must persist besides its log (§3.4): its current term and its vote in that term.</summary>
 /// <param name="Term">The latest term seen.</param>
-/// <param name="Vote">Who received the vote of this term; <see cref="Identity.None"/> if nobody did.</param>
+/// <param name="Vote">The candidate that got this term's vote, or <see cref="Identity.None"/>.</param>
 public readonly record struct HardState(Term Term, Identity Vote)
 {
     /// <inheritdoc />

@@ -5,9 +5,9 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Storage;
 
 /// <summary>
-/// The conversation with storage: one atomic record at a time; what comes up meanwhile joins the next one. Durability is
-/// known by a record's number and never by an index, for an index can be truncated and written anew while the write of its
-/// first life is still on its way.
+/// Batches changes into atomic storage records, with one record in flight at a time. Changes made in the meantime join the next record.
+/// Durability is tracked by record number, never by log index, because an index can be truncated and rewritten while the write of its
+/// earlier entry is still in flight.
 /// </summary>
 internal sealed class RecordWriter
 {
@@ -19,7 +19,7 @@ internal sealed class RecordWriter
     private LogIndex? _truncateFrom;
     private SnapshotMeta? _snapshot;
 
-    // Of the record in flight.
+    // The contents of the record in flight.
     private HardState? _flyingHard;
     private SnapshotMeta? _flyingSnapshot;
     private LogIndex _flyingClaim;
@@ -33,22 +33,22 @@ internal sealed class RecordWriter
         _maxBytes = maxBytes;
     }
 
-    /// <summary>The number of the last record that was given out.</summary>
+    /// <summary>The number of the last record issued.</summary>
     public long LastNumber { get; private set; }
 
     /// <summary>The number of the record in flight, or zero.</summary>
     public long InFlight { get; private set; }
 
-    /// <summary>The log is durable up to here. Invariant: never above the end of the log.</summary>
+    /// <summary>The index up to which the log is durable. Invariant: never exceeds the last log index.</summary>
     public LogIndex Durable { get; private set; }
 
-    /// <summary>The hard state as it is on disk; null until the first record of this incarnation is durable.</summary>
+    /// <summary>The stored hard state, or null until the first record of this incarnation is durable.</summary>
     public HardState? DurableHard => _durableHard;
 
-    /// <summary>Whether exactly this term and vote are on disk. Until they are, nothing may be said (§3.4, §3.8).</summary>
+    /// <summary>True if exactly this term and vote are durable. No message may be sent until they are (§3.4, §3.8).</summary>
     public bool HasDurable(HardState hard) => _durableHard == hard;
 
-    /// <summary>The log was cut: what was written above, or is being written, no longer counts.</summary>
+    /// <summary>Records a truncation of the log. Entries from that index on no longer count, whether written or in flight.</summary>
     public void Truncate(LogIndex from)
     {
         if (from <= _written)
@@ -60,14 +60,14 @@ internal sealed class RecordWriter
         LowerClaims(from.Previous);
     }
 
-    /// <summary>A snapshot of one's own joins the next record; nothing else changes.</summary>
+    /// <summary>Adds a locally taken snapshot to the next record, without changing the log.</summary>
     public void Add(SnapshotMeta own)
     {
         if (_snapshot is null || own.Id.Index > _snapshot.Id.Index)
             _snapshot = own;
     }
 
-    /// <summary>The log was replaced by a snapshot. Of what is on disk, only what was committed before is the same.</summary>
+    /// <summary>Records that a snapshot has replaced the log. Of the stored entries, only those committed earlier remain valid.</summary>
     public void Replace(SnapshotMeta installed, LogIndex committed)
     {
         _snapshot = installed;
@@ -76,7 +76,7 @@ internal sealed class RecordWriter
         LowerClaims(committed);
     }
 
-    /// <summary>The next record, if there is something to write and nothing is in flight.</summary>
+    /// <summary>Returns the next record, or null if there is nothing to write or a record is in flight.</summary>
     public StorageRecord? Next(RaftLog log, HardState hard)
     {
         if (InFlight != 0)
@@ -104,7 +104,7 @@ internal sealed class RecordWriter
         return record;
     }
 
-    /// <summary>The record in flight is durable. Returns the snapshot that it pointed to, if any.</summary>
+    /// <summary>Marks the record in flight as durable. Returns the snapshot that it refers to, if any.</summary>
     public SnapshotMeta? Complete()
     {
         InFlight = 0;
@@ -115,7 +115,7 @@ internal sealed class RecordWriter
         return snapshot;
     }
 
-    // What it refers to never changes.
+    // A shallow copy suffices: the referenced objects are immutable.
     public RecordWriter Clone() => (RecordWriter)MemberwiseClone();
 
     public void Encode(IStateWriter writer, LogIndex origin)

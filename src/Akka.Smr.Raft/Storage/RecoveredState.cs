@@ -4,9 +4,9 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Storage;
 
 /// <summary>
-/// What is on the disk, rebuilt by reading the records in order. Hosts and simulated disks use the same code, so that
-/// both mean the same by a record. Start from <see cref="Blank"/> for an empty disk, or from <see cref="Founded"/> for one
-/// that holds only the founding of its group.
+/// The stored state, rebuilt by replaying the records in order. Hosts and simulated disks share this code, so that both interpret records
+/// identically. Start from <see cref="Blank"/> for empty storage, or from <see cref="Founded"/> for storage that holds only the group's
+/// initial snapshot.
 /// </summary>
 public sealed class RecoveredState
 {
@@ -25,23 +25,25 @@ public sealed class RecoveredState
     /// <summary>Term and vote.</summary>
     public HardState HardState { get; private set; }
 
-    /// <summary>The snapshot that the log stands on, or null for a disk that knows no group yet.</summary>
+    /// <summary>The snapshot that the log starts from, or null if the member has not joined a group yet.</summary>
     public SnapshotMeta? Snapshot { get; private set; }
 
-    /// <summary>The entries above the snapshot, contiguous.</summary>
+    /// <summary>The contiguous entries after the snapshot.</summary>
     public IReadOnlyList<Entry> Entries => _entries;
 
-    /// <summary>A disk that was never written: a member that waits to be added to a group.</summary>
+    /// <summary>Returns the state of storage that was never written, for a member that is waiting to be added to a group.</summary>
     public static RecoveredState Blank() => new(null);
 
-    /// <summary>A disk on which a group was founded, anew or from a restored snapshot.</summary>
+    /// <summary>Returns the state of storage on which a group was bootstrapped, either empty or from a restored snapshot.</summary>
     public static RecoveredState Founded(SnapshotMeta founding)
     {
         ArgumentNullException.ThrowIfNull(founding);
         return new RecoveredState(founding);
     }
 
-    /// <summary>Takes the next record. Throws <see cref="InvalidDataException"/> when it cannot follow what was read before.</summary>
+    /// <summary>
+    /// Applies the next record. Throws <see cref="InvalidDataException"/> if it cannot follow the records replayed so far.
+    /// </summary>
     public void Replay(StorageRecord record)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -61,7 +63,7 @@ public sealed class RecoveredState
 
         foreach (var entry in record.Entries.Span)
         {
-            // After a journal was cut at its start, records below the snapshot no longer matter.
+            // Entries that the snapshot covers no longer matter once the start of the journal has been deleted.
             if (Snapshot is not null && entry.Index <= Snapshot.Id.Index)
                 continue;
 

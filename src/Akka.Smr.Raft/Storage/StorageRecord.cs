@@ -4,9 +4,9 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Storage;
 
 /// <summary>
-/// One atomic write. The journal makes all of it durable or nothing, in the order of the numbers, which are contiguous;
-/// one is in flight at a time. Reading the records back in order (see <see cref="RecoveredState"/>) gives the durable state.
-/// Within a record the parts apply in the order in which they stand here.
+/// One atomic write. The journal makes a record durable completely or not at all, in the order of the record numbers, which are contiguous.
+/// One record is in flight at a time. Replaying the records in order (see <see cref="RecoveredState"/>) yields the durable state. The parts
+/// of a record apply in the order in which they are declared here.
 /// </summary>
 public sealed class StorageRecord
 {
@@ -20,22 +20,22 @@ public sealed class StorageRecord
         Entries = entries;
     }
 
-    /// <summary>The record's own number; neither a log index nor the journal's sequence number.</summary>
+    /// <summary>The record number, which is neither a log index nor the journal's sequence number.</summary>
     public long Number { get; }
 
     /// <summary>Replaces the hard state, if present.</summary>
     public HardState? HardState { get; }
 
     /// <summary>
-    /// Points to a snapshot whose bytes are already durable, if present. Entries at or below its index are covered by it; the
-    /// entries above stay, unless <see cref="TruncateFrom"/> removes them.
+    /// If present, refers to a snapshot whose bytes are already durable. It covers the entries up to its index. Later entries are kept
+    /// unless <see cref="TruncateFrom"/> removes them.
     /// </summary>
     public SnapshotMeta? Snapshot { get; }
 
-    /// <summary>Removes every entry at or above this index, if present.</summary>
+    /// <summary>If present, removes every entry at or after this index.</summary>
     public LogIndex? TruncateFrom { get; }
 
-    /// <summary>Appended at the end of what is then the log.</summary>
+    /// <summary>The entries to append to the resulting log.</summary>
     public ReadOnlyMemory<Entry> Entries { get; }
 
     /// <inheritdoc />

@@ -3,28 +3,30 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>What a client asked, and was told in the end, however often it had to ask.</summary>
+/// <summary>One client call and its final result, across all retries.</summary>
 internal sealed class ClusterCall
 {
     public required object Message { get; init; }
 
     public required bool IsQuery { get; init; }
 
-    /// <summary>The client's session, and the call's number in it, of a command.</summary>
+    /// <summary>For a command, the client's session and the call's sequence number in it.</summary>
     public required (string Session, long Sequence) Key { get; init; }
 
-    /// <summary>When it was first sent, in the one order of all that clients do.</summary>
+    /// <summary>The position of the first send in the total order of all client events.</summary>
     public required long InvokedAt { get; init; }
 
-    /// <summary>When its answer came, in the same order; as good as never for one without.</summary>
+    /// <summary>The position of the reply in the same order, or <see cref="long.MaxValue"/> if there was none.</summary>
     public long ReturnedAt { get; set; } = long.MaxValue;
 
-    /// <summary>Done also if the state machine has refused it, or thrown: then <see cref="Answer"/> says so.</summary>
+    /// <summary>
+    /// The outcome. It is also Done if the state machine refused the call or threw; <see cref="Answer"/> then shows the failure.
+    /// </summary>
     public Outcome Outcome { get; set; }
 
     public Answer Answer { get; set; }
 
-    /// <summary>What its client would have thrown.</summary>
+    /// <summary>The exception that the client would have thrown.</summary>
     public Exception? Failure { get; set; }
 
     public bool IsOpen { get; set; } = true;

@@ -5,12 +5,12 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// A client that stands outside the cluster, one call at a time: it asks through any node that runs, and asks again, in its session, until
-/// it knows what has become of its command. That is how commands are to be sent which must be done once.
+/// A client outside the cluster that makes one call at a time. It sends through any running node and retries within its session until the
+/// outcome is known. This is how to send commands that must execute exactly once.
 /// </summary>
 internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, string session)
 {
-    // When the node dies that was asked, nobody answers. To ask twice costs nothing.
+    // If the contacted node dies, no reply arrives. A retry is harmless.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortestRest = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
@@ -22,9 +22,9 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
     /// <summary>The key of the next command.</summary>
     public (string Session, long Sequence) NextKey() => (session, ++_sequence);
 
-    /// <summary>Sends it, as often as it takes.</summary>
+    /// <summary>Sends the call and retries as often as needed.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="ended">Called in the moment in which its outcome is known.</param>
+    /// <param name="ended">Called as soon as the outcome is known.</param>
     public void Send(ClusterCall call, Action ended)
     {
         if (!call.IsOpen)
@@ -56,7 +56,7 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
         });
     }
 
-    /// <summary>What an answer says for good; null if it is worth asking again.</summary>
+    /// <summary>Returns the final outcome that a reply reports, or null if the call should be retried.</summary>
     private static (Outcome Outcome, Answer Answer, Exception? Failure)? Read(object answer) => answer switch
     {
         Status.Failure { Cause: SmrCommandFailedException failed } => (Outcome.Done, Answer.Failure(failed.Message), failed),
@@ -65,7 +65,7 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
         Status.Failure { Cause: SmrUnknownOutcomeException { Reason: not UnknownReason.TimedOut } unknown } => (Outcome.Unknown, default, unknown),
         Status.Failure => null,
 
-        // That is how an actor is told of a reply that is null.
+        // An actor receives a null reply as Done.
         Done => (Outcome.Done, Answer.Reply(null), null),
         _ => (Outcome.Done, Answer.Reply(answer), null),
     };

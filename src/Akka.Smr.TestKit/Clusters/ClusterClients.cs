@@ -3,7 +3,7 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>All clients of a cluster, and what they have asked.</summary>
+/// <summary>All clients of a cluster and the calls that they have made.</summary>
 internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, InMemoryStateMachine alone)
 {
     private static readonly TimeSpan LongestThought = TimeSpan.FromMilliseconds(200);
@@ -14,17 +14,17 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
     private long _events;
     private long _generation;
 
-    /// <summary>All that was asked, in the order in which it was.</summary>
+    /// <summary>All calls, in the order of their invocation.</summary>
     public IReadOnlyList<ClusterCall> Calls => _calls;
 
-    /// <summary>Asks once, through a client that is free.</summary>
+    /// <summary>Sends one call through an idle client.</summary>
     public ClusterCall Send(object message)
     {
         var client = _idle.TryPop(out var idle) ? idle : NewClient();
         return Send(client, message, () => _idle.Push(client));
     }
 
-    /// <summary>Starts a client that goes on asking.</summary>
+    /// <summary>Starts a client that keeps sending calls.</summary>
     public void Start(Func<SeededRandom, object> next)
     {
         var (client, chance, generation) = (NewClient(), world.RandomOf($"client {_clients}"), _generation);
@@ -37,7 +37,7 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
         });
     }
 
-    /// <summary>Nobody goes on asking.</summary>
+    /// <summary>Stops all clients from sending new calls.</summary>
     public void Stop() => _generation++;
 
     private ClusterCall Send(ClusterClient client, object message, Action ended)

@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>Troubles that befall the nodes one after the other, as the seed decides. Each of them passes by itself.</summary>
+/// <summary>Injects faults into the nodes one after another, as the seed decides. Each fault ends by itself.</summary>
 internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @operator)
 {
     private static readonly TimeSpan ShortestRest = TimeSpan.FromMilliseconds(100);
@@ -40,9 +40,9 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
 
     private void Strike()
     {
-        // As from a deck of cards: every trouble comes once before any comes again.
+        // Draws without replacement, like from a deck of cards: every fault occurs once before any occurs again.
         if (_deck.Count == 0)
-            _deck.AddRange(Cards().Where(card => _troubles.HasFlag(card.Kind)).Select(card => card.Befall));
+            _deck.AddRange(Cards().Where(card => _troubles.HasFlag(card.Kind)).Select(card => card.Inject));
         var node = _chance.Pick(world.Nodes);
         var other = _chance.Pick(world.Nodes);
         if (node.State != NodeState.Running)
@@ -52,7 +52,7 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
         trouble(node, other);
     }
 
-    private IEnumerable<(Troubles Kind, Action<SimulatedNode, SimulatedNode> Befall)> Cards() =>
+    private IEnumerable<(Troubles Kind, Action<SimulatedNode, SimulatedNode> Inject)> Cards() =>
     [
         (Troubles.Kills, (node, _) => Down(node, node.Kill)),
         (Troubles.Kills, (node, _) => Down(node, node.Kill)),

@@ -6,14 +6,14 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// Does what somebody must do who runs a cluster: starts nodes, adds the one anew that has lost its disk, and starts a process again that
-/// the others have quarantined. What a replica says that nothing explains is a complaint.
+/// Acts as the cluster's operator: starts nodes, re-adds a node that has lost its disk, and restarts a process that the others have
+/// quarantined. Records any replica fault that the injected faults do not explain.
 /// </summary>
 internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group)
 {
     private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
 
-    // A configuration in force may not be committed yet: a second disk is given up only when the first loss is surely healed.
+    // An active configuration may not be committed yet, so a second disk is lost only once the first loss is certainly repaired.
     private static readonly TimeSpan RestAfterLoss = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, SmrRoleChanged> _roles = new(StringComparer.Ordinal);
@@ -22,23 +22,23 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
     private bool _isStranger;
     private TimeSpan _nextLoss;
 
-    /// <summary>The node that leads, as far as the nodes that run have heard; null if none does.</summary>
+    /// <summary>The leader according to the events of the running nodes, or null if there is none.</summary>
     public string? Leader => _roles
         .Where(role => role.Value.Role == "Leader" && world[role.Key].State == NodeState.Running)
         .OrderByDescending(role => role.Value.Term)
         .Select(role => role.Key)
         .FirstOrDefault();
 
-    /// <summary>Whether the loss of a disk can be borne.</summary>
+    /// <summary>True if the group can tolerate the loss of a disk now.</summary>
     public bool MayLoseDisk => group.Members.Count > 2 && _lost is null && world.Now >= _nextLoss;
 
-    /// <summary>Whether a replica has found that the state of another one differs.</summary>
+    /// <summary>True if a replica has detected that the state of another one differs.</summary>
     public bool HasDiverged { get; private set; }
 
-    /// <summary>What an operator would call a bug; null if there is nothing.</summary>
+    /// <summary>The first unexpected replica fault, or null if there was none.</summary>
     public string? Complaint { get; private set; }
 
-    /// <summary>Starts a node's process, after killing it if it runs.</summary>
+    /// <summary>Starts a node's process, killing it first if it is running.</summary>
     public void Start(SimulatedNode node)
     {
         if (node.State != NodeState.Down)
@@ -50,14 +50,14 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         node.System.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
     }
 
-    /// <summary>The node's process begins to leave in good order; once it has ended it is to be started again.</summary>
+    /// <summary>Starts a graceful shutdown of the node's process. The node is to be restarted afterwards.</summary>
     public void Leave(SimulatedNode node)
     {
         node.Leave();
         _leaving.Add(node.System);
     }
 
-    /// <summary>Gives a node an empty disk, and sees to it that the group takes it back.</summary>
+    /// <summary>Gives a node an empty disk and adds it back to the group.</summary>
     public void LoseDisk(SimulatedNode node)
     {
         (_lost, _isStranger) = (node.Name, true);
@@ -68,7 +68,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         AddLost();
     }
 
-    /// <summary>All that can be mended is mended, and every node runs.</summary>
+    /// <summary>Ends all faults that can be ended and starts every node.</summary>
     public void Heal()
     {
         world.Network.All.Heal().Loss(0).Duplication(0).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1)));
@@ -84,7 +84,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         }
     }
 
-    /// <summary>Tells a node's replica something, as an operator's tools do.</summary>
+    /// <summary>Sends a message to a node's replica, as an admin tool does.</summary>
     public void Tell(SimulatedNode node, object message)
     {
         if (node.State == NodeState.Running)
@@ -100,9 +100,9 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         world.After(Round, "operator", AddLost);
     }
 
-    private void Hear(SimulatedNode node, object happened)
+    private void Hear(SimulatedNode node, object notification)
     {
-        switch (happened)
+        switch (notification)
         {
             case SmrRoleChanged role:
                 _roles[node.Name] = role;
@@ -126,7 +126,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
                 Complaint ??= $"the replica on {node.Name} has stopped ({fault.Kind}): {fault.Detail}";
                 break;
             case ThisActorSystemQuarantinedEvent:
-                // Its process must end: nobody listens to it any more. Not while it says so.
+                // The process must be restarted, because its peers ignore it now. Do that later, not while it is publishing this event.
                 var system = node.System;
                 world.After(Round, "operator", () =>
                 {

@@ -2,12 +2,12 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>What a simulated cluster consists of.</summary>
+/// <summary>The components of a simulated cluster.</summary>
 internal sealed class ClusterParts
 {
     public const string GroupName = "simulated";
 
-    /// <summary>The most virtual time that anything may take which should be soon.</summary>
+    /// <summary>The virtual time limit for operations that should complete quickly.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     public ClusterParts(ulong seed, SimulatedClusterSettings settings)
@@ -39,13 +39,13 @@ internal sealed class ClusterParts
 
     public ClusterClients Clients { get; }
 
-    /// <summary>Those who read what the state machine publishes.</summary>
+    /// <summary>The readers of the events that the state machine publishes.</summary>
     public List<ClusterReader> Readers { get; } = [];
 
-    /// <summary>Where to find out why a state machine is not what it should be.</summary>
-    public string Hint => $"If {Alone.Name} depends on more than its commands, or its snapshot forgets something, DeterminismCheck.Of<{Alone.Name}>(commands) says so.";
+    /// <summary>A hint for failure messages on how to diagnose a non-deterministic state machine.</summary>
+    public string Hint => $"If {Alone.Name} depends on anything besides its commands, or its snapshot omits part of the state, DeterminismCheck.Of<{Alone.Name}>(commands) can find the cause.";
 
-    /// <summary>Throws what an operator would call a bug, if there is any.</summary>
+    /// <summary>Throws if the replicas have diverged or an unexpected fault was recorded.</summary>
     public void Complain()
     {
         if (Operator.HasDiverged)
@@ -54,6 +54,6 @@ internal sealed class ClusterParts
             throw new SimulationException(complaint);
     }
 
-    /// <summary>What is wrong when replicas differ.</summary>
-    public SimulationException Differing() => new($"its replicas have done the same commands, and differ. {Hint}");
+    /// <summary>Creates the exception for diverged replicas.</summary>
+    public SimulationException Differing() => new($"its replicas have diverged although they executed the same commands. {Hint}");
 }

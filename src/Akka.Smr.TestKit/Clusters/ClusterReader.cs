@@ -6,8 +6,8 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// Reads what the state machine publishes, as a projection outside of the cluster would: through any node that runs, behind the last event that it
-/// has. It writes down all that it is given.
+/// Reads the events that the state machine publishes, like a projection outside the cluster: through any running node, starting after the
+/// last event that it has. Records everything that it receives.
 /// </summary>
 internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, string name)
 {
@@ -20,18 +20,20 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
 
     public string Name => name;
 
-    /// <summary>What it was given, in order. Where it was told that events are not kept any more, the last of those stands without its bytes.</summary>
+    /// <summary>
+    /// The received events, in order. Where events were no longer retained, the last skipped sequence number appears with null bytes.
+    /// </summary>
     public IReadOnlyList<(long Sequence, byte[]? Event)> Read => _read;
 
-    /// <summary>The sequence of the last event that it has, or was told to do without.</summary>
+    /// <summary>The sequence number of the last event received or skipped.</summary>
     public long Last { get; private set; }
 
-    /// <summary>Reads on, for ever.</summary>
+    /// <summary>Keeps reading indefinitely.</summary>
     public void Go()
     {
         var running = group.Members.Where(node => world[node].State == NodeState.Running).ToList();
 
-        // When the node dies that was asked, nobody answers.
+        // If the contacted node dies, no reply arrives.
         var attempt = Later(running.Count > 0 ? Patience : LongestRest);
         if (running.Count > 0)
             group[_chance.Pick(running)].Tell(new EventsRequest(Last, new Answered(Hear)), ActorRefs.NoSender);
@@ -47,7 +49,7 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
 
     }
 
-    /// <summary>Asks after a time, unless it has asked again by then.</summary>
+    /// <summary>Schedules the next read, which is skipped if another one has been scheduled by then.</summary>
     private long Later(TimeSpan rest)
     {
         var attempt = ++_attempt;
@@ -61,7 +63,7 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
 
     private void Take(EventsPage page)
     {
-        // This reader's position is always valid. A refusal of it is recorded as a step back, which the judge reports.
+        // This reader's position is always valid. A refusal is recorded as a step backwards, which the feed checker reports.
         if (page.Kind is EventsAnswer.Trimmed or EventsAnswer.BeyondEnd)
         {
             _read.Add((Last = page.First - 1, null));

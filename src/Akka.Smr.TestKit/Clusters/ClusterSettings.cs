@@ -3,8 +3,8 @@ using Akka.Configuration;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// How the nodes of a simulated cluster are configured beyond those of any group. A short run shall see what a long life brings:
-/// snapshots in the log's place, replicas that start from them, and digests that are compared.
+/// The additional settings of a simulated cluster's nodes. Low thresholds make a short run cover what otherwise takes a long time: log
+/// compaction, replicas that start from snapshots, and digest comparisons.
 /// </summary>
 internal static class ClusterSettings
 {

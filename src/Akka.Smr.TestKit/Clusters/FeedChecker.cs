@@ -6,8 +6,8 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// Judges what readers were given: each event that one copy of the state machine has published alone, once, in its order, as it was. And every
-/// replica must have all that is kept, whatever has become of its disk.
+/// Checks that readers received exactly the events that the unreplicated state machine published: each once, in order and unchanged. Also
+/// checks that every replica has all retained events, whatever happened to its disk.
 /// </summary>
 internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone)
 {
@@ -16,7 +16,7 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
 
     private readonly List<byte[]> _published = alone.Published();
 
-    /// <summary>Throws for the first event that is missing, or is another one.</summary>
+    /// <summary>Throws for the first event that is missing or differs.</summary>
     public void Judge()
     {
         if (_published.Count == 0)
@@ -29,12 +29,12 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
 
     private void Judge(ClusterReader reader)
     {
-        Await(() => reader.Last >= _published.Count, () => $"{reader.Name} has come to event {reader.Last} of {_published.Count}, and gets no further");
+        Await(() => reader.Last >= _published.Count, () => $"{reader.Name} is stuck at event {reader.Last} of {_published.Count}");
         var last = 0L;
         foreach (var (sequence, read) in reader.Read)
         {
             if (read is null ? sequence <= last : sequence != last + 1)
-                throw new SimulationException($"{reader.Name} was given event {sequence} behind {last}.");
+                throw new SimulationException($"{reader.Name} received event {sequence} out of order, after event {last}.");
             if (read is not null)
                 Compare(reader.Name, sequence, read);
             last = sequence;
@@ -47,9 +47,9 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
         while (after < _published.Count)
         {
             EventsPage? page = null;
-            Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () => $"{member} does not come to have the events behind {after}");
+            Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () => $"{member} did not obtain the events after {after} in time");
             if (page!.Kind == EventsAnswer.Trimmed || page.Events.IsEmpty || (after != ReadEvents.FromFirstLeft && page.First != after + 1))
-                throw new SimulationException($"{member} was asked for the events behind {after}, and says {page.Kind} from {page.First} on.");
+                throw new SimulationException($"{member} was asked for the events after {after}, but returned {page.Kind} starting at {page.First}.");
             var rest = page.Events;
             after = page.First - 1;
             for (var before = rest; EventBytes.TryRead(ref rest, out _, out _); before = rest)
@@ -63,7 +63,7 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
     private void Compare(string who, long sequence, ReadOnlySpan<byte> read)
     {
         if (sequence > _published.Count || !read.SequenceEqual(_published[(int)sequence - 1]))
-            throw new SimulationException($"{who} gives another event {sequence} than {alone.Name} has published alone. {parts.Hint}");
+            throw new SimulationException($"event {sequence} from {who} differs from the one that an unreplicated {alone.Name} published. {parts.Hint}");
     }
 
     private void Await(Func<bool> condition, Func<string> otherwise)

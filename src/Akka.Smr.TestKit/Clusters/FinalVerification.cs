@@ -6,7 +6,9 @@ using Akka.Smr.TestKit.Linearizability;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>What comes after a script: all is healed, everybody is answered, the replicas agree, and the answers are judged.</summary>
+/// <summary>
+/// Runs after a script: ends all faults, waits until every call is answered and the replicas agree, and then checks the replies.
+/// </summary>
 internal sealed class FinalVerification(ClusterParts parts)
 {
     private static readonly TimeSpan Convalescence = TimeSpan.FromMinutes(2);
@@ -14,8 +16,8 @@ internal sealed class FinalVerification(ClusterParts parts)
 
     private readonly SimulatedWorld _world = parts.World;
 
-    /// <summary>Throws for the first promise that was broken.</summary>
-    /// <returns>How many answers were judged.</returns>
+    /// <summary>Throws for the first violated guarantee.</summary>
+    /// <returns>The number of replies checked.</returns>
     public long Judge(StateMachineModel? model)
     {
         parts.Nemesis.Stop();
@@ -23,7 +25,7 @@ internal sealed class FinalVerification(ClusterParts parts)
         parts.Operator.Heal();
         Await(() => parts.Clients.Calls.All(static call => !call.IsOpen), "the group does not answer after all faults have ended");
         List<GroupStatus> statuses = [];
-        Await(() => Agree(statuses = Statuses()), "the replicas do not come to agree after all faults have ended");
+        Await(() => Agree(statuses = Statuses()), "the replicas do not converge after all faults have ended");
         parts.Complain();
         AssertEqualDigests();
         new HistoryChecker(parts, model).Judge();

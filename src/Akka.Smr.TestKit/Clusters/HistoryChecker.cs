@@ -7,9 +7,9 @@ using Position = Akka.Smr.StateMachines.Position;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
-/// Judges what clients were told. The order in which the replicas ran the commands is known, so that nothing has to be searched for: one
-/// copy does the same commands in that order, each of them once, and must say the same; and the order must keep to real time. A query has
-/// no place in the log. It must have been answered with what was true at some moment between its question and its answer.
+/// Checks the replies that clients received. The order in which the replicas executed the commands is known, so no search is needed. An
+/// unreplicated copy executes each command once in that order and must give the same replies, and the order must be consistent with real
+/// time. A query is not in the log. Its reply must have been correct at some moment between its invocation and its response.
 /// </summary>
 internal sealed class HistoryChecker
 {
@@ -29,9 +29,9 @@ internal sealed class HistoryChecker
         _replies = new Queue<ClusterCall>(_commands.Values.Where(static call => call.Outcome == Outcome.Done).OrderBy(static call => call.ReturnedAt));
     }
 
-    private string Expected => _model is null ? $"one {_alone.Name} that does the same alone" : "the model";
+    private string Expected => _model is null ? $"an unreplicated {_alone.Name}" : "the model";
 
-    /// <summary>Throws for the first answer that is wrong.</summary>
+    /// <summary>Throws for the first wrong reply.</summary>
     public void Judge()
     {
         var positions = new Queue<Position>(_parts.Witness.Queries);
@@ -53,14 +53,14 @@ internal sealed class HistoryChecker
             if (_model is not null && call is not null)
                 answer = _model(call.Message);
             if (call?.Outcome == Outcome.Done && !Agree(call.Answer, answer))
-                throw new SimulationException($"{call.Message} was answered with {call.Answer}, and {Expected} answers {answer}.{Hint}");
+                throw new SimulationException($"{call.Message} was answered with {call.Answer}, but {Expected} answers {answer}.{Hint}");
         }
 
         AnswerQueries(positions, long.MaxValue);
         if (_queries.Count > 0)
             throw Unexplained(_queries[0]);
         if (_commands.Values.FirstOrDefault(call => call.Outcome == Outcome.Done && !_ranAt.ContainsKey(call)) is { } lost)
-            throw new SimulationException($"{lost} was acknowledged and never done.");
+            throw new SimulationException($"{lost} was acknowledged but never executed.");
     }
 
     private string Hint => _model is null ? $" {_parts.Hint}" : "";
@@ -68,11 +68,11 @@ internal sealed class HistoryChecker
     private void AssertFirst(ClusterCall call, long index)
     {
         if (!_ranAt.TryAdd(call, index))
-            throw new SimulationException($"{call} was done twice: at index {_ranAt[call]} of the log, and at {index}.");
+            throw new SimulationException($"{call} was executed twice: at index {_ranAt[call]} and at index {index} of the log.");
         if (call.Outcome == Outcome.Refused)
-            throw new SimulationException($"{call} was refused as certainly not done, and was done at index {index}.");
+            throw new SimulationException($"{call} was reported as definitely not executed, but was executed at index {index}.");
 
-        // What was asked for only after a query had been answered can't have been done before it.
+        // A command that was invoked after a query had returned cannot take effect before that query.
         if (_queries.Find(query => query.ReturnedAt < call.InvokedAt) is { } late)
             throw Unexplained(late);
     }
@@ -80,17 +80,21 @@ internal sealed class HistoryChecker
     private static void AssertInTime(ClusterCall call, ClusterCall? latest)
     {
         if (latest is not null && call.ReturnedAt < latest.InvokedAt)
-            throw new SimulationException($"{call} was answered before {latest} was asked for, and was done after it.");
+            throw new SimulationException($"{call} returned before {latest} was invoked, but was executed after it.");
     }
 
-    /// <summary>Finds the queries that can have been answered before the next command: a replica stood here, and says what the client was told.</summary>
+    /// <summary>
+    /// Removes the queries that can have been answered before the next command: a replica served a query at this position, and the reply
+    /// there matches the client's.
+    /// </summary>
     private void AnswerQueries(Queue<Position> positions, long next)
     {
         while (positions.TryPeek(out var position) && position.At.Index.Value < next)
         {
             positions.Dequeue();
 
-            // What was answered before a query was asked comes before it: commands, and other queries, which stand before it in the list.
+            // Any call that returned before a query was invoked must precede it. That applies to commands and to other queries, which are
+            // earlier in the list.
             var limit = FirstReplyToCome();
             for (var i = 0; i < _queries.Count && _queries[i].InvokedAt < limit;)
             {
@@ -102,7 +106,7 @@ internal sealed class HistoryChecker
         }
     }
 
-    /// <summary>The earliest reply to a command that has not been run so far.</summary>
+    /// <summary>Returns the earliest return time of a command that has not been executed yet.</summary>
     private long FirstReplyToCome()
     {
         while (_replies.TryPeek(out var call) && _ranAt.ContainsKey(call))
@@ -114,9 +118,11 @@ internal sealed class HistoryChecker
         Agree(query.Answer, _model is not null ? _model(query.Message) : _alone.Ask(_alone.Encode(query.Message), position));
 
     private SimulationException Unexplained(ClusterCall query) => new(
-        $"{query.Message} was answered with {query.Answer}, which was not so at any moment between question and answer, says {Expected}.{Hint}");
+        $"{query.Message} was answered with {query.Answer}, which was not correct at any moment between invocation and reply, according to {Expected}.{Hint}");
 
-    /// <summary>Equal, or equal as bytes: collections don't know their equals. What a failure says is not part of the promise.</summary>
+    /// <summary>
+    /// True if the replies are equal as objects or as bytes; collections have no value equality. The text of a failure is not compared.
+    /// </summary>
     private bool Agree(in Answer told, in Answer expected)
     {
         if (told.IsFailure || expected.IsFailure)

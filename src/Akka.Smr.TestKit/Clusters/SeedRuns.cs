@@ -6,7 +6,7 @@ using Akka.Configuration;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>Plays a script under many seeds, as many at a time as there are processors, and says of the first that fails how to play it again.</summary>
+/// <summary>Runs a script under many seeds, one per processor at a time, and reports how to reproduce the first one that fails.</summary>
 internal sealed class SeedRuns
 {
     private const string SeedVariable = "SMR_SEED";
@@ -21,9 +21,9 @@ internal sealed class SeedRuns
     {
         ArgumentNullException.ThrowIfNull(script);
         if (settings.Nodes is < 1 or > 9)
-            throw new ArgumentException($"A simulated cluster has 1 to 9 nodes, not {settings.Nodes}.");
+            throw new ArgumentException($"A simulated cluster must have 1 to 9 nodes, but Nodes is {settings.Nodes}.");
         if (script.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
-            throw new ArgumentException("The script of a simulated cluster must not be async: its time is virtual. Use cluster.Ask, RunFor and RunUntil, which return when it is done.");
+            throw new ArgumentException("The script of a simulated cluster must not be async: its time is virtual. Use cluster.Ask, RunFor and RunUntil, which block until they complete.");
         (_settings, _script, _test) = (settings, script, test);
     }
 
@@ -35,7 +35,7 @@ internal sealed class SeedRuns
         {
             first = ulong.TryParse(wanted, CultureInfo.InvariantCulture, out var seed)
                 ? seed
-                : throw new ArgumentException($"The environment variable {SeedVariable} is \"{wanted}\", which is no seed: give it a number, or remove it.");
+                : throw new ArgumentException($"The environment variable {SeedVariable} is \"{wanted}\", which is not a valid seed. Set it to a non-negative integer, or unset it.");
             seeds = 1;
         }
 
@@ -43,7 +43,7 @@ internal sealed class SeedRuns
         if (_answered == 0)
         {
             throw new SimulationException(
-                $"Nothing was asked of {Name} under any of {seeds} seeds, so nothing is proved: call Ask, Send or StartClients in the script, and RunFor after StartClients.");
+                $"No call to {Name} was answered under any of {seeds} seeds, so the test proves nothing. Call Ask, Send or StartClients in the script, and RunFor after StartClients.");
         }
 
         return new SimulatedClusterReport(seeds, _answered, _faults);
@@ -51,7 +51,7 @@ internal sealed class SeedRuns
 
     private string Name => _settings.StateMachine!.Type.Name;
 
-    /// <summary>Threads of their own, for the pool's may be what other tests wait for.</summary>
+    /// <summary>Uses dedicated threads, because other tests may be waiting for those of the thread pool.</summary>
     private void PlayAll(ulong first, int seeds)
     {
         var (begun, failures) = (0, new ConcurrentDictionary<int, ExceptionDispatchInfo>());
@@ -59,7 +59,7 @@ internal sealed class SeedRuns
         players.ForEach(static player => player.Start());
         players.ForEach(static player => player.Join());
 
-        // They are begun in order, and each is played to its end: whatever runs beside it, the same one is the first that fails.
+        // Seeds start in order and each runs to completion, so the first failing seed is the same regardless of concurrency.
         if (!failures.IsEmpty)
             failures[failures.Keys.Min()].Throw();
 
@@ -81,7 +81,7 @@ internal sealed class SeedRuns
 
     private void Play(ulong seed) => SimulatedWorld.Run(() =>
     {
-        // Outside the try: what can't even be made is the same under every seed.
+        // Outside the try block: a construction failure is the same for every seed.
         var parts = new ClusterParts(seed, _settings);
         try
         {

@@ -7,8 +7,8 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Determinism;
 
 /// <summary>
-/// Replies and states as JSON that is equal where they are. A reply is what replicas compare, to the byte. Of a state, collections and parts
-/// are put in order: they may come from sets, whose order nobody sees until a reply shows it.
+/// Renders replies and states as JSON that is equal exactly when they are. A reply is compared byte for byte, as replicas do. In a state,
+/// collections and parts are sorted, because they may come from sets whose order is not observable until a reply exposes it.
 /// </summary>
 internal static class CanonicalJson
 {
@@ -16,11 +16,11 @@ internal static class CanonicalJson
 
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 2 * UserJson.MostDepth };
 
-    /// <summary>An answer. The words of a failure don't count.</summary>
+    /// <summary>Renders a reply. The text of a failure is ignored.</summary>
     public static string Of(InMemoryStateMachine machine, in Answer answer) =>
         answer.IsFailure ? "\"(it fails)\"" : TextOf(machine, answer.Value);
 
-    /// <summary>The state.</summary>
+    /// <summary>Renders the state.</summary>
     public static string Of(InMemoryStateMachine machine)
     {
         var parts = machine.Parts().Select(part => InOrder(Parse(TextOf(machine, part)))).Order(StringComparer.Ordinal).ToList();
@@ -42,7 +42,7 @@ internal static class CanonicalJson
         if (value is null)
             return "null";
 
-        // It has a serializer of its own, whose bytes nobody can read, and in which a set may stand in any order.
+        // The value has a custom serializer, whose bytes are unreadable and may contain a set in any order.
         try
         {
             var members = Encoding.UTF8.GetString(UserJson.Of(serialization).Write(value, PayloadUse.Reply, Json).AsSpan(1));
@@ -51,7 +51,7 @@ internal static class CanonicalJson
         }
         catch (Exception)
         {
-            // It is no tree of public members: its bytes must do.
+            // The value is not a tree of public members, so fall back to its bytes.
         }
 
         return JsonSerializer.Serialize($"{value} {Convert.ToHexStringLower(bytes)}");

@@ -1,4 +1,4 @@
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>What every copy is given, as bytes: each reads an object of its own.</summary>
+/// <summary>A serialized command or query. Each copy deserializes its own instance.</summary>
 internal sealed record Command(byte[] Message, bool IsQuery);

@@ -4,23 +4,23 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>Gives the same commands to several copies, and holds each of them against the first.</summary>
+/// <summary>Runs the same commands on several copies of a state machine and compares each copy with the first.</summary>
 internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messages, Config? config)
 {
     private const string Twice =
-        "does not do the same twice: it has a clock, chance or ids of its own. Take them from Apply.UtcNow, Apply.ClusterTime, Apply.Random and Apply.NewGuid()";
+        "gives different results in two runs: it uses its own clock, random numbers or ids. Get them from Apply.UtcNow, Apply.ClusterTime, Apply.Random and Apply.NewGuid()";
 
     private const string Culture =
-        "depends on the culture of its thread: give CultureInfo.InvariantCulture to ToString, Parse, ToUpper and string.Format, and a StringComparison to comparisons";
+        "depends on the culture of its thread: pass CultureInfo.InvariantCulture to ToString, Parse, ToUpper and string.Format, and a StringComparison to comparisons";
 
     private const string Restart =
-        "goes on otherwise after a restart: its Snapshot forgets a part of the state or the comparer of a collection, or it lets the order of a HashSet or Dictionary be seen";
+        "behaves differently after a restart: its Snapshot omits part of the state or the comparer of a collection, or it exposes the order of a HashSet or Dictionary";
 
     private const string Rollback =
-        "is not as before when its state is restored: what Snapshot restores must replace the whole state, whatever it was, and share nothing with what was saved";
+        "does not return to its earlier state after a restore: the restore function of Snapshot must replace the whole state and share no objects with the saved state";
 
     private const string Process =
-        "depends on the process that it runs in: on the hash codes of strings, which decide the order of ImmutableHashSet and ImmutableDictionary, or on static fields. Sort what is unordered";
+        "depends on the process that it runs in: on the hash codes of strings, which decide the order of ImmutableHashSet and ImmutableDictionary, or on static fields. Sort unordered collections";
 
     private const string Zone =
         "depends on the time zone of its node: take the time from Apply.UtcNow, and keep it as DateTimeOffset or in UTC";
@@ -35,7 +35,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
         _commands = [.. messages.Select(message => new Command(first.Encode(message), first.TakesAsQuery(message)))];
         _expected = [.. new Copy(first, Perturbation.None).Do(_commands)];
 
-        // It needs a while to come up: meanwhile the others are compared.
+        // The other process takes a while to start, so compare the in-process copies in the meantime.
         var order = CopySpec.Of(stateMachine, config, first, _commands);
         using var elsewhere = OtherProcess.Start(order, inOtherZone: true);
         Compare(Perturbation.None, Twice);
@@ -45,7 +45,8 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
         if (FirstDifference(elsewhere.Steps()) is not { } difference)
             return true;
 
-        // That one differs in more than one thing: in its time as well. Others, which differ in less, say which of them it was.
+        // That copy differs in several respects, including the time at which it ran. Copies that differ in fewer respects isolate the
+        // cause.
         Compare(Perturbation.None, Twice);
         using var sameZone = OtherProcess.Start(order, inOtherZone: false);
         throw Differ(difference, FirstDifference(sameZone.Steps()) is null ? Zone : Process);
@@ -56,7 +57,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
         if (FirstDifference(new Copy(new InMemoryStateMachine(stateMachine, config), treatment).Do(_commands)) is not { } difference)
             return;
 
-        // By now a clock may have moved on that stood still before: then it is not the treatment.
+        // A coarse clock may have ticked by now. In that case the perturbation is not the cause.
         if (treatment != Perturbation.None)
             Compare(Perturbation.None, Twice);
         throw Differ(difference, reason);
@@ -71,7 +72,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
                 return (command, step);
         }
 
-        return command == _expected.Count ? null : throw new InvalidOperationException($"A copy has ended after {command} of {_expected.Count} commands.");
+        return command == _expected.Count ? null : throw new InvalidOperationException($"A copy of the state machine stopped after {command} of {_expected.Count} commands.");
     }
 
     private DeterminismException Differ((int Command, Step Step) difference, string reason)

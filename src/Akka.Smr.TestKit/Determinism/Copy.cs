@@ -4,12 +4,12 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>One copy of a state machine, which does one command after the other.</summary>
+/// <summary>One copy of a state machine, which executes commands in sequence under a perturbation.</summary>
 internal sealed class Copy(InMemoryStateMachine machine, Perturbation treatment)
 {
     private static readonly CultureInfo Other = OtherCulture();
 
-    /// <summary>Does the commands, each when its step is asked for.</summary>
+    /// <summary>Executes the commands lazily, one for each enumerated step.</summary>
     public IEnumerable<Step> Do(IReadOnlyList<Command> commands)
     {
         for (var i = 0; i < commands.Count; i++)
@@ -35,7 +35,7 @@ internal sealed class Copy(InMemoryStateMachine machine, Perturbation treatment)
         if (command.IsQuery)
             return new Step(CanonicalJson.Of(machine, machine.Ask(command.Message, machine.Position)), CanonicalJson.Of(machine));
 
-        // Every copy has the same log, and with it the same time and chance.
+        // Every copy has the same log, and therefore the same time and random numbers.
         var time = TimeSpan.FromMilliseconds(number).Ticks;
         var id = new EntryId(new LogIndex(number), new Term(1));
         var entry = new Entry(id, EntryKind.VettedCommand.Checked, time, SimulatedWorld.Epoch.Ticks + time, command.Message);
@@ -52,7 +52,10 @@ internal sealed class Copy(InMemoryStateMachine machine, Perturbation treatment)
         return new Step(CanonicalJson.Of(machine, answer), CanonicalJson.Of(machine));
     }
 
-    /// <summary>As different as possible: Turkish has letters, dates and decimals of its own. Where .NET knows no cultures, the latter two.</summary>
+    /// <summary>
+    /// Returns a culture that differs as much as possible: Turkish has its own casing rules, date format and decimal separator. If .NET has
+    /// no culture data, only the last two differ.
+    /// </summary>
     private static CultureInfo OtherCulture()
     {
         var culture = (CultureInfo)(Known("tr-TR") ?? CultureInfo.InvariantCulture).Clone();

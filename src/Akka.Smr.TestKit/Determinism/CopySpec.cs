@@ -6,12 +6,12 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>What a process must know to run a copy of a state machine: it goes there as bytes.</summary>
-/// <param name="Machine">The state machine's type, with its assembly.</param>
-/// <param name="Arguments">Those of its constructor.</param>
-/// <param name="Config">Of its serializers, as HOCON.</param>
-/// <param name="Commands">What it is to do.</param>
-/// <param name="After">In which second, since 1970, the first copy was at it: this one begins later.</param>
+/// <summary>The input that a child process needs to run a copy of a state machine. It is sent as bytes.</summary>
+/// <param name="Machine">The assembly-qualified name of the state machine's type.</param>
+/// <param name="Arguments">The constructor arguments.</param>
+/// <param name="Config">The serializer configuration, as HOCON.</param>
+/// <param name="Commands">The commands to execute.</param>
+/// <param name="After">The Unix time in seconds at which the first copy ran. This copy starts in a later second.</param>
 internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments, string Config, IReadOnlyList<Command> Commands, long After)
 {
     public static CopySpec Of(Props machine, Config? config, InMemoryStateMachine first, IReadOnlyList<Command> commands) => new(
@@ -54,7 +54,7 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
         catch (Exception unfit)
         {
             throw new ArgumentException(
-                $"{machine.Type.Name} can't be made in another process, for its constructor wants a {argument?.GetType().Name}, which does not go there as JSON. Give it plain values. {unfit.Message}", unfit);
+                $"{machine.Type.Name} cannot be created in another process: its constructor argument of type {argument?.GetType().Name} cannot be serialized as JSON. Pass plain values instead. {unfit.Message}", unfit);
         }
     }
 

@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>Where two values differ, and what stands there.</summary>
+/// <summary>Describes where two values differ and what each contains there.</summary>
 internal static class Difference
 {
     private const int MostShown = 200;
 
-    /// <summary>Says it of two JSON texts that are not equal.</summary>
+    /// <summary>Describes the difference between two unequal JSON texts.</summary>
     public static string Between(string one, string other) => Between(CanonicalJson.Parse(one), CanonicalJson.Parse(other), "");
 
     private static string Between(JsonElement one, JsonElement other, string place)
@@ -26,7 +26,7 @@ internal static class Difference
             var (items, others) = (Items(one), Items(other));
             var (more, less) = (Without(items, others), Without(others, items));
 
-            // One item has changed: what of it?
+            // Exactly one item has changed, so descend into it.
             if (more.Count == 1 && less.Count == 1)
                 return Between(CanonicalJson.Parse(more[0]), CanonicalJson.Parse(less[0]), $"{place}[{items.IndexOf(more[0])}]");
             if (more.Count + less.Count > 0)

@@ -6,14 +6,14 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>Where a process begins that <see cref="OtherProcess"/> has started. Nobody else starts one.</summary>
+/// <summary>The entry point of the child process. Only <see cref="OtherProcess"/> starts it.</summary>
 internal static class EntryPoint
 {
     private static readonly TimeSpan Blink = TimeSpan.FromMilliseconds(10);
 
     public static void Main()
     {
-        // What the state machine prints must not come between what is said here.
+        // Console output of the state machine must not mix with the results written here.
         var output = new BinaryWriter(Console.OpenStandardOutput(), Encoding.UTF8);
         Console.SetOut(Console.Error);
         using var input = new BinaryReader(Console.OpenStandardInput(), Encoding.UTF8);
@@ -31,7 +31,7 @@ internal static class EntryPoint
         var arguments = order.Arguments.Select(argument => UserPayload.Decode(serialization, argument)!).ToArray();
         var copy = new Copy(new InMemoryStateMachine(Props.Create(type, arguments), config), Perturbation.None);
 
-        // A clock that counts seconds must show.
+        // Wait for the next second, so that a dependency on a clock with one-second resolution shows.
         while (DateTimeOffset.UtcNow.ToUnixTimeSeconds() <= order.After)
             Thread.Sleep(Blink);
         foreach (var step in copy.Do(order.Commands))

@@ -5,8 +5,8 @@ using System.Text;
 namespace Akka.Smr.TestKit.Determinism;
 
 /// <summary>
-/// A copy of a state machine in a process of its own, which has other hash codes of strings and, if asked for, another time zone. This
-/// assembly is what it runs, among the assemblies of the program that runs here: nothing is asked of that one.
+/// A copy of a state machine in a child process, which has different string hash codes and optionally a different time zone. The child runs
+/// this assembly with the dependencies of the current program, so that program needs no entry point for it.
 /// </summary>
 internal sealed class OtherProcess : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class OtherProcess : IDisposable
         process.BeginErrorReadLine();
     }
 
-    /// <summary>Starts one, and gives it the commands.</summary>
+    /// <summary>Starts the process and sends it the commands.</summary>
     public static OtherProcess Start(CopySpec order, bool inOtherZone)
     {
         var (settings, dependencies) = Program();
@@ -37,7 +37,7 @@ internal sealed class OtherProcess : IDisposable
         if (inOtherZone)
             start.Environment["TZ"] = TimeZoneInfo.Local.BaseUtcOffset < FarEast ? "Pacific/Kiritimati" : "Pacific/Pago_Pago";
 
-        // What a test run has hooked into its own process has no business in this one.
+        // The test runner's startup hooks must not run in the child process.
         start.Environment.Remove("DOTNET_STARTUP_HOOKS");
         var started = new OtherProcess(Process.Start(start)!);
         using (var input = new BinaryWriter(started._process.StandardInput.BaseStream))
@@ -45,8 +45,8 @@ internal sealed class OtherProcess : IDisposable
         return started;
     }
 
-    /// <summary>What the copy there comes to.</summary>
-    /// <exception cref="InvalidOperationException">It ended before its time.</exception>
+    /// <summary>Reads the results of the copy in the child process.</summary>
+    /// <exception cref="InvalidOperationException">The process exited prematurely.</exception>
     public IEnumerable<Step> Steps()
     {
         using var output = new BinaryReader(_process.StandardOutput.BaseStream, Encoding.UTF8);
@@ -70,11 +70,11 @@ internal sealed class OtherProcess : IDisposable
         catch (EndOfStreamException)
         {
             _process.WaitForExit();
-            throw new InvalidOperationException($"The process for another copy of the state machine has ended with exit code {_process.ExitCode}:\n{_complaints}");
+            throw new InvalidOperationException($"The child process that runs a copy of the state machine exited prematurely with exit code {_process.ExitCode}:\n{_complaints}");
         }
     }
 
-    /// <summary>What .NET was told of the program that runs here: its settings, and where its assemblies are.</summary>
+    /// <summary>Finds the runtime configuration file and the dependency file of the current program.</summary>
     private static (string Settings, string Dependencies) Program()
     {
         var known = (AppContext.GetData("APP_CONTEXT_DEPS_FILES") as string ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries);
@@ -86,6 +86,6 @@ internal sealed class OtherProcess : IDisposable
         }
 
         throw new InvalidOperationException(
-            $"A DeterminismCheck starts another process with the program that runs here, and finds no *.runtimeconfig.json beside a *.deps.json in {AppContext.BaseDirectory}. Run it from a test project that was built, not published into a single file.");
+            $"DeterminismCheck cannot start its child process: there is no *.runtimeconfig.json next to a *.deps.json in {AppContext.BaseDirectory}. Run it from a test project that was built, not published into a single file.");
     }
 }

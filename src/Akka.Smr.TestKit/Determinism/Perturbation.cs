@@ -1,17 +1,20 @@
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>What a copy is put through while it does its commands.</summary>
+/// <summary>The variation to which a copy is subjected while it executes its commands.</summary>
 internal enum Perturbation : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No variation.</summary>
     None = 0,
 
-    /// <summary>Another culture is the current one.</summary>
+    /// <summary>The current culture is different.</summary>
     OtherCulture = 1,
 
-    /// <summary>After each command the state is saved, and a new machine goes on with it, as after a restart.</summary>
+    /// <summary>After each command the state is saved and restored into a new instance, as after a restart.</summary>
     Restarts = 2,
 
-    /// <summary>Each command is done, undone by restoring the state from before into the same machine, and done again, as when one throws.</summary>
+    /// <summary>
+    /// Each command is executed, undone by restoring the earlier state into the same instance, and executed again. A replica restores in
+    /// this way when a command throws.
+    /// </summary>
     Rollbacks = 3,
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.TestKit.Determinism;
 
-/// <summary>What a copy has come to after one command, as text that is equal where the copies are.</summary>
-/// <param name="Reply">What it has answered.</param>
-/// <param name="State">All that it would save.</param>
+/// <summary>The result of one command on one copy, as text that is equal exactly when the copies agree.</summary>
+/// <param name="Reply">The reply.</param>
+/// <param name="State">The complete state that the copy would save.</param>
 internal readonly record struct Step(string Reply, string State);

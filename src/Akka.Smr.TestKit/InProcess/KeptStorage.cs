@@ -5,7 +5,7 @@ using Akka.Persistence.Snapshot;
 
 namespace Akka.Smr.TestKit.InProcess;
 
-/// <summary>What nodes in this process have stored: it outlives their actor systems.</summary>
+/// <summary>The in-memory storage of the nodes in this process. It outlives their actor systems.</summary>
 internal static class KeptStorage
 {
     private static readonly ConcurrentDictionary<(string Disk, Type Store), object> Kept = new();
@@ -13,7 +13,7 @@ internal static class KeptStorage
 
     public static string NewDisk() => $"disk-{Interlocked.Increment(ref _disks)}";
 
-    /// <summary>What one kind of store has on the disk that its configuration names.</summary>
+    /// <summary>Returns the data of one kind of store on the disk that the configuration names.</summary>
     public static T Of<T>(Config config)
         where T : class, new() =>
         (T)Kept.GetOrAdd((config.GetString("disk"), typeof(T)), static _ => new T());
@@ -25,7 +25,7 @@ internal static class KeptStorage
     }
 }
 
-/// <summary>Akka's journal in memory, whose memory is kept.</summary>
+/// <summary>Akka's in-memory journal, with data that outlives the actor system.</summary>
 internal sealed class KeptJournal(Config config) : MemoryJournal
 {
     public static readonly string TypeName = $"{typeof(KeptJournal).FullName}, {typeof(KeptJournal).Assembly.GetName().Name}";
@@ -33,7 +33,7 @@ internal sealed class KeptJournal(Config config) : MemoryJournal
     protected override JournalStorage Storage { get; } = KeptStorage.Of<JournalStorage>(config);
 }
 
-/// <summary>Akka's snapshot store in memory, whose memory is kept.</summary>
+/// <summary>Akka's in-memory snapshot store, with data that outlives the actor system.</summary>
 internal sealed class KeptSnapshotStore(Config config) : MemorySnapshotStore
 {
     public static readonly string TypeName = $"{typeof(KeptSnapshotStore).FullName}, {typeof(KeptSnapshotStore).Assembly.GetName().Name}";

@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Akka.Smr.TestKit.InProcess;
 
-/// <summary>A node in this process: an actor system at a time, and what it has stored.</summary>
+/// <summary>A node in this process: one actor system at a time, and its storage.</summary>
 internal sealed class LocalNode : IDisposable
 {
     private const string SystemName = "replicated";
@@ -26,7 +26,7 @@ internal sealed class LocalNode : IDisposable
 
     private MemberAddress Address => new(Name, $"akka.tcp://{SystemName}@127.0.0.1:{_port}");
 
-    /// <summary>Starts the actor system where it was before, or at a port that is free.</summary>
+    /// <summary>Starts the actor system on its previous port, or on a free one.</summary>
     public void StartSystem()
     {
         try
@@ -35,7 +35,7 @@ internal sealed class LocalNode : IDisposable
         }
         catch (Exception taken) when (_port != 0 && taken is not ConfigurationException)
         {
-            // Somebody else has the port by now. Members may come back anywhere.
+            // The port has been taken in the meantime. A member may come back at any address.
             _system = Create(port: 0);
         }
 
@@ -49,7 +49,7 @@ internal sealed class LocalNode : IDisposable
         _group = Smr.Get(System).Start(settings, _settings.StateMachine!);
     }
 
-    /// <summary>What the replica says of the group; null if it says nothing.</summary>
+    /// <summary>Returns the replica's status of the group, or null if the request is rejected.</summary>
     public async Task<GroupStatus?> Status()
     {
         try
@@ -80,7 +80,7 @@ internal sealed class LocalNode : IDisposable
         await end(system).ConfigureAwait(false);
     }
 
-    private InvalidOperationException NotRunning() => new($"{Name} does not run: call Restart first.");
+    private InvalidOperationException NotRunning() => new($"{Name} is not running: call Restart first.");
 
     private ActorSystem Create(int port) => ActorSystem.Create(SystemName, (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""
         akka {

@@ -1,32 +1,34 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
-/// One call of one client, as the client saw it. <see cref="CallHistory{TState, TInput, TOutput}"/> makes them of any state machine; those
-/// who judge millions derive their own.
+/// One call as its client observed it. <see cref="CallHistory{TState, TInput, TOutput}"/> creates calls for any state machine. To check
+/// millions of calls, derive a specialized class.
 /// </summary>
-/// <typeparam name="TState">What it runs on.</typeparam>
+/// <typeparam name="TState">The state that the call operates on.</typeparam>
 public abstract class Call<TState>
 {
-    /// <summary>Its number, unique in a history.</summary>
+    /// <summary>The call's id, unique within a history.</summary>
     public required long Id { get; init; }
 
-    /// <summary>When it was invoked, in the one order of all events of the history, from one on; zero before.</summary>
+    /// <summary>
+    /// The position of the invocation in the total order of the history's events, starting at one. Zero if not yet invoked.
+    /// </summary>
     public long InvokedAt { get; set; }
 
-    /// <summary>When its reply came, in the same order.</summary>
+    /// <summary>The position of the reply in the same order.</summary>
     public long ReturnedAt { get; set; }
 
-    /// <summary>How it ended.</summary>
+    /// <summary>The outcome of the call.</summary>
     public Outcome Outcome { get; set; }
 
-    /// <summary>Whether it changes nothing, whatever the state: then nobody needs to know whether it ran if its client does not.</summary>
+    /// <summary>True if the call never changes the state. Such a call is ignored if its outcome is unknown.</summary>
     public virtual bool IsRead => false;
 
-    /// <summary>Whether neither its reply nor the state after it depends on the state before: it only makes the search shorter to know.</summary>
+    /// <summary>True if neither the reply nor the resulting state depends on the previous state. This only speeds up the search.</summary>
     public virtual bool IsBlind => false;
 
-    /// <summary>Whether it may have run on a state, given what its client knows of it.</summary>
-    /// <param name="state">The state before.</param>
-    /// <param name="next">The state after.</param>
+    /// <summary>Returns true if the call can have executed on this state, given what its client observed.</summary>
+    /// <param name="state">The state before the call.</param>
+    /// <param name="next">The state after the call.</param>
     public abstract bool Allows(TState state, out TState next);
 }

@@ -1,25 +1,29 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
-/// Writes down what clients ask of a state machine and are told, and judges whether one machine that does one thing after the other could
-/// have told them the same: whether it is linearizable. Clients call it in the order in which things happen, as in a simulated world they do.
+/// Records the calls that clients make to a state machine and their replies, and checks whether the history is linearizable: whether a
+/// single sequential machine could have given the same replies. Clients must record events in the order in which they happen, as they
+/// naturally do in a simulated world.
 /// </summary>
-/// <typeparam name="TState">The model's state: a value that never changes and knows its equals, as records do.</typeparam>
-/// <typeparam name="TInput">What is asked.</typeparam>
-/// <typeparam name="TOutput">What is answered; it knows its equals.</typeparam>
+/// <typeparam name="TState">The model's state: an immutable value with value equality, such as a record.</typeparam>
+/// <typeparam name="TInput">The type of the requests.</typeparam>
+/// <typeparam name="TOutput">The type of the replies, with value equality.</typeparam>
 /// <param name="initial">The state before the first call.</param>
-/// <param name="model">What the state machine does, in its plainest form: the state after an input, and the reply to it.</param>
+/// <param name="model">The simplest specification of the state machine: maps a state and an input to the next state and the reply.</param>
 public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TState, TInput, (TState Next, TOutput Output)> model)
     where TState : notnull
 {
     private readonly List<Recorded> _calls = [];
     private long _events;
 
-    /// <summary>How many calls were answered.</summary>
+    /// <summary>The number of calls that were answered.</summary>
     public int Done => _calls.Count(static call => call.Outcome == Outcome.Done);
 
-    /// <summary>A client asks. Until it is told something, the outcome is unknown: it may have happened since, or may still.</summary>
-    /// <returns>What to give to <see cref="Returned"/> or <see cref="Refused"/>.</returns>
+    /// <summary>
+    /// Records the invocation of a call. Until a result is recorded, the outcome is unknown: the call may have taken effect since, or may
+    /// still do so.
+    /// </summary>
+    /// <returns>The call, to pass to <see cref="Returned"/> or <see cref="Refused"/>.</returns>
     public Call<TState> Invoked(TInput input)
     {
         var call = new Recorded(model, input) { Id = _calls.Count + 1, InvokedAt = ++_events };
@@ -27,24 +31,24 @@ public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TS
         return call;
     }
 
-    /// <summary>The client was answered.</summary>
-    /// <exception cref="ArgumentException">The call is not of this history.</exception>
+    /// <summary>Records the reply to a call.</summary>
+    /// <exception cref="ArgumentException">The call does not belong to this history.</exception>
     public void Returned(Call<TState> call, TOutput output)
     {
         var own = Own(call);
         (own.Output, own.ReturnedAt, own.Outcome) = (output, ++_events, Outcome.Done);
     }
 
-    /// <summary>The client was told that it has certainly not happened and never will.</summary>
-    /// <exception cref="ArgumentException">The call is not of this history.</exception>
+    /// <summary>Records that a call was refused: it definitely has not taken effect and never will.</summary>
+    /// <exception cref="ArgumentException">The call does not belong to this history.</exception>
     public void Refused(Call<TState> call) => Own(call).Outcome = Outcome.Refused;
 
-    /// <summary>Judges all calls so far.</summary>
-    /// <param name="budget">How many steps the search for an order may take, each time it is begun anew.</param>
+    /// <summary>Checks whether the calls recorded so far are linearizable.</summary>
+    /// <param name="budget">The maximum number of steps in each pass of the search for an order.</param>
     public Verdict Judge(long budget = 20_000_000) => LinearizabilityChecker.Check(_calls, initial, budget);
 
     private static Recorded Own(Call<TState> call) =>
-        call as Recorded ?? throw new ArgumentException("The call is not of this history.", nameof(call));
+        call as Recorded ?? throw new ArgumentException("The call does not belong to this history.", nameof(call));
 
     private sealed class Recorded(Func<TState, TInput, (TState Next, TOutput Output)> model, TInput input) : Call<TState>
     {

@@ -1,22 +1,24 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
-/// Finds out whether a history is linearizable: whether there is one order of its calls that keeps to real time and explains every reply.
+/// Checks whether a history is linearizable: whether some order of its calls is consistent with real time and explains every reply.
 /// </summary>
 public static class LinearizabilityChecker
 {
-    /// <summary>Judges the calls on one state. What does not touch each other, as the keys of a store, is judged apart, and much faster.</summary>
-    /// <typeparam name="TState">What the calls run on: a value that never changes and knows its equals, as records do.</typeparam>
+    /// <summary>
+    /// Checks the calls on one state. Independent parts, such as the keys of a store, are much faster to check separately.
+    /// </summary>
+    /// <typeparam name="TState">The state that the calls operate on: an immutable value with value equality, such as a record.</typeparam>
     /// <param name="history">The calls, in any order.</param>
-    /// <param name="initial">The state before all of them.</param>
-    /// <param name="budget">How many steps the search may take, each time it is begun anew.</param>
+    /// <param name="initial">The state before the first call.</param>
+    /// <param name="budget">The maximum number of steps in each pass of the search.</param>
     public static Verdict Check<TState>(IEnumerable<Call<TState>> history, TState initial, long budget = 20_000_000)
         where TState : notnull
     {
         ArgumentNullException.ThrowIfNull(history);
 
-        // Where much is unknown, orders in which little of it follows on each other are found soonest; what they cannot explain is left
-        // to the whole search.
+        // With many unknown outcomes, orders with few consecutive unknown calls are found fastest. The full search runs only if those
+        // passes find none.
         var calls = history.ToArray();
         foreach (var run in (ReadOnlySpan<int>)[1, 2, 4])
         {

@@ -1,12 +1,12 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
-/// Wing and Gong's search, with Lowe's memory of what was tried: it looks for an order of the calls that keeps to real time and explains
-/// every reply. Calls of unknown outcome never return, so they may be put anywhere after their invocation or be left out: they are tried
-/// when no answered one fits, and the latest first, since what had an effect mostly had it soon. What was tried is remembered as the set
-/// of calls taken and the state after them; the set stands in it as 128 bits of a hash that each call toggles.
+/// Wing and Gong's search with Lowe's memoization. Looks for an order of the calls that is consistent with real time and explains every
+/// reply. Calls with an unknown outcome never return, so they may be placed anywhere after their invocation or omitted. They are tried when
+/// no answered call fits, latest first, because a call that took effect usually did so soon. The memo holds the set of linearized calls and
+/// the resulting state. The set is represented by a 128-bit hash that each call toggles.
 /// </summary>
-/// <typeparam name="TState">What the calls run on: a value that never changes and knows its equals, as records do.</typeparam>
+/// <typeparam name="TState">The state that the calls operate on: an immutable value with value equality, such as a record.</typeparam>
 internal sealed class OrderSearch<TState>
     where TState : notnull
 {
@@ -17,7 +17,7 @@ internal sealed class OrderSearch<TState>
     private readonly int _longestRun;
     private int _unanswered;
 
-    // How many calls of unknown outcome were taken last, one after the other.
+    // The number of consecutive calls with an unknown outcome at the end of the current order.
     private int _run;
 
     public OrderSearch(IEnumerable<Call<TState>> history, int longestRun)
@@ -26,7 +26,7 @@ internal sealed class OrderSearch<TState>
         var (events, unknown) = (new List<Event>(), new List<Event>());
         foreach (var call in history)
         {
-            // A read of unknown outcome constrains nothing, and what was refused never was.
+            // A read with an unknown outcome constrains nothing, and a refused call never took effect.
             if (call.Outcome == Outcome.Refused || call.InvokedAt == 0 || (call.Outcome == Outcome.Unknown && call.IsRead))
                 continue;
             var invoked = new Event(call, call.InvokedAt);
@@ -49,7 +49,7 @@ internal sealed class OrderSearch<TState>
         var set = (First: 0UL, Second: 0UL);
         var current = _head.Next;
 
-        // The first reply that is left: only what was asked for before can have run next.
+        // The earliest remaining reply. Only a call invoked before it can come next.
         var limit = long.MaxValue;
         while (_unanswered > 0)
         {
@@ -80,7 +80,7 @@ internal sealed class OrderSearch<TState>
                 continue;
             }
 
-            // Somebody has its reply before any call that is left could have run: the last choice was wrong.
+            // A reply precedes every remaining call that could run, so the last choice was wrong. Backtrack.
             if (!_taken.TryPop(out var last))
                 return Verdict.Violated;
             (state, limit, _run) = (last.State, last.Limit, last.Run);
@@ -93,8 +93,8 @@ internal sealed class OrderSearch<TState>
     }
 
     /// <summary>
-    /// What may be left out as well, and so need not be tried: a call of unknown outcome that changes nothing, or whose effect
-    /// is overwritten before anybody has seen it. Nor is more of it taken in a row than this search allows.
+    /// True for a choice that need not be tried: a call with an unknown outcome that changes nothing, or whose effect is overwritten before
+    /// it is observed. Also true if the run of such calls would exceed this search's limit.
     /// </summary>
     private bool IsIdle(Event invoked, TState state, TState next) =>
         (invoked.Return is null && (_run == _longestRun || EqualityComparer<TState>.Default.Equals(next, state))) || (invoked.Call.IsBlind && _run > 0);
@@ -153,7 +153,7 @@ internal sealed class OrderSearch<TState>
 
         public long At { get; } = at;
 
-        /// <summary>The reply's event; on an invocation only.</summary>
+        /// <summary>The event of the reply. Set only on an invocation.</summary>
         public Event? Return { get; set; }
 
         public bool IsInvocation => At == Call.InvokedAt;

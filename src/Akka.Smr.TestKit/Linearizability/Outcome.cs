@@ -1,14 +1,17 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
-/// <summary>What a client knows of the end of a call.</summary>
+/// <summary>The outcome of a call, as far as its client knows.</summary>
 public enum Outcome : byte
 {
-    /// <summary>Nothing yet, or nothing ever: it may have happened at any time after it was invoked, or may still.</summary>
+    /// <summary>
+    /// No result has arrived, and none may ever arrive. The call may have taken effect at any time after its invocation, or may still do
+    /// so.
+    /// </summary>
     Unknown,
 
-    /// <summary>It has happened, and the reply is known.</summary>
+    /// <summary>The call took effect, and the reply is known.</summary>
     Done,
 
-    /// <summary>It has certainly not happened and never will.</summary>
+    /// <summary>The call definitely has not taken effect and never will.</summary>
     Refused,
 }

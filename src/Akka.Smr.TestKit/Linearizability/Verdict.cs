@@ -1,14 +1,14 @@
 namespace Akka.Smr.TestKit.Linearizability;
 
-/// <summary>What the checker found.</summary>
+/// <summary>The result of a linearizability check.</summary>
 public enum Verdict : byte
 {
     /// <summary>There is an order that explains every reply.</summary>
     Linearizable,
 
-    /// <summary>There is none.</summary>
+    /// <summary>No order explains every reply.</summary>
     Violated,
 
-    /// <summary>The search was given up: this proves nothing, and counts as a failure.</summary>
+    /// <summary>The search ran out of steps. This proves nothing and counts as a failure.</summary>
     OutOfBudget,
 }

@@ -4,9 +4,9 @@ using Akka.Dispatch;
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>
-/// The one loop of a world. Actors that have messages are ready, each with a lot that the seed has drawn for this turn of it, and the
-/// lowest lot is next; what is to happen later waits in a queue ordered by time. Time moves on only when nobody is ready. Who is next
-/// hangs on who is ready and on nothing else: Akka.NET walks through dictionaries whose order differs from process to process.
+/// The single event loop of a simulated world. Each actor with messages is ready, with a priority derived from the seed for this turn, and
+/// the lowest value runs next. Future events wait in a queue ordered by time. Time advances only when no actor is ready. The choice of the
+/// next actor depends only on the set of ready actors, because Akka.NET enumerates dictionaries whose order differs between processes.
 /// </summary>
 internal sealed class EventLoop(ulong seed, bool keepsText)
 {
@@ -21,32 +21,32 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
 
     public SimulationTrace Trace { get; } = new(keepsText);
 
-    /// <summary>What has befallen the nodes, and how often.</summary>
+    /// <summary>The number of times that each kind of fault has taken effect.</summary>
     public SortedDictionary<string, long> Faults { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Ticks since the world began.</summary>
+    /// <summary>Ticks since the world started.</summary>
     public long Now { get; private set; }
 
     public long Steps { get; private set; }
 
-    /// <summary>More steps than this at one instant are taken for actors that keep each other busy for ever.</summary>
+    /// <summary>The maximum number of steps at one instant. More steps are treated as a livelock.</summary>
     public long MaxStepsPerInstant { get; set; } = 5_000_000;
 
-    /// <summary>Lets an actor, or whatever else a dispatcher runs, have its turn at this instant.</summary>
+    /// <summary>Schedules a turn of an actor, or of any other work that a dispatcher runs, at the current instant.</summary>
     public void Ready(Turn turn)
     {
         VerifyThread();
         _ready.Enqueue(turn, new SchedulingPriority(turn.Lot, _sequence++));
     }
 
-    /// <summary>Lets <paramref name="happening"/> happen at <paramref name="time"/>, or now if that has passed.</summary>
+    /// <summary>Schedules <paramref name="happening"/> at <paramref name="time"/>, or now if that time has passed.</summary>
     public void At(long time, LoopEvent happening)
     {
         VerifyThread();
         _later.Enqueue(happening, new Moment(Math.Max(time, Now), _sequence++));
     }
 
-    /// <summary>Moves events in the queue, and drops those whose process is dead.</summary>
+    /// <summary>Changes the times of queued events, and drops those whose process is dead.</summary>
     public void Reschedule(Func<LoopEvent, Moment, long> newTime)
     {
         var kept = new PriorityQueue<LoopEvent, Moment>(_later.Count);
@@ -59,7 +59,9 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
         _later = kept;
     }
 
-    /// <summary>Takes one step, if there is one to take up to <paramref name="limit"/>; else time stands at the limit.</summary>
+    /// <summary>
+    /// Executes one step if one is due by <paramref name="limit"/>. Otherwise advances time to the limit and returns false.
+    /// </summary>
     public bool Step(long limit)
     {
         if (_strayed is not null)
@@ -100,12 +102,12 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     public void Record(TraceKind kind, SimulatedNode? node, ulong detail, string what, Type? message = null) =>
         Trace.Add(new TraceEvent(Now, kind, node?.Index ?? 0, node?.Name ?? "world", detail, what, message));
 
-    /// <summary>A fault has met something: it was not only dealt.</summary>
+    /// <summary>Counts a fault that has taken effect, as opposed to one that was only injected.</summary>
     public void Befell(string fault) => Faults[fault] = Faults.GetValueOrDefault(fault) + 1;
 
     /// <summary>
-    /// What strays to the thread pool makes a run depend on more than its seed. Whoever strayed there may swallow the exception, so the
-    /// loop's next step throws it too.
+    /// Throws if called from another thread, because work on the thread pool makes a run depend on more than its seed. The caller may
+    /// swallow the exception, so the loop's next step throws it too.
     /// </summary>
     public void VerifyThread()
     {
@@ -113,11 +115,13 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
             return;
         _strayed = new SimulationException(string.Create(
             CultureInfo.InvariantCulture,
-            $"seed {seed}, step {Steps}: the world was touched from another thread than the one that made it:\n{Environment.StackTrace}"));
+            $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created it:\n{Environment.StackTrace}"));
         throw _strayed;
     }
 
-    /// <summary>A paused process does what comes for it when it goes on; a dead one never.</summary>
+    /// <summary>
+    /// True if the process is running. Work for a paused process is parked until it resumes, and work for a dead one is dropped.
+    /// </summary>
     private static bool IsAwake(Incarnation owner, object what)
     {
         if (owner.State == NodeState.Paused)
@@ -129,7 +133,7 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     {
         Steps++;
         if (++_stepsThisInstant > MaxStepsPerInstant)
-            throw new SimulationException($"{MaxStepsPerInstant} steps without time moving on: something keeps itself busy for ever.");
+            throw new SimulationException($"More than {MaxStepsPerInstant} steps ran without virtual time advancing, which indicates a livelock.");
     }
 
     private void MoveTo(long time)
@@ -139,16 +143,16 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     }
 }
 
-/// <summary>A turn of an actor: the messages that its dispatcher lets it take at once.</summary>
+/// <summary>A turn of an actor: one run of its mailbox.</summary>
 internal readonly record struct Turn(Incarnation Owner, IRunnable Work, ulong Lot);
 
-/// <summary>The lots of those who are ready; the sequence only tells equal ones apart.</summary>
+/// <summary>The priority of a ready turn. The sequence number only breaks ties.</summary>
 internal readonly record struct SchedulingPriority(ulong Drawn, long Sequence) : IComparable<SchedulingPriority>
 {
     public int CompareTo(SchedulingPriority other) => Drawn != other.Drawn ? Drawn.CompareTo(other.Drawn) : Sequence.CompareTo(other.Sequence);
 }
 
-/// <summary>When something is due; the sequence keeps equal times in the order in which they were set.</summary>
+/// <summary>The due time of an event. The sequence number keeps events with equal times in scheduling order.</summary>
 internal readonly record struct Moment(long Time, long Sequence) : IComparable<Moment>
 {
     public int CompareTo(Moment other) => Time != other.Time ? Time.CompareTo(other.Time) : Sequence.CompareTo(other.Sequence);

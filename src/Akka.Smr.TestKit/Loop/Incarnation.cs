@@ -1,11 +1,13 @@
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>One life of a node's process: what belongs to it vanishes when it dies, whatever the node does afterwards.</summary>
+/// <summary>
+/// One run of a node's process. Everything that belongs to it disappears when it dies, whatever the node does afterwards.
+/// </summary>
 internal sealed class Incarnation(SimulatedNode node, EventLoop loop, int number)
 {
     /// <summary>
-    /// The process whose actor system is being made on this thread: Akka.NET makes schedulers, loggers and failure detectors from the
-    /// names of their types, and doesn't tell them for whom.
+    /// The process whose actor system is being created on this thread. Akka.NET creates schedulers, loggers and failure detectors from
+    /// their type names and does not pass them their system.
     /// </summary>
     [ThreadStatic]
     private static Incarnation? _starting;
@@ -18,21 +20,21 @@ internal sealed class Incarnation(SimulatedNode node, EventLoop loop, int number
 
     public NodeState State { get; set; } = NodeState.Running;
 
-    /// <summary>What waits for a paused process to go on: turns and events.</summary>
+    /// <summary>The turns and events that wait for a paused process to resume.</summary>
     public List<object> Parked { get; } = [];
 
     /// <summary>
-    /// Whether the actor system is being made. Its maker blocks the loop's thread until some of its actors have answered; so they run at
-    /// once, as calls do, and have answered before anybody waits.
+    /// True while the actor system is being created. Creation blocks the loop's thread until some actors have replied, so those actors run
+    /// synchronously and have replied before the wait starts.
     /// </summary>
     public bool IsStarting => _starting == this;
 
     public static Incarnation Starting =>
-        _starting ?? throw new InvalidOperationException("This part of a simulated world works in systems that SimulatedNode.Start makes.");
+        _starting ?? throw new InvalidOperationException("This simulation component can be used only in an actor system created by SimulatedNode.Start.");
 
     public static bool IsAnyStarting => _starting is not null;
 
-    /// <summary>Makes the process's actor system.</summary>
+    /// <summary>Creates the process's actor system.</summary>
     public T Start<T>(Func<T> make)
     {
         var before = _starting;

@@ -6,7 +6,7 @@ using Akka.Dispatch.SysMsg;
 
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>The type of every dispatcher of a simulated system.</summary>
+/// <summary>The configurator of every dispatcher in a simulated system.</summary>
 internal sealed class LoopDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly LoopDispatcher _dispatcher;
@@ -19,8 +19,8 @@ internal sealed class LoopDispatcherConfigurator : MessageDispatcherConfigurator
 }
 
 /// <summary>
-/// Hands every actor that has messages to the loop, for one message a turn. The lot of a turn is drawn from the seed, the actor's name
-/// and the number of its turn.
+/// Passes every actor that has messages to the loop, for one message per turn. The priority of a turn is derived from the seed, the actor's
+/// name and the number of the turn.
 /// </summary>
 internal sealed partial class LoopDispatcher : MessageDispatcher
 {
@@ -29,7 +29,8 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
     private readonly Dictionary<ActorCell, Runner> _runners = [];
     private readonly Dictionary<IRunnable, Runner> _mailboxes = [];
 
-    // Akka.NET says which mailbox is to run, and not whose it is; but it first does so when the actor was just told of something.
+    // Akka.NET passes the mailbox to run but not its actor. A mailbox is first scheduled right after a message was sent to its actor, so
+    // remember the last recipient.
     private Runner? _told;
 
     public LoopDispatcher(MessageDispatcherConfigurator configurator, string id, Incarnation process)
@@ -38,7 +39,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
         (_loop, _process) = (process.Loop, process);
         Id = id;
 
-        // Overdue at once, so a turn ends after one message; a throughput of one alone lets two through.
+        // The deadline expires immediately, so a turn ends after one message. A throughput of one alone would let two through.
         Throughput = 1;
         ThroughputDeadlineTime = 0;
         ShutdownTimeout = TimeSpan.FromSeconds(1);
@@ -104,7 +105,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
         if (_runners.TryGetValue(cell, out var runner))
             return runner;
 
-        // Without uids, and without what Akka.NET numbers through the whole process.
+        // Omit uids and the counters that Akka.NET shares across the whole process.
         var name = ProcessWide().Replace(cell.Self.Path.ToStringWithoutAddress(), "$1");
         return _runners[cell] = new Runner(name, StableHash.Of(_process.Node.Name) ^ StableHash.Of(name));
     }
@@ -122,7 +123,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
     [GeneratedRegex(@"(/system/EventStreamUnsubscriber-|/akkaprotocolmanager\.tcp\.)\d+")]
     private static partial Regex ProcessWide();
 
-    /// <summary>Whoever takes turns.</summary>
+    /// <summary>The scheduling state of an actor or of other work that takes turns.</summary>
     private sealed class Runner(string name, ulong hash)
     {
         public string Name => name;

@@ -1,24 +1,26 @@
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>Something that happens in the loop at its time: a timer, a delivery, a disk's answer.</summary>
-/// <param name="kind">What the trace calls it.</param>
-/// <param name="owner">The process it happens to: it waits while that is paused and vanishes when it dies.</param>
+/// <summary>An event that the loop executes at its due time, such as a timer, a delivery or a disk response.</summary>
+/// <param name="kind">The event's kind in the trace.</param>
+/// <param name="owner">
+/// The process that the event belongs to. The event waits while the process is paused and is dropped when it dies.
+/// </param>
 internal abstract class LoopEvent(TraceKind kind, Incarnation? owner)
 {
     public virtual TraceKind Kind { get; } = kind;
 
     public virtual Incarnation? Owner { get; } = owner;
 
-    /// <summary>What tells this event from others in the trace's hash.</summary>
+    /// <summary>Distinguishes this event from others in the trace's hash.</summary>
     public abstract ulong Detail { get; }
 
-    /// <summary>What the trace says of it.</summary>
+    /// <summary>The event's description in the trace.</summary>
     public abstract string Name { get; }
 
     public abstract void Execute();
 }
 
-/// <summary>An event that is one call.</summary>
+/// <summary>An event that invokes a delegate.</summary>
 internal sealed class Callback(TraceKind kind, Incarnation? owner, string name, ulong detail, Action call) : LoopEvent(kind, owner)
 {
     public override ulong Detail => detail ^ StableHash.Of(name);
@@ -28,7 +30,7 @@ internal sealed class Callback(TraceKind kind, Incarnation? owner, string name, 
     public override void Execute() => call();
 }
 
-/// <summary>A turn that a thread takes up late, so that timers and frames get ahead of it.</summary>
+/// <summary>A turn that its thread starts late, so that timers and frames can overtake it.</summary>
 internal sealed class LateTurn(Turn turn) : LoopEvent(TraceKind.Run, turn.Owner)
 {
     public override ulong Detail => turn.Lot;

@@ -3,8 +3,8 @@ using Akka.Dispatch;
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>
-/// Runs tasks in the loop. The coordinated shutdown goes on from phase to phase by continuations that would otherwise go to the thread
-/// pool; started as a task of this scheduler, it keeps to it.
+/// Runs tasks in the loop. CoordinatedShutdown moves from phase to phase through continuations that would otherwise run on the thread pool.
+/// Started as a task of this scheduler, it stays in the loop.
 /// </summary>
 internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
 {
@@ -12,13 +12,13 @@ internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
 
     private ulong _turns;
 
-    /// <summary>Starts something whose continuations stay in the loop.</summary>
+    /// <summary>Starts work whose continuations stay in the loop.</summary>
     public Task<T> Start<T>(Func<Task<T>> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, this).Unwrap();
 
     /// <summary>
-    /// What a task of the loop leaves to a timer is such a task too: a phase's time-out goes on by a continuation. Nobody waits for that task, so what
-    /// it throws ends the run, as from any timer.
+    /// Wraps a timer action that a task of the loop schedules, so that it also runs as such a task: a phase's timeout proceeds through a
+    /// continuation. That task is not awaited, so an exception from it ends the run, as from any timer.
     /// </summary>
     public static Action Keep(Action later) => Current is LoopTaskScheduler loop
         ? () => Task.Factory.StartNew(_ => later(), OfTimer, CancellationToken.None, TaskCreationOptions.None, loop)

@@ -1,6 +1,9 @@
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>Continuations of tasks that the loop completes must run in the loop, at once, and not where a test runner would put them.</summary>
+/// <summary>
+/// Runs code without a synchronization context. Continuations of tasks that the loop completes must run inline in the loop, not where a
+/// test runner would post them.
+/// </summary>
 internal static class NoContext
 {
     public static T Call<T>(Func<T> call)

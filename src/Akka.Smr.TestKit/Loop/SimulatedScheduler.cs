@@ -6,7 +6,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>The scheduler of a simulated system: timers in the loop, by the node's own clocks.</summary>
+/// <summary>The scheduler of a simulated system. Its timers run in the loop and follow the node's own clocks.</summary>
 internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, ISimulatedScheduler
 {
     public Incarnation Process { get; } = Incarnation.Starting;
@@ -19,10 +19,10 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : S
 
     protected override DateTimeOffset TimeNow => Process.Node.Clock.UtcNow;
 
-    /// <summary>The process that a system is.</summary>
+    /// <summary>Returns the simulated process that runs an actor system.</summary>
     public static Incarnation ProcessOf(ActorSystem system) => system.Scheduler is SimulatedScheduler scheduler
         ? scheduler.Process
-        : throw new InvalidOperationException($"{system.Name} is no system of a simulated world.");
+        : throw new InvalidOperationException($"{system.Name} is not an actor system of a simulated world.");
 
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Once(delay, () => receiver.Tell(message, sender), cancelable);
@@ -60,7 +60,7 @@ internal sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : S
         cancelable);
 }
 
-/// <summary>A timer of a node, due by the node's own monotonic clock.</summary>
+/// <summary>A timer of a node, due according to the node's own monotonic clock.</summary>
 internal sealed class SimulatedTimer(Incarnation owner, long deadline, Action action, ICancelable? cancelable) : LoopEvent(TraceKind.Timer, owner)
 {
     public long Deadline => deadline;

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>
-/// Hashes that are the same in every process and on every machine, unlike <see cref="HashCode"/> and the hash codes of
-/// strings, which differ from run to run. Not for tables of hostile keys: for traces and for the names of random streams.
+/// Hashes that are the same in every process and on every machine, unlike <see cref="HashCode"/> and string hash codes, which differ
+/// between runs. For traces and the names of random streams; not safe for tables with untrusted keys.
 /// </summary>
 internal static class StableHash
 {
@@ -38,6 +38,6 @@ internal static class StableHash
         return hash;
     }
 
-    /// <summary>The name of a type, remembered.</summary>
+    /// <summary>Returns the cached hash of a type's name.</summary>
     public static ulong Of(Type type) => (ulong)Types.GetValue(type, static type => Of(type.ToString()));
 }

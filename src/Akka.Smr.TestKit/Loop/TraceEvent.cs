@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>The kinds of event a trace tells apart.</summary>
+/// <summary>The kinds of event in a trace.</summary>
 internal enum TraceKind
 {
     Tell,
@@ -19,14 +19,14 @@ internal enum TraceKind
 }
 
 /// <summary>
-/// One event. What tells two runs apart is in <see cref="Identity"/>; the rest is only shown. What was logged is shown and tells nothing:
-/// Akka.Cluster complains of slow heartbeats by the real clock.
+/// One event of a trace. Runs are compared by <see cref="Identity"/>; the rest is only displayed. Log events are displayed but not
+/// compared, because Akka.Cluster warns about slow heartbeats by the real clock.
 /// </summary>
 internal readonly struct TraceEvent(long time, TraceKind kind, uint node, string nodeName, ulong detail, string what, Type? message)
 {
     public ulong Identity { get; } = kind == TraceKind.Log ? 0 : StableHash.Add(StableHash.Add((ulong)time, ((ulong)kind << 32) | node), detail);
 
-    /// <summary>Whether it is a part of what happened.</summary>
+    /// <summary>True if the event is included when traces are compared.</summary>
     public bool Counts => Identity != 0;
 
     public override string ToString() => string.Create(

@@ -3,7 +3,7 @@ using Akka.Event;
 namespace Akka.Smr.TestKit.Loop;
 
 /// <summary>
-/// The logger of simulated systems: what they log stands in the trace. It is a ref without an actor, so nobody waits for its start.
+/// The logger of simulated systems, which writes to the trace. It is a ref without an actor, so startup does not have to wait for it.
 /// </summary>
 internal sealed class TraceLogger : MinimalLogger
 {

@@ -25,7 +25,7 @@ internal sealed class Connection
 
     public SimulatedNetwork Network { get; }
 
-    /// <summary>Where the client wants to go.</summary>
+    /// <summary>The endpoint that the client connects to.</summary>
     public Place Place { get; }
 
     public long Number { get; }
@@ -34,15 +34,15 @@ internal sealed class Connection
 
     public ConnectionEnd Server { get; }
 
-    /// <summary>The client's end, once the server has taken the connection.</summary>
+    /// <summary>Completes with the client's end once the server has accepted the connection.</summary>
     public Task<AssociationHandle> Opened => _opened.Task;
 
     public void Open() => _opened.TrySetResult(Client);
 
-    /// <summary>The connection is gone before it was open.</summary>
+    /// <summary>Fails a connection that was never opened.</summary>
     public void Fail(string cause) => _opened.TrySetException(new InvalidAssociationException($"{Place}: {cause}"));
 
-    /// <summary>Ends the connection from outside: what is under way dies, and both ends hear of it.</summary>
+    /// <summary>Resets the connection from outside. Frames in flight are lost, and both ends are notified.</summary>
     public void Reset(string cause)
     {
         Loop.Befell("connection reset");
@@ -54,8 +54,8 @@ internal sealed class Connection
     }
 
     /// <summary>
-    /// The process at <paramref name="dead"/> died and its machine lives, or it is back after a power cut and knows nothing of the
-    /// connection: the other end gets what had left, then a reset.
+    /// Handles the death of the process at <paramref name="dead"/> while its machine is up, or the machine's return after a power cut. The
+    /// other end receives what had already been transmitted, then a reset.
     /// </summary>
     public void AbandonedBy(ConnectionEnd dead)
     {
@@ -65,14 +65,16 @@ internal sealed class Connection
         End();
     }
 
-    /// <summary>The machine of <paramref name="dead"/> lost its power: the other end hears nothing until the machine answers anew.</summary>
+    /// <summary>
+    /// Handles a power loss of the machine at <paramref name="dead"/>. The other end receives nothing until the machine is back.
+    /// </summary>
     public static void SilencedBy(ConnectionEnd dead)
     {
         dead.Closed = true;
         dead.Peer.Out.Stall();
     }
 
-    /// <summary>Nothing will happen here any more, once neither end listens.</summary>
+    /// <summary>Unregisters the connection once both ends are closed.</summary>
     public void End()
     {
         if (Client.Closed && Server.Closed)

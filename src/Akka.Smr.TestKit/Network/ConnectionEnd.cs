@@ -10,7 +10,7 @@ internal sealed class ConnectionEnd : AssociationHandle
 {
 
 
-    // What has arrived before anybody listened.
+    // Events that arrived before a listener was registered.
     private readonly Queue<IHandleEvent> _early = new();
     private IHandleEventListener? _listener;
     private bool _closing;
@@ -35,12 +35,12 @@ internal sealed class ConnectionEnd : AssociationHandle
 
     public Pipe Out { get; }
 
-    /// <summary>Whose end it is; the accepting side is known when the opening has arrived.</summary>
+    /// <summary>The transport that owns this end. On the accepting side it is set when the open segment arrives.</summary>
     public SimulatedTransport? Transport { get; set; }
 
     public Incarnation? Process => Transport?.Process;
 
-    /// <summary>Nobody listens here any more.</summary>
+    /// <summary>True once this end no longer receives anything.</summary>
     public bool Closed { get; set; }
 
     public bool IsOpen { get; private set; }
@@ -66,7 +66,7 @@ internal sealed class ConnectionEnd : AssociationHandle
 
     public override bool Write(ByteString payload)
     {
-        // Akka.Remote measures its patience with a transport that refuses by the real clock, so this one takes all.
+        // Akka.Remote times its backoff after a refused write by the real clock, so this transport accepts every write.
         if (!Closed && !_closing)
             Out.Push(new Segment(SegmentKind.Frame, payload));
         return true;
@@ -90,7 +90,7 @@ internal sealed class ConnectionEnd : AssociationHandle
         CloseAfter(0, "closed here");
     }
 
-    /// <summary>This end gives the connection up; the peer hears of it if the wire still carries anything.</summary>
+    /// <summary>Aborts the connection from this end. The peer is notified if the link still works.</summary>
     public void Abort(string cause)
     {
         if (Closed)
@@ -100,7 +100,7 @@ internal sealed class ConnectionEnd : AssociationHandle
         CloseAfter(0, cause);
     }
 
-    /// <summary>Tells whoever listens that the connection is gone, once, and not on the caller's stack.</summary>
+    /// <summary>Notifies the listener that the connection is closed, once and asynchronously.</summary>
     public void CloseAfter(long delay, string cause)
     {
         if (Closed)

@@ -6,7 +6,7 @@ using Akka.Smr.TestKit.Loop;
 
 namespace Akka.Smr.TestKit.Network;
 
-/// <summary>Akka.NET's deadline detector, by the node's own clock.</summary>
+/// <summary>Akka.NET's deadline failure detector, using the node's own clock.</summary>
 internal sealed class SimulatedDeadlineDetector : DeadlineFailureDetector
 {
     /// <remarks>Akka.Remote calls it by reflection.</remarks>
@@ -16,7 +16,7 @@ internal sealed class SimulatedDeadlineDetector : DeadlineFailureDetector
     }
 }
 
-/// <summary>Akka.NET's detector of accrued suspicion, by the node's own clock.</summary>
+/// <summary>Akka.NET's phi accrual failure detector, using the node's own clock.</summary>
 internal sealed class SimulatedPhiDetector : PhiAccrualFailureDetector
 {
     /// <remarks>Akka.Remote and Akka.Cluster call it by reflection.</remarks>
@@ -32,10 +32,12 @@ internal sealed class SimulatedPhiDetector : PhiAccrualFailureDetector
     }
 }
 
-/// <summary>Detectors are made from the names of their types, by actors or by the thread that starts a system.</summary>
+/// <summary>
+/// Finds the clock for a failure detector. Detectors are created from their type names, by actors or by the thread that starts a system.
+/// </summary>
 internal static class DetectorClock
 {
-    /// <param name="events">What Akka.NET gives a detector: it does not lead to its system.</param>
+    /// <param name="events">The argument that Akka.NET passes to a detector. It gives no access to the actor system.</param>
     public static Clock Of(EventStream events)
     {
         ArgumentNullException.ThrowIfNull(events);

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.TestKit.Network;
 
-/// <summary>The way from one node to another: what the wire does in this direction.</summary>
+/// <summary>The directed link from one node to another, with its latency and faults.</summary>
 internal sealed class Link(SimulatedNode from, SimulatedNode to, ulong seed)
 {
     public SimulatedNode From => from;
@@ -12,7 +12,7 @@ internal sealed class Link(SimulatedNode from, SimulatedNode to, ulong seed)
 
     public string Name { get; } = $"{from.Name}>{to.Name}";
 
-    /// <summary>Each direction draws from a stream of its own.</summary>
+    /// <summary>Each direction has its own random stream.</summary>
     public SeededRandom Random { get; } = new(seed, $"link {from.Name} {to.Name}");
 
     public Latency Latency { get; set; } = Latency.LongTail(TimeSpan.FromMicroseconds(100), TimeSpan.FromMicroseconds(100));
@@ -21,17 +21,17 @@ internal sealed class Link(SimulatedNode from, SimulatedNode to, ulong seed)
 
     public double Duplication { get; set; }
 
-    /// <summary>Since when nothing passes; null while it is whole.</summary>
+    /// <summary>The time at which the link was partitioned, or null while it works.</summary>
     public long? CutSince { get; set; }
 
-    /// <summary>Messages that had arrived on connections that were reset, and come once more on the next one.</summary>
+    /// <summary>Messages that were delivered on connections that were then reset, to be delivered again on the next connection.</summary>
     public Queue<ArrivedFrame> Repeats { get; } = new();
 }
 
 /// <summary>A message from another node as it was delivered.</summary>
 internal readonly record struct ArrivedFrame(Incarnation From, Incarnation To, ByteString Frame);
 
-/// <summary>Where one can listen.</summary>
+/// <summary>A host and port on which a process can listen.</summary>
 internal readonly record struct Place(string Host, int Port)
 {
     public override string ToString() => $"{Host}:{Port}";

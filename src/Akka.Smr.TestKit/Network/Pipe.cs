@@ -11,7 +11,7 @@ internal enum SegmentKind
     Reset,
 }
 
-/// <summary>What travels through a pipe.</summary>
+/// <summary>A unit of data that travels through a pipe.</summary>
 internal readonly record struct Segment(SegmentKind Kind, ByteString? Frame)
 {
     public static readonly Segment Open = new(SegmentKind.Open, null);
@@ -20,15 +20,15 @@ internal readonly record struct Segment(SegmentKind Kind, ByteString? Frame)
 }
 
 /// <summary>
-/// One direction of a connection: what was sent arrives in order, each segment when its own latency and that of all before
-/// it have passed. At most one segment, the first, has an event in the loop.
+/// One direction of a connection. Segments arrive in order, each when its own latency and that of all earlier ones have elapsed. Only the
+/// first segment has an event in the loop.
 /// </summary>
 internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKind.Frame, null)
 {
     private const int MaxLosses = 8;
     private const int Remembered = 8;
 
-    // Akka.Remote's frames begin so when they carry a message, and otherwise when they are its own talk about the connection.
+    // The first byte of an Akka.Remote frame that carries a message, as opposed to a control frame.
     private const byte MessageTag = 0x0A;
 
     private static readonly long RetransmissionDelay = TimeSpan.FromMilliseconds(200).Ticks;
@@ -41,7 +41,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     private bool _stalled;
     private bool _broken;
 
-    /// <summary>What arrives waits for the process that it is for; until somebody accepts, there is none.</summary>
+    /// <summary>The receiving process, for which arriving segments wait. Null until the connection is accepted.</summary>
     public override Incarnation? Owner => Destination.Process;
 
     public Link Link => link;
@@ -57,7 +57,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         _ => TraceKind.Close,
     };
 
-    // Not the frames themselves: Akka.Cluster's heartbeats carry the real time.
+    // The frames' content is excluded, because Akka.Cluster's heartbeats carry the real time.
     public override ulong Detail => StableHash.Add((ulong)connection.Number, ((ulong)_underWay.Count << 8) | (ulong)(Head ?? 0));
 
     public override string Name => link.Name;
@@ -92,7 +92,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         Schedule();
     }
 
-    /// <summary>Nothing arrives until <see cref="Thaw"/>.</summary>
+    /// <summary>Holds all segments until <see cref="Thaw"/>.</summary>
     public void Stall()
     {
         if (_stalled)
@@ -112,7 +112,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         Schedule(_lastArrival);
     }
 
-    /// <summary>What is under way dies; what had arrived of late may come once more on another connection.</summary>
+    /// <summary>Drops the segments in flight. Recently delivered messages may be duplicated on another connection.</summary>
     public void Break(bool repeats)
     {
         _broken = true;
@@ -124,7 +124,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         }
     }
 
-    /// <summary>The sender ends abruptly: only the first of what is under way arrives, and then a reset.</summary>
+    /// <summary>Ends the sending side abruptly: only a prefix of the segments in flight arrives, followed by a reset.</summary>
     public void Abort()
     {
         if (_broken)
@@ -160,7 +160,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         Schedule();
     }
 
-    /// <summary>Finds whose the connection is to be; that process takes the segment anew, when it runs.</summary>
+    /// <summary>Finds the process that listens for the connection. The segment is redelivered to that process when it runs.</summary>
     private void FindListener()
     {
         if (!link.To.IsPowered)
@@ -205,7 +205,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         }
     }
 
-    /// <summary>A message has arrived here; with it may come some that had arrived on an earlier connection.</summary>
+    /// <summary>Records a delivered message, and delivers any pending duplicates from an earlier connection.</summary>
     private void Remember(ByteString message)
     {
         if (link.Duplication > 0)
@@ -217,7 +217,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
 
         while (link.Repeats.TryDequeue(out var repeat))
         {
-            // What was said by one that is dead, or to one that is, is past.
+            // Drop duplicates whose sending or receiving process has died since.
             if (repeat.From != Source.Process || repeat.To != Destination.Process)
                 continue;
             Loop.Befell("message repeated");
@@ -235,7 +235,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         Loop.At(Math.Max(earliest, next.Arrival), this);
     }
 
-    /// <summary>A sender that gets no answer for long enough gives up.</summary>
+    /// <summary>Aborts the connection if the sender gets no response within the retransmission timeout.</summary>
     private void AwaitTimeout()
     {
         var stall = _stalls;

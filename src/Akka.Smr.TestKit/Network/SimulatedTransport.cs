@@ -5,12 +5,12 @@ using Akka.Smr.TestKit.Loop;
 
 namespace Akka.Smr.TestKit.Network;
 
-/// <summary>The bottom of Akka.Remote in a simulated system, in the place of sockets.</summary>
+/// <summary>The Akka.Remote transport of a simulated system, which replaces sockets.</summary>
 internal sealed class SimulatedTransport : Remote.Transport.Transport
 {
     private const int FirstEphemeralPort = 49152;
 
-    // Akka.Remote's own gate goes by the real clock and stays open; this one goes by the world's.
+    // Akka.Remote's own gate uses the real clock and is disabled. This one uses virtual time.
     private readonly Dictionary<Address, long> _gates = [];
     private readonly TimeSpan _gate;
     private readonly TimeSpan _patience;
@@ -29,7 +29,7 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
 
     public Address Address { get; }
 
-    /// <summary>Who hears of new connections; null until Akka.Remote is ready.</summary>
+    /// <summary>The listener for inbound connections; null until Akka.Remote is ready.</summary>
     public IAssociationEventListener? Listener { get; private set; }
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
@@ -49,7 +49,7 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
         if (_gates.TryGetValue(remoteAddress, out var until) && loop.Now < until)
             return FailAt(until, $"{remoteAddress} is gated.");
         if (network.Machine(place) is not { } machine)
-            return FailAt(loop.Now, $"There is no way to {place}.");
+            return FailAt(loop.Now, $"There is no route to {place}.");
 
         var connection = new Connection(loop, network, this, machine, place, remoteAddress);
         loop.At(loop.Now + _patience.Ticks, new Callback(TraceKind.Close, Process, "connection timeout", (ulong)connection.Number, () =>
@@ -60,7 +60,7 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
         return connection.Opened;
     }
 
-    /// <summary>Who was not reached, or was lost, is not asked again so soon.</summary>
+    /// <summary>Gates an address that could not be reached or was disconnected, so that it is not retried immediately.</summary>
     public void CloseGate(Address remote) => _gates[remote] = Process.Loop.Now + _gate.Ticks;
 
     public override Task<bool> Shutdown()
@@ -74,8 +74,8 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
     public override Task<bool> ManagementCommand(object message) => Task.FromResult(true);
 
     /// <summary>
-    /// Whoever asks for a gated address hears of it when the gate opens, and loses then what was to be sent meanwhile: if it heard at
-    /// once, every single message would make it ask again.
+    /// Fails an association attempt at the given time. An attempt to a gated address fails when the gate opens, and the messages queued
+    /// until then are lost. If it failed immediately, every message would trigger another attempt.
     /// </summary>
     private Task<AssociationHandle> FailAt(long time, string cause)
     {

@@ -1,6 +1,6 @@
 namespace Akka.Smr.TestKit.StateMachines;
 
-/// <summary>What a state machine says to a command or a query: a reply, or why it has failed.</summary>
+/// <summary>A state machine's result for a command or query: a reply or a failure message.</summary>
 internal readonly record struct Answer(object? Value, string? WhyNot)
 {
     public bool IsFailure => WhyNot is not null;

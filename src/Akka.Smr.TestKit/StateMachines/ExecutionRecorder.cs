@@ -8,24 +8,24 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.TestKit.StateMachines;
 
 /// <summary>
-/// Sees what the replicas of a state machine run, and where in the log it stands. It knows nothing from the protocol: a command that is
-/// run at two places, or by one replica and not by another, shows here.
+/// Records the commands that the replicas of a state machine execute, with their log indexes. It is independent of the protocol, so it
+/// reveals a command that is executed at two indexes, or by one replica and not by another.
 /// </summary>
 internal sealed class ExecutionRecorder
 {
     private readonly SortedDictionary<long, RunCommand> _commands = [];
     private readonly SortedDictionary<long, Position> _queries = [];
 
-    /// <summary>The commands that were run, by their places in the log.</summary>
+    /// <summary>The executed commands, in log order.</summary>
     public IEnumerable<RunCommand> Commands => _commands.Values;
 
-    /// <summary>Where the replicas stood when they answered queries, in order.</summary>
+    /// <summary>The log positions at which replicas answered queries, in order.</summary>
     public IReadOnlyCollection<Position> Queries => _queries.Values;
 
-    /// <summary>Two replicas that have run different commands at one place, in a sentence; null if none have.</summary>
+    /// <summary>Describes the first index at which two replicas executed different commands; null if there is none.</summary>
     public string? Contradiction { get; private set; }
 
-    /// <summary>The same state machine, watched.</summary>
+    /// <summary>Wraps the state machine's props so that its executions are recorded.</summary>
     public Props Watch(Props machine) => Props.CreateBy(new Producer(machine, this)).WithDeploy(machine.Deploy);
 
     private void Ran(Entry entry, int version)
@@ -56,14 +56,14 @@ internal sealed class ExecutionRecorder
     }
 }
 
-/// <summary>A command that a replica has run.</summary>
-/// <param name="Entry">Where it stands.</param>
-/// <param name="Session">The name of its client's session; empty for a client that gave none.</param>
-/// <param name="Sequence">Its number in the session.</param>
-/// <param name="Body">What the user has sent.</param>
+/// <summary>A command that a replica has executed.</summary>
+/// <param name="Entry">The command's log entry.</param>
+/// <param name="Session">The name of the client's session; empty if the client gave none.</param>
+/// <param name="Sequence">The command's sequence number in the session.</param>
+/// <param name="Body">The message that the user sent.</param>
 internal sealed record RunCommand(Entry Entry, string Session, long Sequence, ReadOnlyMemory<byte> Body)
 {
-    /// <summary>The version of the state machine that has run it.</summary>
+    /// <summary>The version of the state machine that executed the command.</summary>
     public int Version { get; init; } = 1;
 
     public static RunCommand Of(Entry entry) =>

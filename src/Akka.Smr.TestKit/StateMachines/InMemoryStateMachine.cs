@@ -13,8 +13,8 @@ using Akka.Smr.StateMachines.Snapshots;
 namespace Akka.Smr.TestKit.StateMachines;
 
 /// <summary>
-/// A user's state machine that nobody replicates: one copy in one thread, given one command after the other. It runs the same handlers
-/// with the same bytes as a replica does.
+/// A user's state machine without replication: one copy on one thread, which executes commands in sequence. It runs the same handlers on
+/// the same bytes as a replica.
 /// </summary>
 internal sealed class InMemoryStateMachine
 {
@@ -27,10 +27,10 @@ internal sealed class InMemoryStateMachine
     private StateMachineVersions? _versions;
     private readonly List<FilledChunk> _published = [];
 
-    /// <summary>Makes the machine in its first state.</summary>
-    /// <param name="machine">What makes it.</param>
-    /// <param name="config">Of serializers for its messages, as its nodes have it.</param>
-    /// <exception cref="InvalidOperationException">It is no state machine, or its constructor throws.</exception>
+    /// <summary>Creates the state machine in its initial state.</summary>
+    /// <param name="machine">Creates the state machine.</param>
+    /// <param name="config">The serializer configuration for its messages, as on its nodes.</param>
+    /// <exception cref="InvalidOperationException">The type is not a state machine, or its constructor throws.</exception>
     public InMemoryStateMachine(Props machine, Config? config)
     {
         _props = machine;
@@ -38,55 +38,55 @@ internal sealed class InMemoryStateMachine
         Renew();
     }
 
-    /// <summary>Starts an actor system that is good for serializers, and for nothing else.</summary>
+    /// <summary>Starts an actor system that only provides serializers.</summary>
     public static ActorSystem StartSystem(SimulatedWorld world, Config? config) => world.AddNode("alone", Quiet.WithFallback(config ?? Config.Empty)).Start();
 
-    /// <summary>The actor system by whose serializers it reads and writes.</summary>
+    /// <summary>The actor system whose serializers the state machine uses.</summary>
     public ActorSystem System { get; }
 
-    /// <summary>The user's name for it.</summary>
+    /// <summary>The name of the user's state machine type.</summary>
     public string Name => _props.Type.Name;
 
-    /// <summary>Where the last command stood.</summary>
+    /// <summary>The log position of the last command.</summary>
     public Position Position { get; private set; }
 
     private StateMachineVersions Versions => _versions!;
 
     private DeclaredSnapshot Snapshot => Versions.Current.Declared;
 
-    /// <summary>Whether it takes such a message as a query, and not as a command.</summary>
-    /// <exception cref="ArgumentException">It does not take it.</exception>
+    /// <summary>True if the state machine handles the message as a query, false if as a command.</summary>
+    /// <exception cref="ArgumentException">The state machine has no handler for the message.</exception>
     public bool TakesAsQuery(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
         var type = message.GetType();
         return Versions.Newest.Definition.Handlers.Find(type)?.IsQuery ?? throw new ArgumentException(
-            $"{Name} takes no {type.Name}. Declare it in the constructor of {Name}, by Command<{type.Name}>(...) or Query<{type.Name}>(...), or don't send it.");
+            $"{Name} has no handler for {type.Name}. Declare Command<{type.Name}>(...) or Query<{type.Name}>(...) in the constructor of {Name}, or do not send this message.");
     }
 
-    /// <summary>The bytes of a message, as a client of its group would send them.</summary>
+    /// <summary>Serializes a message as a client of the group would.</summary>
     public byte[] Encode(object message) => UserPayload.Encode(System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
-    /// <summary>Goes on in another version, if it is a later one.</summary>
+    /// <summary>Switches to the given version if it is later than the active one.</summary>
     public void SwitchTo(int version)
     {
         if (version > Versions.InForce)
             Versions.Switch(version);
     }
 
-    /// <summary>Runs a command; of a timer, what the timer was set for, and of a call to the outside, its answer.</summary>
-    /// <exception cref="SimulationException">A timer has gone off early or too often, or a call was answered twice.</exception>
+    /// <summary>Executes a command. For a timer entry, executes the timer's command; for an effect result, executes the reply.</summary>
+    /// <exception cref="SimulationException">A timer fired early or too often, or an effect was answered twice.</exception>
     public Answer Run(Entry entry, ReadOnlyMemory<byte> body)
     {
         if (entry.Kind.Unchecked == EntryKind.TimeDue)
         {
             body = Versions.Agenda.TakeDue(entry.ClusterTimeTicks)?.Command
-                ?? throw new SimulationException($"a timer of {Name} has gone off at index {entry.Index} of the log, and none was due.");
+                ?? throw new SimulationException($"a timer of {Name} fired at index {entry.Index} of the log, but none was due.");
         }
         else if (entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer))
         {
             body = Versions.Agenda.TakeAnswer(answer)
-                ?? throw new SimulationException($"{Name} was given an answer to call {answer.Call} at index {entry.Index} of the log, and had one, or had not asked.");
+                ?? throw new SimulationException($"{Name} received a result for effect {answer.Call} at index {entry.Index} of the log, but that effect was already answered or never requested.");
         }
 
         var commands = Versions.Current.Commands;
@@ -101,10 +101,10 @@ internal sealed class InMemoryStateMachine
         return AnswerOf(outcome);
     }
 
-    /// <summary>Answers a query as of a position.</summary>
+    /// <summary>Answers a query at a log position.</summary>
     public Answer Ask(ReadOnlyMemory<byte> query, in Position position) => AnswerOf(Versions.Current.Commands.Query(query, position));
 
-    /// <summary>All events that it has published, as <see cref="EventBytes"/>, one by one.</summary>
+    /// <summary>Returns all published events, each encoded as <see cref="EventBytes"/>.</summary>
     public List<byte[]> Published()
     {
         var events = new List<byte[]>();
@@ -128,7 +128,7 @@ internal sealed class InMemoryStateMachine
             return [];
         }))
         {
-            // Each is asked for in turn, as when it is written.
+            // Enumerating requests each part in turn, as when a snapshot is written.
         }
 
         return parts;
@@ -137,7 +137,7 @@ internal sealed class InMemoryStateMachine
     /// <summary>The whole state, part by part, as a replica would save it.</summary>
     public IReadOnlyList<byte[]> Save() => [.. Snapshot.Take(part => Versions.Current.Codec.Encode(part, PayloadFormatVersion.Second))];
 
-    /// <summary>Replaces the state by a saved one, in the machine that is there or in a new one.</summary>
+    /// <summary>Replaces the state with a saved one, in the existing instance or in a new one.</summary>
     public void Restore(IReadOnlyList<byte[]> parts, bool inNewMachine)
     {
         var version = Versions.InForce;
@@ -157,7 +157,10 @@ internal sealed class InMemoryStateMachine
         Snapshot.EndRestore();
     }
 
-    /// <summary>A handler has thrown half-way. A new machine that does again what was done has the state from before, and needs no snapshot for it.</summary>
+    /// <summary>
+    /// Recovers from a handler that threw partway. A new instance replays the executed commands to rebuild the previous state, which needs
+    /// no snapshot.
+    /// </summary>
     private void StartOver()
     {
         var version = Versions.InForce;
@@ -177,7 +180,7 @@ internal sealed class InMemoryStateMachine
         SwitchTo(version);
     }
 
-    /// <summary>Makes another machine. What the last one had on its agenda is no matter of its own state, and stays.</summary>
+    /// <summary>Creates a new instance. Pending timers and effects are not part of the user's state and are carried over.</summary>
     private void Renew()
     {
         var agenda = new ArrayBufferWriter<byte>();
@@ -186,8 +189,8 @@ internal sealed class InMemoryStateMachine
         _versions = _world.RunUntil(cradle.Ask<object>("make"), TimeSpan.FromSeconds(10)) switch
         {
             StateMachineVersions made => made,
-            Exception thrown => throw new InvalidOperationException($"The state machine {Name} can't be made: {thrown.Message}", thrown),
-            var other => throw new InvalidOperationException($"{other.GetType()} is no state machine: derive it from StateMachineActor."),
+            Exception thrown => throw new InvalidOperationException($"The state machine {Name} cannot be created: {thrown.Message}", thrown),
+            var other => throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
         };
         _versions.Agenda.Load(agenda.WrittenMemory);
     }
@@ -198,7 +201,7 @@ internal sealed class InMemoryStateMachine
         _ => Answer.Failure(global::System.Text.Encoding.UTF8.GetString(outcome.Payload.Span)),
     };
 
-    /// <summary>Only inside an actor can another be constructed. This one gives away what it makes, and ends.</summary>
+    /// <summary>Constructs the state machine, which is possible only inside an actor. Replies with the instance and stops.</summary>
     private sealed class Cradle(Props props) : UntypedActor
     {
         protected override void OnReceive(object message)

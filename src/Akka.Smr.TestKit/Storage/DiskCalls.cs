@@ -6,8 +6,8 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 namespace Akka.Smr.TestKit.Storage;
 
 /// <summary>
-/// What one plugin asks of its node's disk: answers as tasks, which the loop completes, so what waits for them goes on there, at once.
-/// A call that takes longer than the plugin's circuit breaker allows is given up; what was written may land all the same.
+/// One plugin's access to its node's disk. Results are tasks that the loop completes, so their continuations run inline in the loop. A call
+/// that exceeds the plugin's circuit breaker timeout fails, although its write may still take effect.
 /// </summary>
 internal sealed class DiskCalls
 {
@@ -27,17 +27,17 @@ internal sealed class DiskCalls
 
     public SimulatedDisk Disk => Process.Node.Disk;
 
-    /// <summary>Reads: what is wanted can be taken from the disk's rows when the task has ended.</summary>
+    /// <summary>Simulates a read. The caller may access the disk's rows once the task has completed.</summary>
     public Task Read(string what) => Ask(done => Disk.Read(Process, what, done));
 
-    /// <summary>Writes rows, all or none.</summary>
+    /// <summary>Writes rows atomically.</summary>
     public Task Write(DiskFile file, IReadOnlyList<RowChange> rows) => Ask(done => Disk.Write(file, Process, rows, done));
 
-    /// <summary>Removes rows, all or none, as they are found when the disk comes to it.</summary>
+    /// <summary>Removes rows atomically. The rows are selected when the disk executes the operation.</summary>
     public Task Remove(DiskFile file, string what, Func<DiskRows, IReadOnlyList<RowChange>> rows) =>
         Ask(done => Disk.Remove(file, Process, what, rows, done));
 
-    /// <summary>An object as the system's serializers write it.</summary>
+    /// <summary>Serializes an object with the system's serializers.</summary>
     public StoredPayload Encode(object payload) => AkkaSerialization.WithTransport(_system, (_system, payload), static given =>
     {
         var serializer = given._system.Serialization.FindSerializerFor(given.payload);
@@ -45,7 +45,7 @@ internal sealed class DiskCalls
         return new StoredPayload(serializer.Identifier, manifest, serializer.ToBinary(given.payload));
     });
 
-    /// <summary>The object that was stored.</summary>
+    /// <summary>Deserializes a stored object.</summary>
     public object Decode(StoredPayload payload) => _system.Serialization.Deserialize(payload.Bytes, payload.SerializerId, payload.Manifest);
 
     private Task Ask(Action<Action<Exception?>> ask)
@@ -63,7 +63,9 @@ internal sealed class DiskCalls
         return answer.Task;
     }
 
-    /// <summary>All calls have the same time, so the first to be asked is the first to be late: one timer serves them all.</summary>
+    /// <summary>
+    /// Arms the timeout timer. All calls have the same timeout, so the oldest expires first and one timer serves them all.
+    /// </summary>
     private void Watch()
     {
         while (_asked.TryPeek(out var first) && first.Answer.Task.IsCompleted)

@@ -3,8 +3,8 @@ using Akka.Smr.TestKit.Loop;
 namespace Akka.Smr.TestKit.Storage;
 
 /// <summary>
-/// One file of a disk. Writes that wait are flushed together, in order; each is answered when its flush has ended. What a
-/// crash leaves of a flush under way is up to the seed.
+/// One file of a disk. Waiting writes are flushed together, in order, and each is acknowledged when its flush completes. The seed decides
+/// what a crash leaves of a flush in progress.
 /// </summary>
 internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, SeededRandom random)
 {
@@ -60,7 +60,10 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
         });
     }
 
-    /// <summary>The process died. The operating system keeps what it was given; of a transaction under way all or nothing.</summary>
+    /// <summary>
+    /// Handles the death of the process. The operating system keeps what it has received. A transaction in progress takes effect completely
+    /// or not at all.
+    /// </summary>
     public void OnProcessDied()
     {
         if (_underWay.Count > 0 && random.Chance(0.5))
@@ -68,7 +71,9 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
         Drop();
     }
 
-    /// <summary>The power failed. What was flushed stays; of the rest some of the first writes may, and the next one may be torn.</summary>
+    /// <summary>
+    /// Handles a power loss. Flushed data is kept. A prefix of the other writes may survive, and the write after it may be torn.
+    /// </summary>
     public void OnPowerLost(bool tears)
     {
         var survivors = random.Next(_unflushed.Count + 1);

@@ -1,6 +1,6 @@
 namespace Akka.Smr.TestKit.Storage;
 
-/// <summary>Rows by key and number, as a table with an index has them.</summary>
+/// <summary>Rows by key and number, like an indexed table.</summary>
 internal sealed class DiskRows
 {
     private readonly Dictionary<string, SortedDictionary<long, byte[]>> _rows = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ internal sealed class DiskRows
     public byte[]? Find(string key, long number) => _rows.TryGetValue(key, out var rows) ? rows.GetValueOrDefault(number) : null;
 
     /// <summary>Sets a row, or removes it.</summary>
-    /// <returns>What was there before.</returns>
+    /// <returns>The previous row, or null.</returns>
     public byte[]? Set(string key, long number, byte[]? row)
     {
         var before = Find(key, number);
@@ -31,7 +31,9 @@ internal sealed class DiskRows
         return before;
     }
 
-    /// <summary>Carries a write out whole, or fails and changes nothing. What the rows were before goes to <paramref name="undo"/>.</summary>
+    /// <summary>
+    /// Applies a write completely, or fails and changes nothing. The previous rows are pushed onto <paramref name="undo"/>.
+    /// </summary>
     public void Apply(DiskWrite write, Stack<RowChange>? undo = null)
     {
         var changes = write.ChangesTo(this);
@@ -54,8 +56,8 @@ internal sealed class DiskRows
             Set(change.Key, change.Number, change.Row);
     }
 
-    /// <summary>Carries out the beginning of a write only, its last row cut short.</summary>
-    /// <returns>Whether a row is on the disk that is not what was written.</returns>
+    /// <summary>Applies only a prefix of a write, with its last row truncated.</summary>
+    /// <returns>True if the disk now holds a corrupt row.</returns>
     public bool Tear(DiskWrite write, SeededRandom random)
     {
         var changes = write.ChangesTo(this);

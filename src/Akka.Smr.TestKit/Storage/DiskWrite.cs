@@ -7,22 +7,22 @@ internal sealed class WriteRejectedException() : IOException("the write was reje
 
 internal enum RowChangeKind
 {
-    /// <summary>A new row; the whole write fails if it is there already.</summary>
+    /// <summary>Inserts a new row. The whole write fails if the row exists.</summary>
     Insert,
 
-    /// <summary>A row, new or in place of an old one, or the absence of one.</summary>
+    /// <summary>Inserts, replaces or removes a row.</summary>
     Put,
 }
 
-/// <summary>One row of a write; none at all removes it.</summary>
+/// <summary>The change to one row in a write. A null row removes it.</summary>
 internal readonly record struct RowChange(RowChangeKind Kind, string Key, long Number, byte[]? Row);
 
-/// <summary>A write, all or nothing: what one transaction is to a database.</summary>
-/// <param name="process">Who waits for the answer.</param>
-/// <param name="what">What the trace says of it.</param>
-/// <param name="hash">What tells it from other writes.</param>
-/// <param name="changes">What it does to the rows as it finds them.</param>
-/// <param name="done">Takes the answer: null, or why it failed.</param>
+/// <summary>An atomic write, like a database transaction.</summary>
+/// <param name="process">The process that waits for the result.</param>
+/// <param name="what">The write's description in the trace.</param>
+/// <param name="hash">Distinguishes the write from others in the trace.</param>
+/// <param name="changes">Computes the changes from the rows at the time of execution.</param>
+/// <param name="done">Receives the result: null, or the error.</param>
 internal sealed class DiskWrite(
     Incarnation process, string what, ulong hash, Func<DiskRows, IReadOnlyList<RowChange>> changes, Action<Exception?> done)
 {
@@ -34,7 +34,7 @@ internal sealed class DiskWrite(
 
     public WriteFault? Fault { get; init; }
 
-    /// <summary>Whether it needs space.</summary>
+    /// <summary>True if the write needs space.</summary>
     public bool Grows { get; init; }
 
     public static DiskWrite Of(Incarnation process, IReadOnlyList<RowChange> rows, WriteFault? fault, Action<Exception?> done)
@@ -44,7 +44,7 @@ internal sealed class DiskWrite(
         {
             hash = StableHash.Add(hash, StableHash.Of(key) ^ (ulong)number);
 
-            // The header holds the real time, and whom Akka.Persistence has named as the writer.
+            // Skip the header, which contains the real time and the writer id that Akka.Persistence assigned.
             hash = StableHash.Add(hash, row is null ? 0 : StableHash.Of(row.AsSpan(StoredRow.HeaderLength(row))));
         }
 

@@ -8,15 +8,15 @@ using Akka.Persistence.Journal;
 namespace Akka.Smr.TestKit.Storage;
 
 /// <summary>
-/// The journal of a simulated node: events, as the real serializers write them, on the node's disk. It promises what the SQL
-/// journal promises: a request is written all or none, an event that is there already fails its request, one that can't be
-/// serialized is rejected.
+/// The journal of a simulated node. Stores events on the node's disk, using the real serializers. It gives the same guarantees as the SQL
+/// journal: a request is written atomically, an event that already exists fails its request, and an event that cannot be serialized is
+/// rejected.
 /// </summary>
 internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 {
     private readonly DiskCalls _calls = new(Context.System, config);
 
-    /// <summary>The writes under way, and who waits for their end.</summary>
+    /// <summary>The writes in progress, each with the readers that wait for it.</summary>
     private readonly List<(string PersistenceId, List<TaskCompletionSource> Waiting)> _underWay = [];
 
     private DiskRows Rows => _calls.Disk.Journal.Rows;
@@ -26,7 +26,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         // A restarted actor must see what its earlier instance is still writing, whether that succeeds or fails.
         if (_underWay.FindLast(write => write.PersistenceId == persistenceId).Waiting is { } waiting)
         {
-            // A promise of its own: of several that await one task, all but one would go on in the thread pool.
+            // Use a separate task for each waiter: if several awaited one task, all but one would continue on the thread pool.
             var ended = new TaskCompletionSource();
             waiting.Add(ended);
             await ended.Task.ConfigureAwait(false);
@@ -75,7 +75,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         return _calls.Remove(_calls.Disk.Journal, what, rows => Deletions(rows, persistenceId, toSequenceNr));
     }
 
-    /// <summary>The row with the highest of the numbers stays, marked, so that an emptied journal does not count from one again.</summary>
+    /// <summary>Keeps the highest deleted row as a tombstone, so that an emptied journal does not restart its sequence numbers.</summary>
     private static List<RowChange> Deletions(DiskRows rows, string persistenceId, long to)
     {
         var deleted = rows.Of(persistenceId)

@@ -5,7 +5,7 @@ using Akka.Persistence.Snapshot;
 
 namespace Akka.Smr.TestKit.Storage;
 
-/// <summary>The snapshot store of a simulated node: snapshots, as the real serializers write them, on the node's disk.</summary>
+/// <summary>The snapshot store of a simulated node. Stores snapshots on the node's disk, using the real serializers.</summary>
 internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
 {
     private readonly DiskCalls _calls = new(Context.System, config);

@@ -3,13 +3,13 @@ using System.Text;
 
 namespace Akka.Smr.TestKit.Storage;
 
-/// <summary>What a serializer wrote, and what it needs to read it.</summary>
+/// <summary>A serializer's output, with the id and manifest needed to deserialize it.</summary>
 internal readonly record struct StoredPayload(int SerializerId, string Manifest, byte[] Bytes);
 
 /// <summary>
-/// An event or a snapshot as it lies on a disk: a header that says how to read it, then the serializer's own bytes. The first
-/// four bytes are the header's length. A torn write leaves the header whole, so that a reader meets what tears leave in real
-/// stores: a row that is there, with a payload that is not what was written.
+/// An event or snapshot as stored on a disk: a header with the metadata, then the serializer's bytes. The first four bytes are the header's
+/// length. A torn write leaves the header intact, so that a reader sees what real stores show after one: an existing row with a corrupt
+/// payload.
 /// </summary>
 internal readonly record struct StoredRow(bool IsDeleted, long Timestamp, string Writer, StoredPayload Payload)
 {

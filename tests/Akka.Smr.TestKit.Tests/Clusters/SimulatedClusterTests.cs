@@ -68,7 +68,7 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
 
     [Fact]
     public void A_stale_read_is_found() => Fails<Account>(
-        Trouble, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") }, "which was not so at any moment between question and answer");
+        Trouble, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") }, "which was not correct at any moment between invocation and reply");
 
     [Fact]
     public void A_command_that_is_done_twice_is_found()
@@ -92,14 +92,14 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
                 cluster.RunFor(Second);
             },
             settings,
-            "Deposit { Amount = 1 } (Balance { Value = 1 }) was done twice: at index");
+            "Deposit { Amount = 1 } (Balance { Value = 1 }) was executed twice: at index");
     }
 
     [Fact]
     public void A_model_may_say_what_is_right()
     {
         SimulatedCluster.Run<Account>(seeds: 2, Trouble, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
-        Fails<Account>(Trouble, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "and the model answers Balance { Value = ");
+        Fails<Account>(Trouble, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
 
         static StateMachineModel ModelWith(decimal interest) => StateMachineModel.Of(0m, (balance, message) => message switch
         {
@@ -127,9 +127,9 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     public void Misuse_is_refused_with_what_to_do()
     {
         Refuses<ArgumentException>("must not be async", async cluster => await Task.Yield());
-        Refuses<ArgumentException>("1 to 9 nodes, not 0", Trouble, new SimulatedClusterSettings { Nodes = 0 });
-        Refuses<SimulationException>("Nothing was asked of Account", static cluster => cluster.RunFor(Second));
-        Refuses<SimulationException>("Account takes no String", static cluster => cluster.Send("hello"));
+        Refuses<ArgumentException>("1 to 9 nodes, but Nodes is 0", Trouble, new SimulatedClusterSettings { Nodes = 0 });
+        Refuses<SimulationException>("No call to Account was answered", static cluster => cluster.RunFor(Second));
+        Refuses<SimulationException>("Account has no handler for String", static cluster => cluster.Send("hello"));
 
         static void Refuses<T>(string why, Action<SimulatedCluster> script, SimulatedClusterSettings? settings = null)
             where T : Exception =>

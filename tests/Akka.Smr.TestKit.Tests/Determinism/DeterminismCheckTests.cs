@@ -16,13 +16,13 @@ public sealed class DeterminismCheckTests
     public void A_machine_that_keeps_to_the_rules_passes() => DeterminismCheck.Of<Sound>(Words);
 
     [Fact]
-    public void A_clock_is_found() => Finds<ReadsTheClock>("does not do the same twice", 1);
+    public void A_clock_is_found() => Finds<ReadsTheClock>("gives different results in two runs", 1);
 
     [Fact]
-    public void A_clock_that_counts_seconds_is_found() => Finds<ReadsTheClockBySeconds>("does not do the same twice", 1);
+    public void A_clock_that_counts_seconds_is_found() => Finds<ReadsTheClockBySeconds>("gives different results in two runs", 1);
 
     [Fact]
-    public void New_guids_are_found() => Finds<MakesGuids>("does not do the same twice", 1);
+    public void New_guids_are_found() => Finds<MakesGuids>("gives different results in two runs", 1);
 
     [Fact]
     public void The_culture_is_found()
@@ -43,7 +43,7 @@ public sealed class DeterminismCheckTests
         Finds<ShowsTheOrderOfHashCodes>("hash codes of strings", null, [.. Enumerable.Range(0, 50).Select(static i => new Say($"word {i}"))]);
 
     [Fact]
-    public void What_a_snapshot_forgets_is_found() => Finds<ForgetsInItsSnapshot>("its Snapshot forgets", 2);
+    public void What_a_snapshot_forgets_is_found() => Finds<ForgetsInItsSnapshot>("its Snapshot omits", 2);
 
     [Fact]
     public void A_lost_comparer_is_found()
@@ -53,7 +53,7 @@ public sealed class DeterminismCheckTests
     }
 
     [Fact]
-    public void A_state_that_is_restored_on_top_of_another_is_found() => Finds<RestoresOnTop>("is not as before when its state is restored", 1);
+    public void A_state_that_is_restored_on_top_of_another_is_found() => Finds<RestoresOnTop>("does not return to its earlier state after a restore", 1);
 
     [Fact]
     public void A_time_zone_is_found() => Finds<KnowsItsTimeZone>("depends on the time zone", 1);
@@ -65,7 +65,7 @@ public sealed class DeterminismCheckTests
     public void What_it_can_not_take_is_named()
     {
         var thrown = Assert.Throws<ArgumentException>(() => DeterminismCheck.Of<Sound>(new Say("hello"), "bob"));
-        Assert.Contains("Sound takes no String", thrown.Message, StringComparison.Ordinal);
+        Assert.Contains("Sound has no handler for String", thrown.Message, StringComparison.Ordinal);
     }
 
     private static string Finds<TMachine>(string reason, int? command, object[]? commands = null)

@@ -109,7 +109,7 @@ public class LoopTests
 
         var failure = Assert.Throws<SimulationException>(() => world.RunFor(Second));
 
-        Assert.Contains("keeps itself busy", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("livelock", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

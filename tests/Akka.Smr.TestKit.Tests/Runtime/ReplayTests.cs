@@ -40,7 +40,7 @@ public class ReplayTests(ITestOutputHelper output)
         var difference = SimulationTrace.FirstDifference(Leaking().Trace, Leaking().Trace);
 
         Assert.NotNull(difference);
-        Assert.StartsWith("the traces part at line", difference, StringComparison.Ordinal);
+        Assert.StartsWith("the traces diverge at line", difference, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class ReplicatedSystemsTests
         await using var bank = await ReplicatedSystems.Start<Account>(new ReplicatedSystemsSettings { Nodes = 1 });
         await bank.Leave("n1");
 
-        Assert.Equal("n1 does not run: call Restart first.", Assert.Throws<InvalidOperationException>(() => bank["n1"]).Message);
+        Assert.Equal("n1 is not running: call Restart first.", Assert.Throws<InvalidOperationException>(() => bank["n1"]).Message);
         Assert.Contains("only n1", Assert.Throws<ArgumentException>(() => bank["n2"]).Message, StringComparison.Ordinal);
     }
 }

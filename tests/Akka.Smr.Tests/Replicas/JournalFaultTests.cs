@@ -60,7 +60,7 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
     public void A_leader_whose_journal_does_not_answer_gives_leadership_up_and_later_the_journal()
     {
         ExpectError("has not answered for");
-        ExpectError("nobody knows");
+        ExpectError("failed, or its outcome is unknown");
         AllowError("has an event");
         var (replica, _) = BeginReadyLeader(Settings with { JournalStallTimeout = Short, JournalWriteTimeout = TimeSpan.FromSeconds(3) });
         var writes = HangWrites();
