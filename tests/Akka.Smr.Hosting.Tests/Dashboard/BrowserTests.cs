@@ -21,24 +21,24 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await using var tab = await Tab.Open();
         await tab.Page.GotoAsync($"{_site.Url}smr");
         await tab.Shows("All members are up to date.");
-        await tab.Shows("One more member may fail, and it goes on writing.");
+        await tab.Shows("One more member may fail without stopping writes.");
 
         group.Nodes.Start("n4");
         await tab.Press("Add a member");
         await tab.Page.GetByLabel("Name").FillAsync("n4");
         await tab.Page.GetByLabel("Address").FillAsync(group.Nodes.AddressOf("n4"));
-        await tab.Press("Go on");
-        await tab.Shows("Sure?");
+        await tab.Press("Continue");
+        await tab.Shows("Are you sure?");
         await tab.Hear("Done: n4 is a voter.", () => tab.Press("Add"));
 
         await tab.Press("Manage n4");
-        await tab.Page.GetByText("Hand leadership over to it").ClickAsync();
-        await tab.Hear("Done: n4 leads.", () => tab.Press("Hand over"));
+        await tab.Page.GetByText("Transfer leadership to it").ClickAsync();
+        await tab.Hear("Done: n4 leads.", () => tab.Press("Transfer"));
         await tab.Shows("n4 leads. All members are up to date.");
 
         await tab.Press("Manage n4");
         await tab.Page.GetByText("Remove from the group").ClickAsync();
-        await tab.Shows("It leads now, and another member will take over.");
+        await tab.Shows("It is the leader, so another member will take over.");
         await tab.Press("Remove");
         await Patience.Until("n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
     }
@@ -52,15 +52,15 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         var changes = 0;
         tab.Page.Request += (_, request) => changes += request.Method == "POST" ? 1 : 0;
 
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Hand leadership over" }).FocusAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Transfer leadership" }).FocusAsync();
         await tab.Page.Keyboard.PressAsync("Enter");
-        await tab.Shows("Sure?");
+        await tab.Shows("Are you sure?");
         await tab.Page.Keyboard.PressAsync("Enter");
         await Patience.Until("the question is gone", () => tab.Page.Locator("dialog[open]").CountAsync(), count => count == 0);
         Assert.Equal(0, changes);
 
         await tab.Page.Keyboard.PressAsync("Enter");
-        await tab.Shows("Sure?");
+        await tab.Shows("Are you sure?");
         await tab.Page.Keyboard.PressAsync("Tab");
         await tab.Hear("Done: another member leads.", () => tab.Page.Keyboard.PressAsync("Enter"));
         Assert.Equal(1, changes);
@@ -96,7 +96,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
             await using var tab = await Tab.Open(width: 360, scheme);
             await tab.Page.RouteAsync("**/smr/store/members", route => route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
             await tab.Page.GotoAsync($"{_site.Url}smr");
-            await tab.Shows($"{nasty} takes no part.");
+            await tab.Shows($"{nasty} is unhealthy.");
             Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
             Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
         }

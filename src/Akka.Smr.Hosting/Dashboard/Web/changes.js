@@ -1,7 +1,7 @@
-// What an operator does: chosen in a dialog, asked for once more, carried out beside the page.
+// Admin actions: each is chosen in a dialog, confirmed, and then submitted in the background.
 
 const dialog = byId("dialog");
-let subject; // The group that was on the page when the dialog was opened: whatever is shown meanwhile, the change is for this one.
+let subject; // The group that was shown when the dialog opened. The change applies to it even if the page switches groups.
 const button = (text, className, click) => element("button", { type: "button", className, on: { click } }, text);
 const cancel = () => button("Cancel", "", () => dialog.close());
 
@@ -14,24 +14,24 @@ function openDialog(title, ...content) {
   dialog.querySelector("[autofocus], input, select, button")?.focus();
 }
 
-/** The last question before anything is done. Cancel has the focus: Enter alone changes nothing. */
+/** Asks for confirmation. Cancel has the focus, so pressing Enter changes nothing. */
 function confirm({ title, consequence, verb, grave, path, body, doing, done }) {
   const cancelling = cancel();
   openDialog(title,
     element("p", {}, consequence),
-    element("p", { className: "sure" }, "Sure?"),
+    element("p", { className: "sure" }, "Are you sure?"),
     element("div", { className: "buttons" }, cancelling, button(verb, grave ? "danger" : "main", () => {
       dialog.close();
-      carryOut(subject, path, body, doing, done);
+      submitChange(subject, path, body, doing, done);
     })));
   cancelling.focus();
 }
 
-async function carryOut(group, path, body, doing, done) {
+async function submitChange(group, path, body, doing, done) {
   const notice = notify(`${doing} …`);
   let isSent = false;
   try {
-    const token = await ask(`${group}/token`);
+    const token = await getJson(`${group}/token`);
     isSent = true;
     const answer = await fetch(`${page.base}/${encodeURIComponent(group)}/admin/${path}`, {
       method: "POST",
@@ -40,13 +40,13 @@ async function carryOut(group, path, body, doing, done) {
     });
     const said = await answer.json();
     if (answer.ok) notice.end(done);
-    else if (said.error === "unknown") notice.fail(`Not known yet: ${doing.toLowerCase()}. ${said.detail ?? ""}`);
+    else if (said.error === "unknown") notice.fail(`Outcome unknown: ${doing.toLowerCase()}. ${said.detail ?? ""}`);
     else if (said.error === "no_live_majority") notice.fail(`Not done: ${said.detail}`, forceButton(group, { path, body, doing, done }));
     else notice.fail(`Not done: ${said.detail ?? said.error}`);
   } catch (failure) {
-    notice.fail(isSent ? "No answer came. It may have been done; the members say whether it was." : `Not done: ${failure.message}`);
+    notice.fail(isSent ? "No response. The change may have been applied; check the member list." : `Not done: ${failure.message}`);
   }
-  page.look();
+  page.poll();
 }
 
 /** Repeats a refused membership change with force, after another confirmation. */
@@ -58,29 +58,29 @@ const forceButton = (group, change) => button("Force …", "", () => {
   subject = group;
 });
 
-/** A line at the foot of the page. Good news goes by itself. */
+/** Shows a notification at the bottom of the page. Success messages disappear automatically. */
 function notify(text) {
   const words = element("span", {}, text);
   const notice = element("div", { className: "notice" }, words);
   byId("notices").append(notice);
   return {
     end(news) {
-      say(words, news);
+      setText(words, news);
       setTimeout(() => notice.remove(), 6000);
     },
     fail(news, ...actions) {
-      say(words, news);
+      setText(words, news);
       notice.classList.add("bad");
       notice.append(...actions, button("Dismiss", "", () => notice.remove()));
     },
   };
 }
 
-function handOver(to) {
+function transferLeadership(to) {
   confirm({
-    title: to ? `Hand leadership over to ${to}?` : "Hand leadership over?",
-    consequence: `Commands wait for a moment, until ${to ?? "the member that is furthest"} has taken over. Nothing is lost.`,
-    verb: "Hand over", path: "transfer", body: to ? { to } : {}, doing: `Handing over${to ? ` to ${to}` : ""}`, done: `Done: ${to ?? "another member"} leads.`,
+    title: to ? `Transfer leadership to ${to}?` : "Transfer leadership?",
+    consequence: `Commands wait for a moment, until ${to ?? "the most up-to-date member"} has taken over. Nothing is lost.`,
+    verb: "Transfer", path: "transfer", body: to ? { to } : {}, doing: `Transferring leadership${to ? ` to ${to}` : ""}`, done: `Done: ${to ?? "another member"} leads.`,
   });
 }
 
@@ -89,26 +89,26 @@ function manageMember(member) {
   const leads = member.answers && said.role === "Leader";
   const choice = (title, text, click, grave) => element("button", { type: "button", className: grave ? "grave" : "", on: { click } }, element("b", {}, title), element("small", {}, text));
   const choices = [
-    !leads && kind === "voter" && choice("Hand leadership over to it", "Commands wait for a moment.", () => handOver(name)),
-    kind === "learner" && choice("Promote", "It votes and counts from then on.", () => confirm({
+    !leads && kind === "voter" && choice("Transfer leadership to it", "Commands wait for a moment.", () => transferLeadership(name)),
+    kind === "learner" && choice("Promote", "It becomes a voter.", () => confirm({
       title: `Promote ${name}?`, consequence: "It becomes a voter: it counts in every majority, and may lead.",
       verb: "Promote", path: "members", body: { promote: { name } }, doing: `Promoting ${name}`, done: `Done: ${name} is a voter.`,
     })),
-    kind !== "witness" && choice("Take a snapshot", "What it covers is dropped from the log.", () => confirm({
-      title: `Take a snapshot on ${name}?`, consequence: "It writes its whole state to its disk. The group goes on meanwhile.",
-      verb: "Take it", path: `snapshot?on=${encodeURIComponent(name)}`, body: {}, doing: `Taking a snapshot on ${name}`, done: `Done: ${name} has a snapshot.`,
+    kind !== "witness" && choice("Take a snapshot", "The entries that it covers are removed from the log.", () => confirm({
+      title: `Take a snapshot on ${name}?`, consequence: "It writes its whole state to storage. The group keeps running.",
+      verb: "Take snapshot", path: `snapshot?on=${encodeURIComponent(name)}`, body: {}, doing: `Taking a snapshot on ${name}`, done: `Done: ${name} has a snapshot.`,
     })),
-    choice("Change its priority", `Now ${member.priority}. Members of the highest stand for election first.`, () => changePriority(member)),
-    choice("Remove from the group", "For ever: it comes back only as a new member, on an empty disk.", () => confirm({
+    choice("Change its priority", `Currently ${member.priority}. Members with the highest priority campaign first.`, () => changePriority(member)),
+    choice("Remove from the group", "Permanent: it can only rejoin as a new member, with empty storage.", () => confirm({
       title: `Remove ${name} from the group?`,
-      consequence: `${leads ? "It leads now, and another member will take over. " : ""}The group goes on without its copy${kind === "learner" ? "" : " and its vote"}. It comes back only as a new member, on an empty disk.`,
-      verb: "Remove", grave: true, path: "members", body: { remove: { name } }, doing: `Removing ${name}`, done: `Done: ${name} is no member any more.`,
+      consequence: `${leads ? "It is the leader, so another member will take over. " : ""}The group continues without its replica${kind === "learner" ? "" : " and its vote"}. It can only rejoin as a new member, with empty storage.`,
+      verb: "Remove", grave: true, path: "members", body: { remove: { name } }, doing: `Removing ${name}`, done: `Done: ${name} is no longer a member.`,
     }), true),
   ];
   openDialog(name, element("div", { className: "choices" }, ...choices.filter(Boolean)), element("div", { className: "buttons" }, cancel()));
 }
 
-/** A form whose fields become a question. Each field is [name, label, hint, properties]; options make it a choice. */
+/** Opens a form that leads to a confirmation. Each field is [name, label, hint, properties]; options make it a drop-down list. */
 function openForm(title, text, fields, question, ...more) {
   const inputs = fields.map(([name, label, hint, properties]) => {
     const { options, ...rest } = properties;
@@ -122,24 +122,24 @@ function openForm(title, text, fields, question, ...more) {
     confirm(question(Object.fromEntries(new FormData(event.target))));
   };
   openDialog(title, element("p", {}, text), element("form", { on: { submit } }, ...inputs,
-    element("div", { className: "buttons" }, ...more, cancel(), element("button", { type: "submit", className: "main" }, "Go on"))));
+    element("div", { className: "buttons" }, ...more, cancel(), element("button", { type: "submit", className: "main" }, "Continue"))));
 }
 
 function changePriority({ name, priority }) {
   const options = [0, 1, 2, 3].map(each => [each, each]);
-  openForm(`Priority of ${name}`, "Members of the highest priority stand for election first. Who leads goes on leading.",
+  openForm(`Priority of ${name}`, "Members with the highest priority campaign first. The current leader is not affected.",
     [["priority", "Priority", "", { options, value: priority }]],
     form => ({
-      title: `Give ${name} priority ${form.priority}?`, consequence: "It counts from the next election on.", verb: "Change", path: "members",
+      title: `Give ${name} priority ${form.priority}?`, consequence: "It takes effect at the next election.", verb: "Change", path: "members",
       body: { prioritize: { name, priority: Number(form.priority) } }, doing: `Changing the priority of ${name}`, done: `Done: ${name} has priority ${form.priority}.`,
     }));
 }
 
 function addMember() {
-  openForm("Add a member", "Its node must run on an empty disk, with bootstrap = join.", [
+  openForm("Add a member", "Its node must be running with empty storage and bootstrap = join.", [
     ["name", "Name", "", { placeholder: "n4" }],
     ["address", "Address", "Host and port of its actor system.", { placeholder: "10.0.0.4:4051" }],
-    ["kind", "As", "", { options: [["voter", "Voter: counts once it has caught up"], ["learner", "Learner: receives the log and does not count"], ["witness", "Witness: votes, and keeps no data"]] }],
+    ["kind", "As", "", { options: [["voter", "Voter: votes once it has caught up"], ["learner", "Learner: receives the log and does not vote"], ["witness", "Witness: votes, and keeps no data"]] }],
   ], ({ name, address, kind }) => ({
     title: `Add ${name} as ${kinds[kind]}?`, consequence: `It is at ${address}${kind === "witness" ? ", and keeps no data" : ", and receives the whole state"}.`, verb: "Add", path: "members",
     body: { add: { name, address, kind } }, doing: `Adding ${name}`, done: `Done: ${name} is ${kinds[kind]}.`,
@@ -149,29 +149,29 @@ function addMember() {
 function changeLease() {
   const { lease } = page.view;
   const drop = () => confirm({
-    title: "Give the leases up?", consequence: "Each read asks a majority again.", verb: "Give up", path: "lease", body: {}, doing: "Giving the leases up", done: "Done: there are no leases.",
+    title: "Disable leases?", consequence: "Each read contacts a majority again.", verb: "Disable", path: "lease", body: {}, doing: "Disabling leases", done: "Done: leases are disabled.",
   });
-  openForm("Leases for reads", "While its lease lasts, a leader reads without asking a majority. If it is lost, another one leads only when the lease is over.", [
+  openForm("Leases for reads", "While its lease lasts, a leader serves reads without contacting a majority. If the leader fails, a new one takes over only after the lease expires.", [
     ["duration_ms", "Duration, in milliseconds", "", { type: "number", min: 1, max: 60000, value: lease?.duration_ms ?? 900 }],
-    ["max_drift_ms", "Most drift of clocks in that time, in milliseconds", "", { type: "number", min: 0, max: 60000, value: lease?.max_drift_ms ?? 100 }],
+    ["max_drift_ms", "Maximum clock drift in that time, in milliseconds", "", { type: "number", min: 0, max: 60000, value: lease?.max_drift_ms ?? 100 }],
   ], form => ({
-    title: `Agree on leases of ${form.duration_ms} ms?`, consequence: `Reads by lease are right only as long as no two clocks drift apart by more than ${form.max_drift_ms} ms in that time.`,
-    verb: "Agree", path: "lease", body: numbers(form), doing: "Agreeing on leases", done: "Done: the leases are in force.",
-  }), ...(lease ? [button("No leases", "", drop)] : []));
+    title: `Enable leases of ${form.duration_ms} ms?`, consequence: `Lease reads are correct only as long as no two clocks drift apart by more than ${form.max_drift_ms} ms in that time.`,
+    verb: "Apply", path: "lease", body: numbers(form), doing: "Enabling leases", done: "Done: leases are enabled.",
+  }), ...(lease ? [button("Disable leases", "", drop)] : []));
 }
 
 function changeSessions() {
   const now = page.view.sessions ?? {};
   const field = (name, label, hint) => [name, label, hint, { type: "number", min: 0, required: false, value: now[name] ?? "" }];
-  openForm("Limits of sessions", "They decide which repeated commands are known. Narrower ones forget at once what they have no room for.", [
-    field("max_sessions", "Most sessions"), field("window_commands", "Window, in commands"), field("expire_after_ms", "Forgotten after, in milliseconds"),
-    field("max_reply_bytes", "Remembered replies, in bytes"), field("max_name_bytes", "Longest name, in bytes", "It can't be made shorter."),
-    field("max_expired_names", "Most names of expired sessions"),
+  openForm("Session limits", "They determine which retried commands are deduplicated. Lowering a limit immediately evicts what exceeds it.", [
+    field("max_sessions", "Maximum sessions"), field("window_commands", "Window, in commands"), field("expire_after_ms", "Expire after, in milliseconds"),
+    field("max_reply_bytes", "Cached replies, in bytes"), field("max_name_bytes", "Maximum name length, in bytes", "It cannot be reduced."),
+    field("max_expired_names", "Maximum names of expired sessions"),
   ], form => ({
-    title: "Agree on these limits?", consequence: "All members keep to them from the same place in the log on.", verb: "Agree", path: "sessions", body: numbers(form),
-    doing: "Agreeing on limits", done: "Done: the limits are in force.",
+    title: "Apply these limits?", consequence: "All members apply them from the same log index.", verb: "Apply", path: "sessions", body: numbers(form),
+    doing: "Applying the limits", done: "Done: the limits are active.",
   }));
 }
 
-/** The fields that are filled in. */
+/** Converts the non-empty fields to numbers. */
 const numbers = form => Object.fromEntries(Object.entries(form).filter(([, text]) => text !== "").map(([name, text]) => [name, Number(text)]));

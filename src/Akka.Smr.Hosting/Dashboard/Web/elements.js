@@ -1,8 +1,8 @@
-// Everything is put into the page as text: nothing that a member says is ever read as HTML.
+// All content is inserted as text, so data from a member is never parsed as HTML.
 
 const byId = id => document.getElementById(id);
 
-/** An element with properties (or attributes, where it has no such property), listeners under "on", and children. */
+/** Creates an element with properties (or attributes, if it has no such property), listeners under "on", and children. */
 function element(tag, properties = {}, ...children) {
   const made = document.createElement(tag);
   for (const [name, value] of Object.entries(properties)) {
@@ -15,12 +15,12 @@ function element(tag, properties = {}, ...children) {
   return made;
 }
 
-/** Changes a text only where it differs, so that selections stay and readers are not told what they know. */
-function say(target, text) {
+/** Sets a text only if it differs, so that selections are kept and screen readers do not repeat it. */
+function setText(target, text) {
   if (target.textContent !== text) target.textContent = text;
 }
 
-/** Keeps one child for each key, in order, and makes or removes only what has changed: focus stays where it is. */
+/** Keeps one child for each key, in order, and creates or removes only those that changed, so that the focus is kept. */
 function keep(parent, items, keyOf, make) {
   const kept = parent.kept ??= new Map();
   const keys = new Set(items.map(keyOf));

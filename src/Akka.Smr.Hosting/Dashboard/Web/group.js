@@ -1,65 +1,65 @@
-// The group as a whole: how it is, in a sentence, and its figures.
+// Renders the group's status summary and statistics.
 
-/** Behind is who has not applied what was committed half a second ago; a little is always on its way. */
-function isLate(member, view) {
+/** A member lags if it has not applied what was committed half a second ago. A small backlog is normal. */
+function isLagging(member, view) {
   const rate = view.traffic.commits_per_second.at(-1) ?? 0;
   return member.answers && member.behind > Math.max(20, rate / 2);
 }
 
-const isWell = member => member.answers && member.said.healthy;
+const isHealthy = member => member.answers && member.said.healthy;
 
 function summarize(view) {
   const { members, leader } = view;
   const votes = members.filter(member => member.kind !== "learner");
-  if (!members.length) return ["No members are known yet.", "The group is being founded, or this node waits to be added to it.", ""];
+  if (!members.length) return ["No members are known yet.", "The group is bootstrapping, or this node is waiting to be added to it.", ""];
   if (view.may_fail < 0) {
-    const missing = votes.filter(member => !isWell(member)).map(member => member.name);
-    return ["The group can't write.", `It needs a majority, and ${votes.length - missing.length} of ${count(votes.length, "member")} that vote take part. Start ${list(missing, "or")} again. Local reads go on.`, "bad"];
+    const missing = votes.filter(member => !isHealthy(member)).map(member => member.name);
+    return ["The group can't write.", `It needs a majority, but only ${votes.length - missing.length} of ${count(votes.length, "voter")} can vote. Restart ${list(missing, "or")}. Local reads still work.`, "bad"];
   }
-  if (!leader) return ["Nobody leads at the moment.", "An election takes a second or two. Commands wait for it.", ""];
+  if (!leader) return ["There is no leader at the moment.", "An election takes a second or two. Commands wait for it.", ""];
 
   const silent = members.filter(member => !member.answers).map(member => member.name);
-  const ill = members.filter(member => member.answers && !isWell(member)).map(member => member.name);
-  const late = members.filter(member => isWell(member) && isLate(member, view)).map(member => member.name);
+  const ill = members.filter(member => member.answers && !isHealthy(member)).map(member => member.name);
+  const late = members.filter(member => isHealthy(member) && isLagging(member, view)).map(member => member.name);
   const rest = silent.length ? `${list(silent)} ${silent.length === 1 ? "does" : "do"} not answer.`
-    : ill.length ? `${list(ill)} ${ill.length === 1 ? "takes" : "take"} no part.`
+    : ill.length ? `${list(ill)} ${ill.length === 1 ? "is" : "are"} unhealthy.`
     : late.length ? `${list(late)} ${late.length === 1 ? "is" : "are"} catching up.`
     : members.length > 1 ? "All members are up to date." : "";
   const margin = view.may_fail === 0
-    ? votes.length === 1 ? "With one member that votes, the group stops when it does." : "One more failure would stop its writes."
-    : `${view.may_fail === 1 ? "One more member" : `${view.may_fail} more members`} may fail, and it goes on writing.`;
+    ? votes.length === 1 ? "The group has only one voter and stops if it fails." : "One more failure would stop its writes."
+    : `${view.may_fail === 1 ? "One more member" : `${view.may_fail} more members`} may fail without stopping writes.`;
   return [`${leader} leads. ${rest}`.trim(), margin, view.may_fail === 0 && votes.length > 1 ? "warn" : ""];
 }
 
 function showHeadline(view) {
   const [summary, margin, mood] = summarize(view);
-  say(byId("name"), view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group);
-  say(byId("summary"), summary);
-  say(byId("margin"), margin);
+  setText(byId("name"), view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group);
+  setText(byId("summary"), summary);
+  setText(byId("margin"), margin);
   byId("summary").className = `summary ${mood === "bad" ? "bad" : ""}`;
   byId("margin").className = `margin ${mood}`;
 
   const changing = view.members.filter(member => member.becomes);
   byId("changing").hidden = !changing.length;
-  say(byId("changing"), changing.map(member => `${member.name} is being ${member.becomes === "removed" ? "removed" : `made ${kinds[member.becomes] ?? member.becomes}`}`).join(", "));
+  setText(byId("changing"), changing.map(member => `${member.name} is being ${member.becomes === "removed" ? "removed" : `made ${kinds[member.becomes] ?? member.becomes}`}`).join(", "));
 }
 
 function showFigures(view) {
   const { commits_per_second: rates, commands, queries, writes } = view.traffic;
   const recent = rates.slice(-3);
-  say(byId("rate"), recent.length ? whole.format(recent.reduce((sum, rate) => sum + rate, 0) / recent.length) : "–");
-  say(byId("peak"), recent.length ? `at most ${whole.format(Math.max(...rates))} in ${lasting(rates.length * 1000)}` : "");
+  setText(byId("rate"), recent.length ? whole.format(recent.reduce((sum, rate) => sum + rate, 0) / recent.length) : "–");
+  setText(byId("peak"), recent.length ? `peak ${whole.format(Math.max(...rates))} in ${duration(rates.length * 1000)}` : "");
   draw(rates);
 
-  say(byId("through"), `through ${view.node}`);
+  setText(byId("through"), `through ${view.node}`);
   const rows = [["Commands", commands], ["Reads", queries], ["Disk", writes]];
   byId("latencies").replaceChildren(...rows.map(([name, took]) => element("tr", {},
     element("th", { scope: "row" }, name),
     ...(took ? [element("td", {}, milliseconds(took.median_ms)), element("td", {}, milliseconds(took.p99_ms)), element("td", {}, whole.format(took.count))]
-      : [element("td", { colSpan: 3, className: "quiet" }, "none for a minute")]))));
+      : [element("td", { colSpan: 3, className: "quiet" }, "none in the last minute")]))));
 }
 
-/** The rates of two minutes at most, the latest at the right edge. */
+/** Draws up to two minutes of rates, with the latest at the right edge. */
 function draw(rates) {
   const [area, line] = byId("chart").querySelectorAll("path");
   const top = Math.max(10, ...rates) * 1.1;
@@ -70,7 +70,7 @@ function draw(rates) {
 }
 
 function showRest(view) {
-  say(byId("seen-by"), `as ${view.node} saw them`);
+  setText(byId("seen-by"), `as ${view.node} saw them`);
   const events = view.events.length ? view.events : [{ at: null, weight: "quiet", text: "Nothing has happened since this page was first served." }];
   keep(byId("events"), events, event => `${event.at} ${event.text}`, event => ({
     node: element("li", {}, ...(event.at ? [element("time", { dateTime: event.at, title: new Date(event.at).toLocaleString() }, moment(event.at))] : []),
@@ -79,8 +79,8 @@ function showRest(view) {
   }));
 
   const { lease, sessions } = view;
-  say(byId("lease"), lease ? `${milliseconds(lease.duration_ms)}, for clocks that drift by ${milliseconds(lease.max_drift_ms)} at most.` : "None: a read asks a majority.");
-  say(byId("sessions"), sessions
-    ? `Remembered for ${lasting(sessions.expire_after_ms)}; ${whole.format(sessions.max_sessions)} at most, with a window of ${count(sessions.window_commands, "command")}.`
-    : "Each member has limits of its own.");
+  setText(byId("lease"), lease ? `${milliseconds(lease.duration_ms)}, for clocks that drift by ${milliseconds(lease.max_drift_ms)} at most.` : "Disabled: each read contacts a majority.");
+  setText(byId("sessions"), sessions
+    ? `Kept for ${duration(sessions.expire_after_ms)}; ${whole.format(sessions.max_sessions)} at most, with a window of ${count(sessions.window_commands, "command")}.`
+    : "Each member uses its own limits.");
 }

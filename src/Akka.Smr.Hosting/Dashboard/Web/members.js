@@ -1,4 +1,4 @@
-// The members, a row for each.
+// Renders the member table.
 
 function roleOf(member) {
   if (!member.answers) return member.said ? `was ${nameOf(member).toLowerCase()}` : "unknown";
@@ -14,8 +14,8 @@ function nameOf({ kind, said }) {
 
 function behindOf(member, view) {
   if (!member.said) return "unknown";
-  if (!member.answers) return `silent for ${lasting(member.silent_ms)}`;
-  return isLate(member, view) ? count(member.behind, "entry", "entries") : "up to date";
+  if (!member.answers) return `silent for ${duration(member.silent_ms)}`;
+  return isLagging(member, view) ? count(member.behind, "entry", "entries") : "up to date";
 }
 
 function memberRow(first) {
@@ -38,29 +38,29 @@ function memberRow(first) {
     update([member, view]) {
       node.member = member;
       const { said } = member;
-      const late = isLate(member, view), leads = member.answers && said.role === "Leader";
-      say(name, member.name);
-      say(here, member.name === view.node ? " this node" : "");
-      say(where, `${member.address}${member.priority ? `, priority ${member.priority}` : ""}`);
-      dot.className = `dot ${!isWell(member) ? "off" : member.becomes ? "busy" : late ? "late" : ""}`;
+      const late = isLagging(member, view), leads = member.answers && said.role === "Leader";
+      setText(name, member.name);
+      setText(here, member.name === view.node ? " this node" : "");
+      setText(where, `${member.address}${member.priority ? `, priority ${member.priority}` : ""}`);
+      dot.className = `dot ${!isHealthy(member) ? "off" : member.becomes ? "busy" : late ? "late" : ""}`;
       row.className = member.answers ? "" : "silent";
-      say(role, roleOf(member));
+      setText(role, roleOf(member));
       role.className = leads ? "role leads" : "role";
-      say(becomes, !member.becomes ? "" : member.becomes === "removed" ? "is being removed" : `becomes ${kinds[member.becomes] ?? member.becomes}`);
-      say(behind, behindOf(member, view));
+      setText(becomes, !member.becomes ? "" : member.becomes === "removed" ? "is being removed" : `becomes ${kinds[member.becomes] ?? member.becomes}`);
+      setText(behind, behindOf(member, view));
       behind.className = late ? "late" : "";
       progress.hidden = !late;
       bar.style.width = `${view.commit ? (100 * (view.commit - member.behind)) / view.commit : 0}%`;
-      say(log, said ? bytes(said.log_bytes) : "–");
-      say(snapshot, !said ? "–" : said.snapshot_index ? bytes(said.snapshot_bytes) : "none");
-      say(term, said ? `term ${whole.format(said.term)}` : "");
-      say(applied, said ? `at ${whole.format(said.applied)}` : "");
-      say(entries, said ? count(said.log_entries, "entry", "entries") : "");
-      say(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
-      const fetching = said?.missing_events && `Still fetches ${said.missing_events} events from the other members.`;
-      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `No snapshot: ${said.snapshot_fault}`, fetching].filter(Boolean).join(" ");
+      setText(log, said ? bytes(said.log_bytes) : "–");
+      setText(snapshot, !said ? "–" : said.snapshot_index ? bytes(said.snapshot_bytes) : "none");
+      setText(term, said ? `term ${whole.format(said.term)}` : "");
+      setText(applied, said ? `at ${whole.format(said.applied)}` : "");
+      setText(entries, said ? count(said.log_entries, "entry", "entries") : "");
+      setText(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
+      const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
+      const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching].filter(Boolean).join(" ");
       notes.hidden = !wrong;
-      say(note, wrong);
+      setText(note, wrong);
     },
   };
 }

@@ -1,40 +1,40 @@
-// Looks once a second while somebody can see it, and not at all while the page is hidden.
+// Polls once a second while the page is visible.
 
-const page = { base: location.pathname.replace(/\/+$/, ""), group: null, view: null, look };
-const interval = 1000, patience = 10_000;
-let timer, heardAt, isLooking = false;
+const page = { base: location.pathname.replace(/\/+$/, ""), group: null, view: null, poll };
+const interval = 1000, requestTimeout = 10_000;
+let timer, lastReplyAt, isPolling = false;
 
-async function ask(path) {
-  // Where a session has ended, the application may send whoever asks to a page where people sign in.
-  const answer = await fetch(`${page.base}/${path.split("/").map(encodeURIComponent).join("/")}`, { signal: AbortSignal.timeout(patience), redirect: "manual" })
-    .catch(() => { throw new Error("This node does not answer. The page goes on asking."); });
-  if (answer.type === "opaqueredirect" || answer.status === 401) throw new Error("You are signed out. Load the page again, and sign in.");
-  const said = await answer.json().catch(() => ({ error: `The answer makes no sense (status ${answer.status}). Load the page again.` }));
+async function getJson(path) {
+  // If the login session has expired, the application may redirect to its sign-in page.
+  const answer = await fetch(`${page.base}/${path.split("/").map(encodeURIComponent).join("/")}`, { signal: AbortSignal.timeout(requestTimeout), redirect: "manual" })
+    .catch(() => { throw new Error("This node does not answer. Retrying."); });
+  if (answer.type === "opaqueredirect" || answer.status === 401) throw new Error("You are signed out. Reload the page and sign in.");
+  const said = await answer.json().catch(() => ({ error: `Invalid response (status ${answer.status}). Reload the page.` }));
   if (!answer.ok || said.error) throw new Error(said.detail ?? said.error);
   return said;
 }
 
-async function look() {
-  if (isLooking || document.hidden) return;
-  isLooking = true;
+async function poll() {
+  if (isPolling || document.hidden) return;
+  isPolling = true;
   clearTimeout(timer);
   try {
-    const { groups } = await ask("groups");
+    const { groups } = await getJson("groups");
     const wanted = decodeURIComponent(location.hash.slice(1));
     page.group = (groups.find(group => group.name === wanted) ?? groups[0])?.name ?? null;
     showGroups(groups);
     if (page.group === null) showNothing();
-    else show(await ask(`${page.group}/members`));
-    heardAt = Date.now();
+    else show(await getJson(`${page.group}/members`));
+    lastReplyAt = Date.now();
     live("on", "Live");
     byId("main").classList.remove("old");
   } catch (failure) {
-    live("off", heardAt ? `No answer for ${lasting(Date.now() - heardAt)}` : "No answer");
+    live("off", lastReplyAt ? `No answer for ${duration(Date.now() - lastReplyAt)}` : "No answer");
     byId("main").classList.add("old");
-    say(byId(page.view ? "margin" : "summary"), failure.message);
+    setText(byId(page.view ? "margin" : "summary"), failure.message);
   }
-  isLooking = false;
-  timer = setTimeout(look, interval);
+  isPolling = false;
+  timer = setTimeout(poll, interval);
 }
 
 function show(view) {
@@ -51,12 +51,12 @@ function show(view) {
 function showNothing() {
   page.view = null;
   byId("main").classList.add("empty");
-  say(byId("name"), "This node");
-  say(byId("summary"), "No group was started here.");
-  say(byId("margin"), "The page shows a group as soon as one is.");
+  setText(byId("name"), "This node");
+  setText(byId("summary"), "No group was started here.");
+  setText(byId("margin"), "Groups appear here as soon as they start.");
 }
 
-/** One group needs no choice. */
+/** Renders the group selector, which is empty if there is only one group. */
 function showGroups(groups) {
   keep(byId("groups"), groups.length > 1 ? groups : [], group => group.name, ({ name }) => {
     const dot = element("span", { className: "dot" });
@@ -75,13 +75,13 @@ function showGroups(groups) {
 
 function live(state, text) {
   byId("live").className = `live ${state}`;
-  say(byId("live"), text);
+  setText(byId("live"), text);
 }
 
 byId("add").addEventListener("click", addMember);
-byId("hand-over").addEventListener("click", () => handOver());
+byId("hand-over").addEventListener("click", () => transferLeadership());
 byId("change-lease").addEventListener("click", changeLease);
 byId("change-sessions").addEventListener("click", changeSessions);
-document.addEventListener("visibilitychange", look);
-window.addEventListener("hashchange", look);
-look();
+document.addEventListener("visibilitychange", poll);
+window.addEventListener("hashchange", poll);
+poll();

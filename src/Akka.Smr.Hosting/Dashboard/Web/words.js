@@ -1,4 +1,4 @@
-// How numbers and times are written.
+// Formats numbers and times.
 
 const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const brief = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
@@ -17,7 +17,7 @@ function bytes(size) {
 
 const milliseconds = time => (time < 1000 ? `${rough.format(time)} ms` : `${rough.format(time / 1000)} s`);
 
-function lasting(ms) {
+function duration(ms) {
   const seconds = Math.round(ms / 1000);
   if (seconds < 60) return `${Math.max(1, seconds)} s`;
   return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : count(Math.floor(seconds / 3600), "hour");
