@@ -5,36 +5,41 @@ using Akka.Smr.Hosting;
 
 namespace Akka.Smr.Aggregates.Hosting;
 
-/// <summary>How a region of aggregates runs. What is null stays as HOCON has it.</summary>
+/// <summary>The options of a region of aggregates. A null option keeps the value from HOCON.</summary>
 public sealed class AggregatesOptions : AggregatesProxyOptions
 {
     /// <summary>
-    /// The folder in which this node keeps what aggregates must not forget, by the embedded journal and snapshot store; it is made if it is missing. It must be
-    /// on a disk that outlives the process, and belongs to this node alone. Null: the journal that <c>akka.persistence.journal.plugin</c> names.
+    /// The folder in which the embedded journal and snapshot store keep this node's data. It is created if missing. It must be on a
+    /// persistent disk and used by this node only. Null uses the journal named by <c>akka.persistence.journal.plugin</c>.
     /// </summary>
     public string? DataFolder { get; set; }
 
-    /// <summary>The name of this node's member in all groups, which never changes, whatever its address. Null: the name that the list of members gives to the node's address.</summary>
+    /// <summary>
+    /// This node's member name in all groups. It must never change, even if the address does. Null uses the name that the member list gives
+    /// to the node's address.
+    /// </summary>
     public string? NodeName { get; set; }
 
-    /// <summary>What this node shares the fate of: a rack, a room, a data centre. Null: its first cluster role that begins with <c>zone-</c>.</summary>
+    /// <summary>
+    /// This node's failure domain, such as a rack, a room or a data centre. Null uses its first cluster role that starts with <c>zone-</c>.
+    /// </summary>
     public string? Zone { get; set; }
 
-    /// <summary>How many shards a new region has, 1 to 1024; 32.</summary>
+    /// <summary>The number of shards of a new region, 1 to 1024. The default is 32.</summary>
     public int? Shards { get; set; }
 
-    /// <summary>How many members each shard has, 1 to 7; 3.</summary>
+    /// <summary>The number of members of each shard, 1 to 7. The default is 3.</summary>
     public int? Replicas { get; set; }
 
-    /// <summary>For tests: everything is kept in memory. If a majority restarts at the same time, it is lost.</summary>
+    /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
-    /// <summary>Makes the actor that does outside what aggregates ask for; null for none.</summary>
+    /// <summary>Creates the actor that executes the aggregates' effects; null for none.</summary>
     internal Func<IDependencyResolver, Props>? Effects { get; private set; }
 
     /// <summary>
-    /// Names the actor that does outside what aggregates ask for. Its constructor's parameters come from the service provider. Each call has an actor of its
-    /// own, on the node that leads the aggregate's shard.
+    /// Sets the actor that executes the aggregates' effects. Its constructor parameters come from the service provider. Each effect gets
+    /// its own actor, on the leader of the aggregate's shard.
     /// </summary>
     /// <typeparam name="TActor">An ordinary actor.</typeparam>
     /// <returns>These options.</returns>

@@ -9,23 +9,25 @@ using Akka.Smr.Hosting.Startup;
 namespace Akka.Smr.Aggregates.Hosting;
 
 /// <summary>
-/// Regions of aggregates in Akka.Hosting. Besides starting them, each call tells Akka.NET what such nodes need, as defaults: whatever
-/// the application sets itself counts, before or after the call.
+/// Akka.Hosting extensions for regions of aggregates. Each call also adds the Akka.NET settings that such nodes need, as defaults: the
+/// application's own settings take precedence, whether they are made before or after the call.
 /// </summary>
 public static class AkkaSmrAggregatesHostingExtensions
 {
     /// <summary>
-    /// Runs a region of aggregates on this node, and registers its ref under <typeparamref name="TAggregate"/> in the <see cref="ActorRegistry"/>, for
-    /// <see cref="IRequiredActor{TActor}"/>. Make the same call on all nodes that may have aggregates.
+    /// Runs a region of aggregates on this node, and registers its actor reference under <typeparamref name="TAggregate"/> in the
+    /// <see cref="ActorRegistry"/>, for <see cref="IRequiredActor{TActor}"/>. Make the same call on all nodes that may host aggregates.
     /// </summary>
     /// <typeparam name="TAggregate">
-    /// The aggregate. Its constructor's parameters come from the service provider. What they do must be the same on every replica: rules and tables are fit,
-    /// clocks, databases and clients of other services are not.
+    /// The aggregate. Its constructor parameters come from the service provider and must behave the same on every replica: rules and tables
+    /// are suitable; clocks, databases and clients of other services are not.
     /// </typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="region">The region's name, the same on all nodes: up to 48 letters, digits, '-' and '_'.</param>
-    /// <param name="extractor">Says which aggregate a message is for, and what it is told. Null: only a <see cref="ShardingEnvelope"/> is taken.</param>
-    /// <param name="configure">Sets the options. What stands in HOCON under <c>akka.smr.regions.NAME</c> need not be repeated.</param>
+    /// <param name="extractor">
+    /// Extracts the aggregate id and the message. If null, only a <see cref="ShardingEnvelope"/> is accepted.
+    /// </param>
+    /// <param name="configure">Sets the options. Values in HOCON under <c>akka.smr.regions.NAME</c> need not be repeated.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithAggregates<TAggregate>(
         this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null, Action<AggregatesOptions>? configure = null)
@@ -47,12 +49,17 @@ public static class AkkaSmrAggregatesHostingExtensions
         });
     }
 
-    /// <summary>Gives a node without aggregates the ref of a region, registered under <typeparamref name="TKey"/> in the <see cref="ActorRegistry"/>.</summary>
-    /// <typeparam name="TKey">The key, as a rule the aggregate's type.</typeparam>
+    /// <summary>
+    /// Starts a proxy for a region on a node without aggregates, and registers it under <typeparamref name="TKey"/> in the
+    /// <see cref="ActorRegistry"/>.
+    /// </summary>
+    /// <typeparam name="TKey">The registry key, usually the aggregate's type.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="region">The region's name, as on its nodes.</param>
-    /// <param name="extractor">Says which aggregate a message is for, and what it is told. Null: only a <see cref="ShardingEnvelope"/> is taken.</param>
-    /// <param name="configure">Sets the options, where to ask above all: <see cref="AggregatesProxyOptions.Members"/>.</param>
+    /// <param name="extractor">
+    /// Extracts the aggregate id and the message. If null, only a <see cref="ShardingEnvelope"/> is accepted.
+    /// </param>
+    /// <param name="configure">Sets the options, in particular the nodes to contact: <see cref="AggregatesProxyOptions.Members"/>.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithAggregatesProxy<TKey>(
         this AkkaConfigurationBuilder builder, string region, IMessageExtractor? extractor = null, Action<AggregatesProxyOptions>? configure = null)

@@ -5,22 +5,26 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Aggregates.Hosting;
 
-/// <summary>Puts what operators do with a region into an ASP.NET application.</summary>
+/// <summary>Adds a region's admin endpoints to an ASP.NET application.</summary>
 public static class RegionEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Serves a <see cref="RegionClient"/> as JSON: <c>plan</c>, <c>load</c>, <c>token</c>, and the changes <c>admin/hold</c>, <c>admin/release</c>,
-    /// <c>admin/dismiss</c>, <c>admin/recall</c>, <c>admin/move</c>, <c>admin/split</c>, <c>admin/merge</c>.
+    /// Exposes a <see cref="RegionClient"/> as JSON: <c>plan</c>, <c>load</c>, <c>token</c>, and the changes <c>admin/hold</c>,
+    /// <c>admin/release</c>, <c>admin/dismiss</c>, <c>admin/recall</c>, <c>admin/move</c>, <c>admin/split</c> and <c>admin/merge</c>.
     /// <para>
-    /// Say who may use it, by <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on what is returned; until then every request is answered with 403.
-    /// A change needs a token unless <c>DisableAntiforgery</c> is called there.
+    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request gets status 403. A change needs an
+    /// antiforgery token unless <c>DisableAntiforgery</c> is called on the result.
     /// </para>
     /// </summary>
-    /// <param name="endpoints">The application. Its services must have the actor system, as with <c>AddAkka</c>.</param>
-    /// <param name="pattern">What the routes begin with.</param>
-    /// <param name="region">The region's name. It may be started later, also as a proxy; until then the answer is 404.</param>
-    /// <returns>All of the routes, for what is to hold for each of them.</returns>
-    /// <exception cref="InvalidOperationException">The services have no actor system, or an antiforgery without a header.</exception>
+    /// <param name="endpoints">The application. Its services must contain the actor system, for example through <c>AddAkka</c>.</param>
+    /// <param name="pattern">The route prefix.</param>
+    /// <param name="region">
+    /// The region's name. The region may be started later, also as a proxy; until then requests get status 404.
+    /// </param>
+    /// <returns>A builder for conventions that apply to all the routes.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The services contain no actor system, or antiforgery is configured without a header name.
+    /// </exception>
     public static IEndpointConventionBuilder MapSmrRegion(this IEndpointRouteBuilder endpoints, string pattern, string region)
     {
         ArgumentException.ThrowIfNullOrEmpty(region);

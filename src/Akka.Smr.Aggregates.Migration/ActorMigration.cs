@@ -8,9 +8,9 @@ using Akka.Smr.Aggregates.Protocol;
 namespace Akka.Smr.Aggregates.Migration;
 
 /// <summary>
-/// Moves persistent actors into a region of aggregates while they go on: <see cref="Copy(string, CancellationToken)"/> as often as you like, and
-/// <see cref="Finish(string, CancellationToken)"/> once, when nobody writes to them any more. All methods may be called again after any failure, on any node, and do
-/// nothing twice.
+/// Migrates persistent actors into a region of aggregates while they keep running. Call <see cref="Copy(string, CancellationToken)"/> any
+/// number of times, then <see cref="Finish(string, CancellationToken)"/> once the actors no longer write. All methods are idempotent and
+/// may be retried on any node after any failure.
 /// </summary>
 public sealed class ActorMigration
 {
@@ -25,15 +25,19 @@ public sealed class ActorMigration
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
 
-    // Up to which event the aggregates have the past of each actor.
+    // For each actor, the sequence number of the last event that its aggregate has imported.
     private readonly ConcurrentDictionary<string, long> _arrived = new(StringComparer.Ordinal);
 
-    /// <summary>Moves nothing yet. The event adapters are those of the journal that the read journal's <c>write-plugin</c> names.</summary>
-    /// <param name="system">An actor system that can read the old journal and snapshots, and on which the region was started, if only as a proxy.</param>
-    /// <param name="region">The region's ref.</param>
-    /// <param name="adapter">Says what the actors are as aggregates.</param>
-    /// <param name="journal">Reads the old journal, as <c>PersistenceQuery.Get(system).ReadJournalFor&lt;SqlReadJournal&gt;(...)</c> does.</param>
-    /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's own.</param>
+    /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
+    /// <param name="system">
+    /// An actor system that can read the old journal and snapshots, and on which the region was started, if only as a proxy.
+    /// </param>
+    /// <param name="region">The region's actor reference.</param>
+    /// <param name="adapter">Converts ids, events and snapshots.</param>
+    /// <param name="journal">
+    /// The read journal of the old journal, for example <c>PersistenceQuery.Get(system).ReadJournalFor&lt;SqlReadJournal&gt;(...)</c>.
+    /// </param>
+    /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's default.</param>
     public ActorMigration(ActorSystem system, IActorRef region, IPastAdapter adapter, ICurrentEventsByPersistenceIdQuery journal, string snapshotPlugin = "")
         : this(system, region, adapter, journal, snapshotPlugin, journalPlugin: null)
     {
@@ -41,7 +45,7 @@ public sealed class ActorMigration
 
     /// <summary>Creates a migration that replays events through a given journal plugin, with that plugin's event adapters.</summary>
     /// <param name="system">An actor system that can read the old data, and on which the region was started, if only as a proxy.</param>
-    /// <param name="region">The region's ref.</param>
+    /// <param name="region">The region's actor reference.</param>
     /// <param name="adapter">Converts ids, events and snapshots.</param>
     /// <param name="journal">The read journal of the old journal.</param>
     /// <param name="snapshotPlugin">The configuration path of the old snapshot store; empty for the actor system's default.</param>
@@ -68,27 +72,29 @@ public sealed class ActorMigration
     }
 
     /// <summary>
-    /// Copies what an actor has persisted so far, or since the last time. Its aggregate answers queries then, and refuses commands.
+    /// Copies the data that an actor has persisted and that is not imported yet. Its aggregate then answers queries but refuses commands.
     /// </summary>
-    /// <returns>The number of the last event that the aggregate has.</returns>
+    /// <returns>The sequence number of the aggregate's last event.</returns>
     /// <exception cref="MissingPastException">Events are missing.</exception>
-    /// <exception cref="SmrRejectedException">One event, or the snapshot, is larger than a command may be.</exception>
-    /// <exception cref="SmrCommandFailedException">The aggregate does not take it, and says why: it has begun by itself, or an event's handler throws.</exception>
+    /// <exception cref="SmrRejectedException">An event or the snapshot exceeds the maximum command size.</exception>
+    /// <exception cref="SmrCommandFailedException">
+    /// The aggregate refused the import, because it was created by a command or an event handler threw. The message gives the reason.
+    /// </exception>
     public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) => Move(persistenceId, isLast: false, cancellationToken);
 
     /// <summary>
-    /// Copies the rest, and has the aggregate take commands from here on. The actor must have stopped, on all nodes: what it persists later is refused by the next
-    /// call of this method, and is not in the aggregate.
+    /// Copies the remaining events and lets the aggregate accept commands. The actor must have stopped on all nodes. Events that it
+    /// persists later are not imported, and make the next call of this method fail.
     /// </summary>
     /// <inheritdoc cref="Copy(string, CancellationToken)" />
     public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) => Move(persistenceId, isLast: true, cancellationToken);
 
     /// <summary>As <see cref="Copy(string, CancellationToken)"/>, for many actors.</summary>
-    /// <returns>How many events there are that were not there before; a small number says that it is time for the cut.</returns>
+    /// <returns>The number of newly copied events. A small number means that it is time to switch over.</returns>
     public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MoveAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
 
     /// <summary>As <see cref="Finish(string, CancellationToken)"/>, for many actors.</summary>
-    /// <returns>How many events there are that were not there before.</returns>
+    /// <returns>The number of newly copied events.</returns>
     public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MoveAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
 
     private async Task<long> MoveAll(IEnumerable<string> persistenceIds, bool isLast, CancellationToken cancellationToken)
@@ -115,13 +121,13 @@ public sealed class ActorMigration
         if (!_arrived.TryGetValue(persistenceId, out var arrived))
             arrived = await Tell(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
 
-        // As the actor itself recovers: from its snapshot on. Later its events follow one by one.
+        // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
         if (arrived == 0)
             arrived = await Take(await _snapshots.FindBehind(persistenceId, 0, cancellationToken).ConfigureAwait(false), id, 0, cancellationToken).ConfigureAwait(false);
         arrived = await TakeEvents(persistenceId, id, arrived, cancellationToken).ConfigureAwait(false);
         while (await _snapshots.FindBehind(persistenceId, arrived, cancellationToken).ConfigureAwait(false) is { } found)
         {
-            // The events before it were persisted before it. Unless they are here by now, the actor has deleted them.
+            // The events before the snapshot were persisted before it. If they cannot be read now, the actor has deleted them.
             var before = arrived;
             arrived = await TakeEvents(persistenceId, id, arrived, cancellationToken).ConfigureAwait(false);
             if (arrived == before)
@@ -200,12 +206,12 @@ public sealed class ActorMigration
         return arrived;
     }
 
-    /// <summary>Events that do not fit one command go in halves.</summary>
+    /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
     private async Task<long> Tell(string id, ImportEvents history, CancellationToken cancellationToken)
     {
         try
         {
-            object command = history.Events.Any(static past => past.Event is EventGroup) ? new AdaptedHistory(history) : history;
+            object command = history.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(history) : history;
             return await Insist(id, command, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge && history.Events.Count > 1)
@@ -217,11 +223,11 @@ public sealed class ActorMigration
         catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge)
         {
             var what = history.Snapshot is null ? $"Event {history.After + 1}" : "The snapshot";
-            throw new SmrRejectedException(refused.Reason, $"{what} of {id} does not fit one command, as the adapter has made it: {refused.Message}");
+            throw new SmrRejectedException(refused.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {refused.Message}");
         }
     }
 
-    /// <summary>What is told twice is taken once, so whatever may pass is tried again.</summary>
+    /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
     private async Task<long> Insist(string id, object message, CancellationToken cancellationToken)
     {
         while (true)
@@ -237,7 +243,7 @@ public sealed class ActorMigration
         }
     }
 
-    // Journals write ticks, or milliseconds since 1970.
+    // Journals store either ticks or milliseconds since 1970.
     private static long UtcTicksOf(long timestamp) =>
         timestamp >= DateTime.UnixEpoch.Ticks ? timestamp : DateTime.UnixEpoch.Ticks + (Math.Max(0, timestamp) * TimeSpan.TicksPerMillisecond);
 }

@@ -1,17 +1,21 @@
 namespace Akka.Smr.Aggregates.Migration;
 
-/// <summary>Says what persistent actors and their past are as aggregates. It is asked on the node that moves them, and by several threads.</summary>
+/// <summary>
+/// The migration adapter: converts the ids, events and snapshots of persistent actors to those of aggregates. It is called on the migrating
+/// node, from several threads.
+/// </summary>
 public interface IPastAdapter
 {
-    /// <summary>The id of the aggregate that a persistent actor becomes; null if it stays where it is.</summary>
+    /// <summary>Returns the id of the aggregate that a persistent actor becomes; null to skip the actor.</summary>
     string? AggregateIdOf(string persistenceId);
 
     /// <summary>
-    /// The event that one from the journal is here. It is one for one, so that each keeps its number: what means nothing any more becomes an event that changes
-    /// nothing. The journal's event adapters run first, as in recovery, and this method is called for each event that they return.
+    /// Converts a journal event. The conversion is one to one, so that each event keeps its sequence number: convert an obsolete event to
+    /// one that changes nothing. The journal's event adapters run first, as in recovery, and this method is called for each event that they
+    /// return.
     /// </summary>
     object Event(object persisted);
 
-    /// <summary>The state of the aggregate that a snapshot of the actor is.</summary>
+    /// <summary>Converts a snapshot of the actor to the aggregate's state.</summary>
     object State(object snapshot);
 }

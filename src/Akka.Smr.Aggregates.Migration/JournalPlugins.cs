@@ -36,7 +36,7 @@ internal static class JournalPlugins
             $"Cannot tell which event adapters apply: the read journal may belong to {string.Join(" or ", candidates)}. {Remedy}",
             nameof(journal));
 
-        // An adapter whose type cannot be loaded counts, so that the journal reports it.
+        // An adapter whose type cannot be loaded counts as a read adapter, so that the journal reports the error.
         bool HasReadAdapters(string plugin) => plugin.Length > 0 && config.GetConfig($"{plugin}.event-adapters") is { IsEmpty: false } all
             && all.AsEnumerable().Any(static pair => TypeOf(pair.Value.GetString())?.IsAssignableTo(typeof(IReadEventAdapter)) != false);
     }

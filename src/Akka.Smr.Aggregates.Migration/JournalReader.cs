@@ -67,8 +67,9 @@ internal sealed class JournalReader(ActorSystem system, ICurrentEventsByPersiste
     }
 
     /// <summary>
-    /// Tells dropped events from deleted ones. The limit of a replay counts stored events, so a replay of as many events as the gap has
-    /// reaches the event after the gap only if some were deleted. The second replay rules out that this event was deleted meanwhile.
+    /// Distinguishes events that an adapter dropped from deleted ones. The limit of a replay counts stored events, so a replay limited to
+    /// the size of the gap reaches the event after the gap only if some were deleted. The second replay rules out that this event was
+    /// deleted in the meantime.
     /// </summary>
     private async Task<bool> WereDropped(string persistenceId, long from, long found, CancellationToken cancelled) =>
         (await Replay(persistenceId, from, found, found - from, cancelled).ConfigureAwait(false)).Events.Count == 0

@@ -1,5 +1,7 @@
 namespace Akka.Smr.Aggregates.Migration;
 
-/// <summary>Events of a persistent actor are neither in its journal nor in a snapshot, so it can't be moved.</summary>
-/// <param name="message">Whose, and which.</param>
+/// <summary>
+/// Thrown when a persistent actor cannot be migrated because some of its events are neither in the journal nor covered by a snapshot.
+/// </summary>
+/// <param name="message">Names the actor and the missing events.</param>
 public sealed class MissingPastException(string message) : Exception(message);

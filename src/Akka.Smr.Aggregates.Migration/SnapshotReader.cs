@@ -10,7 +10,7 @@ internal sealed class SnapshotReader(ActorSystem system, string plugin)
 
     private readonly IActorRef _store = Akka.Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(plugin);
 
-    /// <summary>The latest snapshot behind an event; null if there is none.</summary>
+    /// <summary>Returns the latest snapshot after a sequence number; null if there is none.</summary>
     public async Task<SelectedSnapshot?> FindBehind(string persistenceId, long sequence, CancellationToken cancellationToken)
     {
         var wanted = new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, sequence + 1);

@@ -5,21 +5,23 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates;
 
-/// <summary>What the aggregates of a region have done, as a stream: <c>Smr.Get(system).AggregateEvents("orders")</c>. For projections and read models.</summary>
+/// <summary>
+/// Streams the events of a region's aggregates, for projections and read models: <c>Smr.Get(system).AggregateEvents("orders")</c>.
+/// </summary>
 public static class SmrAggregateEvents
 {
     /// <summary>
-    /// The events of all aggregates, on any node where the region was started, if only as a proxy. Those of one aggregate come in their order, without a gap,
-    /// each of them once, also when it has moved to another shard; those of different aggregates in any.
-    /// The stream goes on over any failure, and ends with its materializer, or with an
-    /// <see cref="SmrEventsGoneException"/>, <see cref="SmrInvalidPositionException"/> or <see cref="SmrUnreadableEventException"/>.
+    /// Streams the events of all aggregates, on any node where the region was started, including proxies. The events of one aggregate
+    /// arrive in order, without gaps and exactly once, even if it has moved to another shard. There is no order between aggregates. The
+    /// stream survives any node failure. It ends with its materializer, or with an <see cref="SmrEventsGoneException"/>,
+    /// <see cref="SmrInvalidPositionException"/> or <see cref="SmrUnreadableEventException"/>.
     /// </summary>
-    /// <param name="smr">That of the actor system.</param>
+    /// <param name="smr">The actor system's extension.</param>
     /// <param name="region">The region's name.</param>
     /// <param name="after">
-    /// For each shard the <see cref="RegionEvent.Offset"/> of its last event that is known, as in the <see cref="RegionEvent.Places"/> of the last event, best kept
-    /// beside what was made of them. A shard that it does not name is read from its first event, and the stream fails if that was trimmed.
-    /// Null or empty starts at the oldest retained events, with a warning if earlier ones were trimmed.
+    /// For each shard, the <see cref="RegionEvent.Offset"/> of the last processed event, as in the <see cref="RegionEvent.Places"/> of the
+    /// last event. Store it together with the read model. A shard that is not listed is read from its first event, and the stream fails if
+    /// that was trimmed. Null or empty starts at the oldest retained events, with a warning if earlier ones were trimmed.
     /// </param>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public static Source<RegionEvent, NotUsed> AggregateEvents(this Smr smr, string region, IReadOnlyDictionary<int, long>? after = null) =>
@@ -38,16 +40,16 @@ public static class SmrAggregateEvents
         new RegionReader(smr, region, after, options, timestamps).Read(static _ => true);
 
     /// <summary>
-    /// Those of <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> that are of some slices, for a projection that
-    /// several share. Each gets all events of its aggregates, however
-    /// shards split and merge. There is no index: all events are read.
+    /// Filters <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> by a range of slices, so that several readers can
+    /// share a projection. Each receives all events of its aggregates, however shards split and merge. There is no index: all events are
+    /// read.
     /// </summary>
-    /// <param name="smr">That of the actor system.</param>
+    /// <param name="smr">The actor system's extension.</param>
     /// <param name="region">The region's name.</param>
     /// <param name="first">The first <see cref="RegionEvent.Slice"/>, from 0 to 1023.</param>
-    /// <param name="last">The last one, which is included: from <paramref name="first"/> to 1023.</param>
-    /// <param name="after">As for all events.</param>
-    /// <exception cref="ArgumentOutOfRangeException">These are no slices.</exception>
+    /// <param name="last">The last slice, inclusive: from <paramref name="first"/> to 1023.</param>
+    /// <param name="after">The position to resume after, as for the unfiltered stream.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The slice range is invalid.</exception>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public static Source<RegionEvent, NotUsed> AggregateEventsBySlices(
         this Smr smr, string region, int first, int last, IReadOnlyDictionary<int, long>? after = null) =>
@@ -75,13 +77,12 @@ public static class SmrAggregateEvents
     }
 
     /// <summary>
-    /// Those of <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> that have a tag. There is no index: all events
-    /// are read, and the others passed over.
+    /// Filters <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> by a tag. There is no index: all events are read.
     /// </summary>
-    /// <param name="smr">That of the actor system.</param>
+    /// <param name="smr">The actor system's extension.</param>
     /// <param name="region">The region's name.</param>
-    /// <param name="tag">As the aggregate has declared it.</param>
-    /// <param name="after">As for all events.</param>
+    /// <param name="tag">The tag, as declared by the aggregate.</param>
+    /// <param name="after">The position to resume after, as for the unfiltered stream.</param>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public static Source<RegionEvent, NotUsed> AggregateEventsByTag(
         this Smr smr, string region, string tag, IReadOnlyDictionary<int, long>? after = null) =>
@@ -105,13 +106,13 @@ public static class SmrAggregateEvents
     }
 
     /// <summary>
-    /// Those of <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> that are of one aggregate, in whichever shards
-    /// it has been. There is no index: all events are read.
+    /// Filters <see cref="AggregateEvents(Smr, string, IReadOnlyDictionary{int, long})"/> by one aggregate, across all shards that have
+    /// hosted it. There is no index: all events are read.
     /// </summary>
-    /// <param name="smr">That of the actor system.</param>
+    /// <param name="smr">The actor system's extension.</param>
     /// <param name="region">The region's name.</param>
-    /// <param name="id">The aggregate's.</param>
-    /// <param name="after">As for all events.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="after">The position to resume after, as for the unfiltered stream.</param>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public static Source<RegionEvent, NotUsed> AggregateEventsById(
         this Smr smr, string region, string id, IReadOnlyDictionary<int, long>? after = null) =>

@@ -7,37 +7,40 @@ using Akka.Smr.Aggregates.Routing;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// Starts regions of aggregates: <c>Smr.Get(system).StartAggregates("orders", Props.Create&lt;Order&gt;(), new OrderExtractor())</c>. Any thread may call.
+/// Starts regions of aggregates: <c>Smr.Get(system).StartAggregates("orders", Props.Create&lt;Order&gt;(), new OrderExtractor())</c>.
+/// Thread-safe.
 /// </summary>
 public static class SmrAggregatesExtensions
 {
     /// <summary>
-    /// Starts a region on this node, with the settings of <c>akka.smr.regions.NAME</c>, and returns its ref. Started again it returns the same one. On a
-    /// cluster node without the region's <c>role</c> it is a proxy.
+    /// Starts a region on this node with the settings in <c>akka.smr.regions.NAME</c>, and returns its actor reference. Repeated calls
+    /// return the same reference. On a cluster node without the region's <c>role</c>, the region runs as a proxy.
     /// <para>
-    /// The ref takes what a region of Cluster.Sharding takes: a <see cref="ShardingEnvelope"/>, or whatever the extractor reads an id from; inside of
-    /// either may stand an <see cref="SmrCommand"/>, an <see cref="SmrQuery"/> or an <see cref="SmrBoundedQuery"/>. It answers always: with the
-    /// aggregate's reply, or with a <see cref="Status.Failure"/> that has one of the exceptions of a group's ref. The session of an
-    /// <see cref="SmrCommand"/> belongs to one aggregate: its numbers begin at 1 for each.
+    /// The reference accepts the same messages as a Cluster.Sharding region: a <see cref="ShardingEnvelope"/>, or any message from which
+    /// the extractor reads an id. Either may contain an <see cref="SmrCommand"/>, an <see cref="SmrQuery"/> or an
+    /// <see cref="SmrBoundedQuery"/>. It always replies, with the aggregate's reply or with a <see cref="Status.Failure"/> that holds one
+    /// of the exceptions of a group's reference. The session of an <see cref="SmrCommand"/> belongs to one aggregate, so its sequence
+    /// numbers start at 1 for each aggregate.
     /// </para>
     /// </summary>
     /// <param name="smr">The plugin.</param>
     /// <param name="region">The region's name.</param>
-    /// <param name="aggregate">Makes an aggregate.</param>
+    /// <param name="aggregate">Creates the aggregate.</param>
     /// <param name="extractor">
-    /// Says which aggregate a message is for, and what it is told. Its shards don't count: ids hash to slices that are the same for ever. Null: only envelopes are taken.
+    /// Extracts the aggregate id and the message. Its shard ids are ignored: ids hash to fixed slices. If null, only envelopes are
+    /// accepted.
     /// </param>
-    /// <param name="effects">Makes the ordinary actor that does outside what aggregates ask for; null for none.</param>
-    /// <returns>The region's ref on this node.</returns>
-    /// <exception cref="ConfigurationException">The settings make no sense; the message names the key and says what would be right.</exception>
-    /// <exception cref="InvalidOperationException">The region runs here already with other settings, or as a proxy.</exception>
+    /// <param name="effects">Creates the ordinary actor that executes the aggregates' effects; null for none.</param>
+    /// <returns>The region's actor reference on this node.</returns>
+    /// <exception cref="ConfigurationException">The settings are invalid. The message names the key and the valid values.</exception>
+    /// <exception cref="InvalidOperationException">The region already runs on this node with different settings, or as a proxy.</exception>
     public static IActorRef StartAggregates(this Smr smr, string region, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
     {
         ArgumentNullException.ThrowIfNull(smr);
         return smr.StartAggregates(RegionSettings.Create(region, smr.System.Settings.Config), aggregate, extractor, effects);
     }
 
-    /// <summary>As the other one, with settings made by code.</summary>
+    /// <summary>Starts a region on this node with settings created in code, and returns its actor reference.</summary>
     /// <inheritdoc cref="StartAggregates(Smr, string, Props, IMessageExtractor, Props)" />
     public static IActorRef StartAggregates(this Smr smr, RegionSettings settings, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
     {
@@ -48,20 +51,20 @@ public static class SmrAggregatesExtensions
     }
 
     /// <summary>
-    /// Makes a region's ref on a node that has none of its aggregates, with the settings of <c>akka.smr.regions.NAME</c>. On a node where the region runs
-    /// it returns that ref.
+    /// Starts a proxy for a region on a node that hosts none of its aggregates, with the settings in <c>akka.smr.regions.NAME</c>. If the
+    /// region already runs on this node, returns its reference.
     /// </summary>
     /// <param name="smr">The plugin.</param>
     /// <param name="region">The region's name.</param>
-    /// <param name="extractor">Says which aggregate a message is for, and what it is told. Null: only envelopes are taken.</param>
-    /// <returns>The region's ref on this node.</returns>
+    /// <param name="extractor">Extracts the aggregate id and the message. If null, only envelopes are accepted.</param>
+    /// <returns>The region's actor reference on this node.</returns>
     public static IActorRef StartAggregatesProxy(this Smr smr, string region, IMessageExtractor? extractor = null)
     {
         ArgumentNullException.ThrowIfNull(smr);
         return smr.StartAggregatesProxy(RegionSettings.Create(region, smr.System.Settings.Config), extractor);
     }
 
-    /// <summary>As the other one, with settings made by code.</summary>
+    /// <summary>Starts a proxy for a region with settings created in code.</summary>
     /// <inheritdoc cref="StartAggregatesProxy(Smr, string, IMessageExtractor)" />
     public static IActorRef StartAggregatesProxy(this Smr smr, RegionSettings settings, IMessageExtractor? extractor = null)
     {
@@ -70,7 +73,7 @@ public static class SmrAggregatesExtensions
         return RegionExtension.Of(smr.System).Start(settings, actors: null, extractor);
     }
 
-    /// <summary>What an operator does with a region that was started on this node.</summary>
+    /// <summary>Returns the operator's client for a region that was started on this node.</summary>
     /// <param name="smr">The plugin.</param>
     /// <param name="region">The region's name.</param>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>

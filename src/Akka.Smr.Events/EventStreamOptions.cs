@@ -6,8 +6,9 @@ public sealed record EventStreamOptions
     internal static EventStreamOptions Default { get; } = new();
 
     /// <summary>
-    /// Whether a stream that starts from the beginning, or with a new subscription, fails with <see cref="SmrEventsGoneException"/> if
-    /// events were trimmed. By default it logs a warning and starts at the oldest retained event. A resumed stream always fails.
+    /// If true, a stream that starts from the beginning or with a new subscription fails with <see cref="SmrEventsGoneException"/> if
+    /// events were trimmed. By default it logs a warning and starts at the oldest retained event. A resumed stream always fails if events
+    /// that it needs were trimmed.
     /// </summary>
     public bool FailIfTrimmed { get; init; }
 

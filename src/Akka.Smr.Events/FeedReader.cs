@@ -18,7 +18,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
     public Source<FeedEntry, NotUsed> From(FeedPosition start) => Source
         .UnfoldAsync<FeedPosition?, List<FeedEntry>>(start, Next)
 
-        // The next page is on its way while this one is worked on.
+        // Prefetches the next page while this one is processed.
         .Buffer(1, OverflowStrategy.Backpressure)
         .SelectMany(static page => page);
 
@@ -47,7 +47,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
         }
         catch (SmrRejectedException rejected) when (SmrEvents.IsPassing(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {
-            // Of a node that leaves the stream ends with its materializer.
+            // On a node that is leaving, the stream retries until its materializer shuts down.
             await Task.Delay(SmrEvents.Rest).ConfigureAwait(false);
             return (position, []);
         }

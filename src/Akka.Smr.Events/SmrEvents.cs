@@ -4,21 +4,24 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Events;
 
-/// <summary>What the state machine of a group has published, as a stream: <c>Smr.Get(system).Events("accounts")</c>.</summary>
+/// <summary>Streams the events that a group's state machine has published: <c>Smr.Get(system).Events("accounts")</c>.</summary>
 /// <remarks>
-/// The events come in order, each of them once, from any replica; when that one fails the stream goes on with another. It ends only with its
-/// materializer, or with <see cref="SmrEventsGoneException"/>, <see cref="SmrInvalidPositionException"/> or
-/// <see cref="SmrUnreadableEventException"/>, after all earlier events. In the envelopes, <see cref="EventEnvelope.Offset"/> is a
-/// <see cref="Sequence"/>, the persistence id is the group's name, and the time stamp is the wall clock of the leader that logged the command.
+/// Events arrive in order and exactly once. They are read from any replica, and the stream switches to another if that one fails. It ends
+/// only with its materializer, or, after all earlier events, with <see cref="SmrEventsGoneException"/>,
+/// <see cref="SmrInvalidPositionException"/> or <see cref="SmrUnreadableEventException"/>. In the envelopes,
+/// <see cref="EventEnvelope.Offset"/> is a <see cref="Sequence"/>, the persistence id is the group's name, and the timestamp is the wall
+/// clock of the leader that logged the command.
 /// </remarks>
 public static class SmrEvents
 {
     internal static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The events behind a place that the reader has kept itself, best beside what it has made of them.</summary>
-    /// <param name="smr">That of the actor system, on which the group was started, if only as a proxy.</param>
+    /// <summary>Streams the events after an offset that the reader stores itself, ideally together with its read model.</summary>
+    /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
-    /// <param name="from">The offset of the last event that is known; null or <see cref="NoOffset"/> for the first event that is left.</param>
+    /// <param name="from">
+    /// The offset of the reader's last event; null or <see cref="NoOffset"/> to start at the oldest retained event.
+    /// </param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
     public static Source<EventEnvelope, NotUsed> Events(this Smr smr, string group, Offset? from = null) =>
         Events(smr, group, from, EventStreamOptions.Default);
@@ -42,10 +45,13 @@ public static class SmrEvents
         return From(client, start, options);
     }
 
-    /// <summary>The events behind the last one that a named subscription has passed, as <see cref="CommitEvents"/> has said. A new one begins with the first event that is left.</summary>
-    /// <param name="smr">That of the actor system, on which the group was started, if only as a proxy.</param>
+    /// <summary>
+    /// Streams the events after the last one that a named subscription has committed with <see cref="CommitEvents"/>. A new subscription
+    /// starts at the oldest retained event.
+    /// </summary>
+    /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
-    /// <param name="subscription">Its name, of at most 256 bytes.</param>
+    /// <param name="subscription">The subscription's name, of at most 256 bytes.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
     public static Source<EventEnvelope, NotUsed> EventsFor(this Smr smr, string group, string subscription) =>
         EventsFor(smr, group, subscription, EventStreamOptions.Default);
@@ -64,16 +70,16 @@ public static class SmrEvents
     }
 
     /// <summary>
-    /// Makes a subscription's place durable: it has done with an event, and with all before it. The task ends when the group knows, and is not held up by
-    /// a leader's failure.
+    /// Durably records that a subscription has processed an event and all earlier ones. The task completes when the group has committed the
+    /// offset, and retries across leader failures.
     /// </summary>
-    /// <param name="smr">That of the actor system, on which the group was started, if only as a proxy.</param>
+    /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
-    /// <param name="subscription">Its name.</param>
-    /// <param name="offset">The event's.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="SmrCommandFailedException">There is no such event, or the subscription can't have this name.</exception>
-    /// <exception cref="SmrRejectedException">The node leaves, or a member runs a version without events.</exception>
+    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="offset">The event's offset.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="SmrCommandFailedException">There is no such event, or the subscription name is invalid.</exception>
+    /// <exception cref="SmrRejectedException">The node is leaving, or a member runs a version that does not support events.</exception>
     public static async Task CommitEvents(this Smr smr, string group, string subscription, Offset offset, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(smr);
@@ -93,9 +99,9 @@ public static class SmrEvents
 
     private static long SequenceOf(Offset offset) => offset is Sequence { Value: >= 0 } sequence
         ? sequence.Value
-        : throw new ArgumentException($"The offset of a group's event is a {nameof(Sequence)} from 0, and not {offset}.", nameof(offset));
+        : throw new ArgumentException($"The offset of a group's event must be a non-negative {nameof(Sequence)}, but was {offset}.", nameof(offset));
 
-    /// <summary>False for what is worth trying again; throws for what is not.</summary>
+    /// <summary>Returns true on success and false for a retryable result. Throws for a permanent failure.</summary>
     internal static bool IsDone(in SmrResult<long> result) => result.Outcome switch
     {
         SmrOutcome.Done => true,

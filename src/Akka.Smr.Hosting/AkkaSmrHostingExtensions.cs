@@ -11,22 +11,24 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Hosting;
 
 /// <summary>
-/// Replicated actors in Akka.Hosting. Besides starting them, each call tells Akka.NET what such nodes need
-/// (<see cref="SmrDefaults.Config"/>), as defaults: whatever the application sets itself counts, before or after the call.
+/// Akka.Hosting extensions for replicated actors. Each call also adds the Akka.NET settings that such nodes need
+/// (<see cref="SmrDefaults.Config"/>), as defaults: the application's own settings take precedence, whether they are made before or after
+/// the call.
 /// </summary>
 public static class AkkaSmrHostingExtensions
 {
     /// <summary>
-    /// Runs a replicated actor on this node, and registers its ref under <typeparamref name="TActor"/> in the <see cref="ActorRegistry"/>, for
-    /// <see cref="IRequiredActor{TActor}"/>. Make the same call on all nodes: one whose address is not among the members gets the ref alone.
+    /// Runs a replicated actor on this node, and registers its actor reference under <typeparamref name="TActor"/> in the
+    /// <see cref="ActorRegistry"/>, for <see cref="IRequiredActor{TActor}"/>. Make the same call on all nodes: a node whose address is not
+    /// among the members starts only a proxy.
     /// </summary>
     /// <typeparam name="TActor">
-    /// The state machine. Its constructor's parameters come from the service provider. What they do must be the same on every replica: rules and
-    /// tables are fit, clocks, databases and clients of other services are not.
+    /// The state machine. Its constructor parameters come from the service provider and must behave the same on every replica: rules and
+    /// tables are suitable; clocks, databases and clients of other services are not.
     /// </typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name, the same on all nodes: up to 64 letters, digits, '-', '_' and '.'.</param>
-    /// <param name="configure">Sets the options. What stands in HOCON under <c>akka.smr.groups.NAME</c> need not be repeated.</param>
+    /// <param name="configure">Sets the options. Values in HOCON under <c>akka.smr.groups.NAME</c> need not be repeated.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithReplicatedActor<TActor>(
         this AkkaConfigurationBuilder builder, string groupName, Action<ReplicatedActorOptions>? configure = null)
@@ -37,7 +39,7 @@ public static class AkkaSmrHostingExtensions
         return builder.WithReplicatedActor<TActor>(groupName, options);
     }
 
-    /// <summary>As the other one, with options made before.</summary>
+    /// <summary>Runs a replicated actor on this node, with an existing options object.</summary>
     /// <typeparam name="TActor">The state machine.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name.</param>
@@ -48,12 +50,12 @@ public static class AkkaSmrHostingExtensions
         where TActor : StateMachineBase =>
         builder.WithReplicatedActor<TActor>(groupName, static (_, _, resolver) => resolver.Props<TActor>(), options);
 
-    /// <summary>Runs a replicated actor on this node, of Props that are made when the actor system has started.</summary>
-    /// <typeparam name="TKey">The key under which the ref is registered in the <see cref="ActorRegistry"/>.</typeparam>
+    /// <summary>Runs a replicated actor on this node, from Props that are created after the actor system has started.</summary>
+    /// <typeparam name="TKey">The key under which the actor reference is registered in the <see cref="ActorRegistry"/>.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name, the same on all nodes.</param>
-    /// <param name="propsFactory">Makes the Props of the state machine.</param>
-    /// <param name="options">The options; null for what HOCON says.</param>
+    /// <param name="propsFactory">Creates the Props of the state machine.</param>
+    /// <param name="options">The options; null to use the HOCON settings.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithReplicatedActor<TKey>(
         this AkkaConfigurationBuilder builder,
@@ -69,24 +71,27 @@ public static class AkkaSmrHostingExtensions
             registry.Register<TKey>(await starter.Start(system, propsFactory(system, registry, resolver), options.Effects?.Invoke(resolver)).ConfigureAwait(false)));
     }
 
-    /// <summary>Runs a replicated actor on this node, of Props that are known.</summary>
-    /// <typeparam name="TKey">The key under which the ref is registered in the <see cref="ActorRegistry"/>.</typeparam>
+    /// <summary>Runs a replicated actor on this node, from the given Props.</summary>
+    /// <typeparam name="TKey">The key under which the actor reference is registered in the <see cref="ActorRegistry"/>.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name, the same on all nodes.</param>
     /// <param name="actorProps">The Props of the state machine.</param>
-    /// <param name="options">The options; null for what HOCON says.</param>
+    /// <param name="options">The options; null to use the HOCON settings.</param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithReplicatedActor<TKey>(
         this AkkaConfigurationBuilder builder, string groupName, Props actorProps, ReplicatedActorOptions? options = null) =>
         builder.WithReplicatedActor<TKey>(groupName, (_, _, _) => actorProps, options);
 
     /// <summary>
-    /// Gives a node without a replica the ref of a replicated actor, registered under <typeparamref name="TKey"/> in the <see cref="ActorRegistry"/>.
+    /// Starts a proxy for a replicated actor on a node without a replica, and registers it under <typeparamref name="TKey"/> in the
+    /// <see cref="ActorRegistry"/>.
     /// </summary>
-    /// <typeparam name="TKey">The key, as a rule the state machine's type.</typeparam>
+    /// <typeparam name="TKey">The registry key, usually the state machine's type.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name, as on its members.</param>
-    /// <param name="configure">Sets the options, where to ask above all: <see cref="ReplicatedActorProxyOptions.Members"/>.</param>
+    /// <param name="configure">
+    /// Sets the options, in particular the nodes to contact: <see cref="ReplicatedActorProxyOptions.Members"/>.
+    /// </param>
     /// <returns>The same builder.</returns>
     public static AkkaConfigurationBuilder WithReplicatedActorProxy<TKey>(
         this AkkaConfigurationBuilder builder, string groupName, Action<ReplicatedActorProxyOptions>? configure = null)
@@ -96,8 +101,8 @@ public static class AkkaSmrHostingExtensions
         return builder.WithReplicatedActorProxy<TKey>(groupName, options);
     }
 
-    /// <summary>As the other one, with options made before.</summary>
-    /// <typeparam name="TKey">The key, as a rule the state machine's type.</typeparam>
+    /// <summary>Starts and registers a proxy for a replicated actor, with an existing options object.</summary>
+    /// <typeparam name="TKey">The registry key, usually the state machine's type.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="groupName">The actor's name, as on its members.</param>
     /// <param name="options">The options.</param>

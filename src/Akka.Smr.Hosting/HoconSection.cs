@@ -4,7 +4,7 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Hosting;
 
-/// <summary>Options on their way to HOCON. What is null is not written, so that whatever else says something of it counts.</summary>
+/// <summary>Builds a HOCON section from options. Null values are omitted, so that other configuration applies to them.</summary>
 internal sealed class HoconSection(string path)
 {
     private readonly StringBuilder _text = new();
@@ -24,7 +24,7 @@ internal sealed class HoconSection(string path)
         where TChoice : struct, Enum =>
         Write(key, value?.ToString().ToLowerInvariant());
 
-    /// <summary>All of it, under the section's path; the section is there even if it is empty.</summary>
+    /// <summary>Returns the values under the section's path. The section exists even if it is empty.</summary>
     public Config ToConfig() => ConfigurationFactory.ParseString($"{path} {{\n{_text}}}");
 
     private static string Quote(string value) =>

@@ -6,25 +6,28 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Hosting;
 
 /// <summary>
-/// How a replicated actor runs. What is null stays as HOCON has it: <c>akka.smr.groups.NAME</c>, over <c>akka.smr.group</c>, which has
-/// many more settings.
+/// The options of a replicated actor. A null option keeps the value from HOCON: <c>akka.smr.groups.NAME</c>, falling back to
+/// <c>akka.smr.group</c>, which has many more settings.
 /// </summary>
 public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
 {
     /// <summary>
-    /// The folder in which this node keeps what the actor must not forget, by the embedded journal and snapshot store; it is made if it is missing. It must
-    /// be on a disk that outlives the process, and belongs to this node alone. Several replicated actors may share it. Null: the journal that
-    /// <see cref="JournalPluginId"/> or <c>akka.persistence.journal.plugin</c> names.
+    /// The folder in which the embedded journal and snapshot store keep this node's data. It is created if missing. It must be on a
+    /// persistent disk and used by this node only, but several replicated actors may share it. Null uses the journal named by
+    /// <see cref="JournalPluginId"/> or <c>akka.persistence.journal.plugin</c>.
     /// </summary>
     public string? DataFolder { get; set; }
 
     /// <summary>
-    /// The name of this node's member, which never changes, whatever its address. Null: the name that <see cref="ReplicatedActorProxyOptions.Members"/> gives to the
-    /// node's address.
+    /// This node's member name. It must never change, even if the address does. Null uses the name that
+    /// <see cref="ReplicatedActorProxyOptions.Members"/> gives to the node's address.
     /// </summary>
     public string? NodeName { get; set; }
 
-    /// <summary>What an empty disk means: this node founds the group with the others, or waits to be added to it by <c>SmrClient.AddMember</c>.</summary>
+    /// <summary>
+    /// Determines what a node with empty storage does: bootstrap the group with the other members, or wait to be added by
+    /// <c>SmrClient.AddMember</c>.
+    /// </summary>
     public BootstrapMode? Bootstrap { get; set; }
 
     /// <summary>The journal plugin, instead of <see cref="DataFolder"/>, as in <c>akka.persistence.journal.sql</c>.</summary>
@@ -33,16 +36,16 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     /// <summary>The snapshot store plugin, instead of <see cref="DataFolder"/>, as in <c>akka.persistence.snapshot-store.sql</c>.</summary>
     public string? SnapshotPluginId { get; set; }
 
-    /// <summary>For tests: everything is kept in memory. If a majority restarts at the same time, it is lost.</summary>
+    /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
-    /// <summary>Makes the actor that does outside what the state machine asks for; null for what HOCON names, if anything.</summary>
+    /// <summary>Creates the actor that executes the state machine's effects; null to use the one named in HOCON, if any.</summary>
     internal Func<IDependencyResolver, Props>? Effects { get; private set; }
 
     /// <summary>
-    /// Names the actor that does outside what the state machine asks for by <c>Effects.Run</c>: it is told an <see cref="EffectCall"/> and answers
-    /// its sender with a command of the state machine. Its constructor's parameters come from the service provider, clients of other services
-    /// included. Each call has an actor of its own, on the node that leads.
+    /// Sets the actor that executes the effects requested with <c>Effects.Run</c>. It receives an <see cref="EffectCall"/> and replies to
+    /// the sender with a command for the state machine. Its constructor parameters come from the service provider and may include clients
+    /// of other services. Each effect gets its own actor, on the leader.
     /// </summary>
     /// <typeparam name="TActor">An ordinary actor.</typeparam>
     /// <returns>These options.</returns>
@@ -53,8 +56,8 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
         return this;
     }
 
-    /// <summary>As <see cref="WithEffects{TActor}"/>, of Props that are known.</summary>
-    /// <param name="actorProps">Makes the actor.</param>
+    /// <summary>As <see cref="WithEffects{TActor}"/>, with the given Props.</summary>
+    /// <param name="actorProps">Creates the actor.</param>
     /// <returns>These options.</returns>
     public ReplicatedActorOptions WithEffects(Props actorProps)
     {

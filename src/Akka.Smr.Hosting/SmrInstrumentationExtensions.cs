@@ -4,12 +4,12 @@ using OpenTelemetry.Trace;
 
 namespace Akka.Smr.Hosting;
 
-/// <summary>The measurements and traces of replicated actors in OpenTelemetry.</summary>
+/// <summary>Adds the metrics and traces of replicated actors to OpenTelemetry.</summary>
 public static class SmrInstrumentationExtensions
 {
     /// <summary>
-    /// Adds the meter <c>Akka.Smr</c>: requests and their duration, the journal's writes, elections, snapshots, and how far each replica is. All
-    /// carry <c>smr.group</c> and <c>smr.node</c>.
+    /// Adds the meter <c>Akka.Smr</c>, which covers requests and their duration, journal writes, elections, snapshots and each replica's
+    /// progress. All measurements are tagged with <c>smr.group</c> and <c>smr.node</c>.
     /// </summary>
     /// <param name="builder">The builder, as in <c>AddOpenTelemetry().WithMetrics(metrics => metrics.AddSmrInstrumentation())</c>.</param>
     /// <returns>The same builder.</returns>
@@ -20,8 +20,8 @@ public static class SmrInstrumentationExtensions
     }
 
     /// <summary>
-    /// Adds the activity source <c>Akka.Smr</c>: a span from a request's coming to its answer, below the caller's, and below that one for each
-    /// replica that applies the command.
+    /// Adds the activity source <c>Akka.Smr</c>. Each request gets a span from arrival to reply, as a child of the caller's span. That span
+    /// has a child for each replica that applies the command.
     /// </summary>
     /// <param name="builder">The builder, as in <c>AddOpenTelemetry().WithTracing(tracing => tracing.AddSmrInstrumentation())</c>.</param>
     /// <returns>The same builder.</returns>

@@ -2,15 +2,16 @@ using Akka.Hosting;
 
 namespace Akka.Smr.Hosting;
 
-/// <summary>Leases from the cluster's own nodes, in Akka.Hosting.</summary>
+/// <summary>Akka.Hosting extensions for leases that are stored on the cluster's own nodes.</summary>
 public static class SmrLeaseExtensions
 {
-    /// <summary>The group that keeps them, unless HOCON names another one.</summary>
+    /// <summary>The group that stores the leases, unless HOCON names another.</summary>
     internal const string Group = "coordination";
 
     /// <summary>
-    /// Makes leases known that a replicated group of the cluster's own nodes keeps. What wants one says so by a <see cref="SmrLeaseOption"/>. Make the same call on all
-    /// nodes: those among the members start a replica with the first lease, and the others ask them.
+    /// Registers a lease implementation backed by a replicated group of the cluster's own nodes. Components select it with a
+    /// <see cref="SmrLeaseOption"/>. Make the same call on all nodes: the members start a replica, and the other nodes send their requests
+    /// to the members.
     /// </summary>
     /// <param name="builder">The builder.</param>
     /// <param name="configure">Sets the options.</param>
@@ -22,7 +23,7 @@ public static class SmrLeaseExtensions
         return builder.WithSmrLease(options);
     }
 
-    /// <summary>As the other one, with options made before.</summary>
+    /// <summary>Registers the lease implementation with an existing options object.</summary>
     /// <param name="builder">The builder.</param>
     /// <param name="options">The options.</param>
     /// <returns>The same builder.</returns>

@@ -9,8 +9,9 @@ using Akka.Smr.Hosting.Startup;
 namespace Akka.Smr.Hosting;
 
 /// <summary>
-/// Akka's lease, kept by a replicated group of the cluster's own nodes. It goes wherever Akka.Hosting asks for a lease: into <c>LeaseMajorityOption</c>, and the
-/// options of singletons and shards. What is null stays as HOCON has it, <c>akka.coordination.lease.smr</c>.
+/// Configures an Akka lease backed by a replicated group of the cluster's own nodes. Use it wherever Akka.Hosting accepts a lease: in
+/// <c>LeaseMajorityOption</c> and in the options of singletons and shards. A null option keeps the value from
+/// <c>akka.coordination.lease.smr</c>.
 /// </summary>
 public sealed class SmrLeaseOption : LeaseOptionBase
 {
@@ -21,24 +22,27 @@ public sealed class SmrLeaseOption : LeaseOptionBase
     public override Type Class => typeof(SmrLease);
 
     /// <summary>
-    /// The members of the group that keeps the leases, the same list on all nodes, 3 to 7: <c>"n1=akka.tcp://bank@10.0.0.1:4051"</c>. Other nodes of the cluster ask
-    /// them. Null: <c>akka.smr.groups.coordination</c> says it.
+    /// The 3 to 7 members of the group that stores the leases: <c>"n1=akka.tcp://bank@10.0.0.1:4051"</c>. Use the same list on all nodes;
+    /// the other cluster nodes send their requests to these. Null uses <c>akka.smr.groups.coordination</c>.
     /// </summary>
     public string[]? Members { get; set; }
 
-    /// <summary>The folder in which a member keeps what the group must not forget, on a disk that outlives the process. Null: the journal that HOCON names.</summary>
+    /// <summary>The folder in which a member stores the group's data, on a persistent disk. Null uses the journal named in HOCON.</summary>
     public string? DataFolder { get; set; }
 
-    /// <summary>For tests: everything is kept in memory.</summary>
+    /// <summary>For tests: keeps all data in memory.</summary>
     public bool InMemory { get; set; }
 
-    /// <summary>How long a lease stays with an owner that is heard no more. 15 s.</summary>
+    /// <summary>The time after its last heartbeat for which an owner keeps a lease. The default is 15 s.</summary>
     public TimeSpan? HeartbeatTimeout { get; set; }
 
-    /// <summary>The part of it in which an owner that has lost the lease can stop what the lease guards. 3 s.</summary>
+    /// <summary>
+    /// The part of <see cref="HeartbeatTimeout"/> that is reserved for an owner that has lost the lease to stop the guarded work. The
+    /// default is 3 s.
+    /// </summary>
     public TimeSpan? TimeToStop { get; set; }
 
-    /// <summary>How long an owner tries to have a lease before it says that nobody knows. 8 s.</summary>
+    /// <summary>The time for which a lease operation is retried before it fails with an unknown outcome. The default is 8 s.</summary>
     public TimeSpan? LeaseOperationTimeout { get; set; }
 
     /// <inheritdoc />
@@ -57,7 +61,7 @@ public sealed class SmrLeaseOption : LeaseOptionBase
         if (DataFolder is not null)
             builder.WithExtension<LeaseStorage>();
 
-        // A member serves the others, whether it ever wants a lease itself or not.
+        // A member serves the other nodes even if it never requests a lease itself.
         builder.WithExtension<CoordinationProvider>();
         FallbackConfig.AddTo(builder);
     }

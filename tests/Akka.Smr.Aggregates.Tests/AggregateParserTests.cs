@@ -163,7 +163,7 @@ public sealed class AggregateParserTests
     {
         AggregateEnvelope carrier => $"{carrier.GetType()} {Json(carrier with { Payload = default })}",
         AggregateEvent happened => Json(happened) + Json(happened.Follows),
-        ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Life }).ToList()),
+        ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Record }).ToList()),
         TransferPayload cargo => Json(cargo) + Describe(cargo.Aggregates),
         AggregateRecord life =>
             Json(life with { Bytes = null, Metadata = life.Metadata with { Timers = life.Metadata.Timers?.WithComparer(StringComparer.Ordinal) } }),

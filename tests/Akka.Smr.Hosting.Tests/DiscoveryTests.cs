@@ -54,7 +54,7 @@ public sealed class DiscoveryTests
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => hosts.Start(0, akka => Service(akka, hosts, 1)
             .WithReplicatedActor<Account>("accounts", options => (options.ServiceName, options.InMemory) = ("bank", true))));
         Assert.Equal(
-            "The replicated actor \"accounts\": with ServiceName = \"bank\" the Members are names alone, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.",
+            "The replicated actor \"accounts\": with ServiceName = \"bank\" the Members must be names without addresses, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.",
             refusal.Message);
     }
 
@@ -64,7 +64,7 @@ public sealed class DiscoveryTests
         await using var hosts = new TestHosts(1);
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => hosts.Start(0, akka => Service(akka, hosts, 0)
             .WithReplicatedActorProxy<Account>("accounts", options => (options.ServiceName, options.DiscoveryTimeout) = ("bank", TimeSpan.FromMilliseconds(1)))));
-        Assert.StartsWith("The replicated actor \"accounts\": Akka.Discovery has found nobody under \"bank\" within 0.001 s.", refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The replicated actor \"accounts\": Akka.Discovery found no endpoints for \"bank\" within 0.001 s.", refusal.Message, StringComparison.Ordinal);
     }
 
     private static AkkaConfigurationBuilder Service(AkkaConfigurationBuilder akka, TestHosts hosts, int known) => akka.AddHocon(

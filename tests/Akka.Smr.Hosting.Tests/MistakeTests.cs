@@ -20,7 +20,7 @@ public sealed class MistakeTests
         using var taken = new TcpListener(IPAddress.Loopback, hosts.PortOf(0));
         taken.Start();
         var port = hosts.PortOf(0);
-        await Fails(hosts, $"Another process listens on 127.0.0.1:{port}: end it, or give this node another port, as in WithRemoting(\"127.0.0.1\", {port + 1}), and in the list of members.");
+        await Fails(hosts, $"Another process listens on 127.0.0.1:{port}: stop it, or give this node another port, as in WithRemoting(\"127.0.0.1\", {port + 1}), and in the list of members.");
     }
 
     [Fact]
@@ -66,8 +66,8 @@ public sealed class MistakeTests
         await using var hosts = new TestHosts(1);
         await Fails(
             hosts,
-            "The replicated actor \"accounts\" has no place for what it must not forget: name a folder on this node's disk, as in options.DataFolder = \"data\", " +
-            "or a journal, by akka.persistence.journal.plugin or options.JournalPluginId; in tests, options.InMemory = true will do.",
+            "The replicated actor \"accounts\" has no persistent storage. Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
+            "or a journal, with akka.persistence.journal.plugin or options.JournalPluginId. In tests, set options.InMemory = true.",
             options => options.DataFolder = null);
     }
 
@@ -78,7 +78,7 @@ public sealed class MistakeTests
         await File.WriteAllTextAsync(hosts.FolderOf(0), "a file is in its place");
         var refusal = await Refusal(hosts, akka => akka.WithReplicatedActor<Account>("accounts", options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
         Assert.StartsWith($"The replicated actor \"accounts\" can't use its DataFolder, \"{hosts.FolderOf(0)}\": ", refusal.Message, StringComparison.Ordinal);
-        Assert.EndsWith("Name a folder that this process may write to.", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith("Choose a folder that this process can write to.", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,8 +90,8 @@ public sealed class MistakeTests
             .WithRemoting("0.0.0.0", port)
             .WithReplicatedActorProxy<Account>("accounts", options => options.Members = hosts.Members));
         Assert.Equal(
-            $"The replicated actor \"accounts\": this node calls itself akka.tcp://bank@0.0.0.0:{port}, where no other node finds it. " +
-            $"Name the host by which they do, as in WithRemoting(\"0.0.0.0\", {port}, publicHostname: \"10.0.0.1\").",
+            $"The replicated actor \"accounts\": this node advertises the address akka.tcp://bank@0.0.0.0:{port}, which other nodes cannot reach. " +
+            $"Set a reachable public host name, as in WithRemoting(\"0.0.0.0\", {port}, publicHostname: \"10.0.0.1\").",
             refusal.Message);
     }
 

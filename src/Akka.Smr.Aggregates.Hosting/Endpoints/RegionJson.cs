@@ -4,17 +4,17 @@ using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
-/// <summary>How requests and answers look in JSON.</summary>
+/// <summary>The JSON serialization context for the requests and responses of a region's endpoints.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
 [JsonSerializable(typeof(RegionOrder))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
-/// <summary>The body of any change; each reads the fields that it needs.</summary>
+/// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>
 internal sealed record RegionOrder(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
 
-/// <summary>A plan for people: slices and members are counted, so that what is uneven shows.</summary>
+/// <summary>A summary of the plan for operators. It counts slices and replicas so that imbalances are visible.</summary>
 internal sealed record PlanView(long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)
 {
     public static PlanView Of(RegionPlan plan) => new(

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
-/// <summary>One region in JSON: what operators look at and order.</summary>
+/// <summary>The JSON endpoints with which operators inspect and change one region.</summary>
 internal sealed class RegionRoutes(JsonResponder desk, string name)
 {
     private RegionClient Region => Smr.Get(desk.Node.System) is var smr && smr.Groups.Any(group => group.Name == RegionGroups.NameOf(name, 0))
@@ -35,10 +35,10 @@ internal sealed class RegionRoutes(JsonResponder desk, string name)
     }
 
     private static string Node(string? node, string field) =>
-        string.IsNullOrEmpty(node) ? throw new BadRequestException($"{field} must be the name of a node, as the plan has it") : node;
+        string.IsNullOrEmpty(node) ? throw new BadRequestException($"{field} must be the name of a node in the plan") : node;
 
     private static int Number(long? number, string field) =>
-        number is >= 0 and <= int.MaxValue ? (int)number : throw new BadRequestException($"{field} must be the number of a group, as the plan has it");
+        number is >= 0 and <= int.MaxValue ? (int)number : throw new BadRequestException($"{field} must be the number of a group in the plan");
 
     private RequestDelegate WithBody(Func<RegionOrder, CancellationToken, Task<SmrResult<RegionPlan>>> change) => desk.Answer(async http =>
     {

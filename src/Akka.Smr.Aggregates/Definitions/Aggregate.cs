@@ -6,14 +6,16 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// An event-sourced aggregate: an order, an account, a game. There is one for each id that somebody speaks to, alive on several nodes. It is
-/// declared in the constructor:
+/// An event-sourced aggregate, such as an order, an account or a game. One exists for each id that receives a message, replicated on
+/// several nodes. Declare its handlers in the constructor:
 /// <code>
 /// public sealed class Order : Aggregate&lt;OrderState&gt;
 /// {
 ///     public Order()
 ///     {
-///         Command&lt;Place&gt;((state, c) => state.Placed ? Refuse("placed already") : Persist(new Placed(c.Lines)).Reply(s => new Accepted(s.Total)));
+///         Command&lt;Place&gt;((state, c) => state.Placed
+///             ? Refuse("placed already")
+///             : Persist(new Placed(c.Lines)).Reply(s => new Accepted(s.Total)));
 ///         Event&lt;Placed&gt;((state, e) => state with { Placed = true, Total = e.Lines.Sum(l => l.Price) });
 ///         Query&lt;GetTotal&gt;(state => state.Total);
 ///     }
@@ -22,32 +24,34 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The class is made once for all aggregates of a shard: what belongs to one of them stands in its state, and never in a field. Handlers do the same on
-/// every replica: no clocks, no chance, no I/O, no order of a <c>Dictionary</c>. Use <see cref="AggregateBase.Apply"/>,
-/// <see cref="AggregateBase.Timers"/> and <see cref="AggregateBase.Effects"/>.
+/// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. Handlers must be
+/// deterministic: no clocks, random numbers, I/O or <c>Dictionary</c> iteration order. Use <see cref="AggregateBase.Apply"/>,
+/// <see cref="AggregateBase.Timers"/> and <see cref="AggregateBase.Effects"/> instead.
 /// </para>
 /// <para>
-/// A command that is refused, or whose handler throws, changes nothing and costs no more than a reply; the caller gets the sentence. That holds as
-/// long as nothing that belongs to a state or an event is ever changed: make them of records and immutable collections.
+/// A command that is refused, or whose handler throws, changes nothing and costs no more than a reply. The caller receives the reason. This
+/// requires that states and events are never mutated: build them from records and immutable collections.
 /// </para>
 /// </remarks>
-/// <typeparam name="TState">The state of one aggregate. It becomes bytes, and is made of them again.</typeparam>
+/// <typeparam name="TState">The state of one aggregate. It must be serializable.</typeparam>
 public abstract class Aggregate<TState> : AggregateBase
 {
-    // Of the aggregate whose turn it is.
+    // The state of the current aggregate.
     private TState _state;
 
     /// <summary>
-    /// An aggregate begins with a state of default values: zero, false, null where null may be, and what the constructor of
-    /// <typeparamref name="TState"/> says itself. Only an actor system creates actors.
+    /// Starts each aggregate with a state of default values: zero, false, null for nullable members, and the defaults of the constructor of
+    /// <typeparamref name="TState"/>. Only an actor system can create an instance.
     /// </summary>
-    /// <exception cref="InvalidOperationException">A value that may not be null has no default: give the first state to the other constructor.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A non-nullable member has no default value. Pass the initial state to the other constructor.
+    /// </exception>
     protected Aggregate()
         : this(InitialState.Of<TState>())
     {
     }
 
-    /// <summary>Only an actor system creates actors.</summary>
+    /// <summary>Starts each aggregate with the given state. Only an actor system can create an instance.</summary>
     /// <param name="initial">The state before the first event.</param>
     protected Aggregate(TState initial)
         : base(new AggregateDefinition(typeof(TState), initial)) => _state = initial;
@@ -59,8 +63,8 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Declares what is decided on a command of this type: <see cref="Persist"/>, <see cref="Refuse"/> or <see cref="Reply"/>. Commands and queries are
-    /// looked up by type in the order of declaration; the first that a message is an instance of decides.
+    /// Declares the handler for commands of this type. It returns <see cref="Persist"/>, <see cref="Refuse"/> or <see cref="Reply"/>.
+    /// Command and query handlers are matched by type in declaration order, and the first match is used.
     /// </summary>
     protected void Command<T>(Func<TState, T, Decision<TState>> decide)
         where T : notnull
@@ -69,7 +73,9 @@ public abstract class Aggregate<TState> : AggregateBase
         Definition.Declare(new Handler<T>(command => decide(_state, command), isQuery: false));
     }
 
-    /// <summary>Declares the state that follows an event of this type. It is called once for each event, and must not refuse it.</summary>
+    /// <summary>
+    /// Declares how an event of this type changes the state. The handler is called once per event and must not refuse it.
+    /// </summary>
     protected void Event<T>(Func<TState, T, TState> apply)
         where T : notnull
     {
@@ -77,7 +83,9 @@ public abstract class Aggregate<TState> : AggregateBase
         Definition.Declare(new EventHandling<T>(happened => _state = apply(_state, happened)));
     }
 
-    /// <summary>Declares what a query of this type answers. Of an aggregate that nobody has spoken to it sees the first state.</summary>
+    /// <summary>
+    /// Declares the handler for queries of this type. For an aggregate that does not exist yet, it receives the initial state.
+    /// </summary>
     protected void Query<T>(Func<TState, T, object?> answer)
         where T : notnull
     {
@@ -93,8 +101,10 @@ public abstract class Aggregate<TState> : AggregateBase
         Query<T>((state, _) => answer(state));
     }
 
-    /// <summary>Events have happened, in this order. They are applied to the state, and told to whoever follows the events, or none of them is.</summary>
-    /// <param name="events">One or more, each of a type that is declared by <see cref="Event{T}"/>.</param>
+    /// <summary>
+    /// Persists events in the given order. Either all of them are applied to the state and published to event readers, or none.
+    /// </summary>
+    /// <param name="events">One or more events, each of a type declared with <see cref="Event{T}"/>.</param>
     protected static Decision<TState> Persist(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
@@ -104,11 +114,11 @@ public abstract class Aggregate<TState> : AggregateBase
             : throw new InvalidOperationException("Persist is given the events that have happened, none of them null. If nothing has, return a Reply.");
     }
 
-    /// <summary>Nothing has happened, and this is the answer; it may be null.</summary>
+    /// <summary>Replies without persisting an event. The reply may be null.</summary>
     protected static Decision<TState> Reply(object? reply) => new Decision<TState>().Reply(reply);
 
-    /// <summary>The command is refused: the caller gets the reason as a failure. In a query it may be returned as well.</summary>
-    /// <param name="reason">A sentence for the caller; of more than 1024 characters, the first.</param>
+    /// <summary>Refuses the command: the caller receives the reason as a failure. A query handler may return this too.</summary>
+    /// <param name="reason">The message for the caller. It is truncated to 1024 characters.</param>
     protected static Decision<TState> Refuse(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);
@@ -116,12 +126,12 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Declares what the version before this one was, and how the state of one aggregate becomes this one's; see <see cref="StateMachineVersionAttribute"/>, which
-    /// this class must bear. That happens when the aggregate is next spoken to, or goes into a snapshot. The class from before can go as soon as no
-    /// log and no snapshot is left from its time.
+    /// Declares the previous version of the aggregate and how to convert its state. This class must have a
+    /// <see cref="StateMachineVersionAttribute"/>. A state is converted when its aggregate next receives a message or is written to a
+    /// snapshot. The old class can be deleted once no log or snapshot of its version remains.
     /// </summary>
-    /// <param name="before">Makes the aggregate of the version before, as in <c>Props.Create&lt;OrderV1&gt;()</c>.</param>
-    /// <param name="take">Is given a state of the version before, and returns the same in this one.</param>
+    /// <param name="before">Creates the previous version of the aggregate, for example <c>Props.Create&lt;OrderV1&gt;()</c>.</param>
+    /// <param name="take">Converts a state of the previous version to this version.</param>
     protected void Upgrade<TOld>(Props before, Func<TOld, TState> take)
     {
         ArgumentNullException.ThrowIfNull(before);
@@ -130,8 +140,8 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Declares a canonical form of the state, so that the group's digest covers it: the same bytes for the same state on every replica, however it came to be.
-    /// So collections without an order of their own must be sorted.
+    /// Declares a canonical encoding of the state, so that the group's digest covers it. Equal states must produce equal bytes on every
+    /// replica, however they were reached, so sort unordered collections.
     /// </summary>
     protected void Digest(Action<TState, IBufferWriter<byte>> write)
     {

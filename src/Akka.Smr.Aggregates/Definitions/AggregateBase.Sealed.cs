@@ -3,7 +3,9 @@ using Akka.Actor;
 
 namespace Akka.Smr.Aggregates;
 
-/// <content>What looks usable in an actor and would make replicas differ. Nothing here can be overridden; what can be called throws.</content>
+/// <content>
+/// Blocks the actor members that would make replicas diverge. They cannot be overridden, and those that can be called throw.
+/// </content>
 public abstract partial class AggregateBase
 {
     private const string NoSender = "An aggregate's command comes from the log, on every replica and again on replay, and has no sender: return a Reply.";
@@ -17,7 +19,7 @@ public abstract partial class AggregateBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new IActorRef Sender => throw new InvalidOperationException(NoSender);
 
-    /// <summary>Throws: do all of it in one command.</summary>
+    /// <summary>Throws: do all the work in one command.</summary>
     [Obsolete(NoSelf)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new IActorRef Self => throw new InvalidOperationException(NoSelf);
@@ -27,7 +29,7 @@ public abstract partial class AggregateBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected static new IActorContext Context => throw new InvalidOperationException(NoContext);
 
-    /// <summary>Throws: keep in the state what decides.</summary>
+    /// <summary>Throws: keep the mode in the state and test it in the handler.</summary>
     [Obsolete(NoBecome)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void Become(Receive receive) => throw new InvalidOperationException(NoBecome);
@@ -42,16 +44,16 @@ public abstract partial class AggregateBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void UnbecomeStacked() => throw new InvalidOperationException(NoBecome);
 
-    /// <summary>Throws: have a command run by <see cref="Timers"/>.</summary>
+    /// <summary>Throws: schedule a command with <see cref="Timers"/>.</summary>
     [Obsolete(NoTimeout)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void SetReceiveTimeout(TimeSpan? timeout) => throw new InvalidOperationException(NoTimeout);
 
-    /// <summary>Sealed: whoever starts an aggregate as an actor of its own is told how it is done.</summary>
+    /// <summary>Sealed: throws, because an aggregate cannot be started as a standalone actor.</summary>
     public sealed override void AroundPreStart() => throw new InvalidOperationException(
-        $"{GetType().Name} is an aggregate, and no actor by itself: start all of its kind by Smr.Get(system).StartAggregates.");
+        $"{GetType().Name} is an aggregate and cannot be started as a standalone actor. Start its region with Smr.Get(system).StartAggregates.");
 
-    /// <summary>Sealed: an aggregate holds nothing that would have to be released.</summary>
+    /// <summary>Sealed: an aggregate holds no resources to release.</summary>
     public sealed override void AroundPostStop()
     {
     }
@@ -73,7 +75,7 @@ public abstract partial class AggregateBase
     /// <summary>Sealed.</summary>
     protected sealed override void Unhandled(object message) => base.Unhandled(message);
 
-    /// <summary>Sealed: say in the constructor what the first state is.</summary>
+    /// <summary>Sealed: pass the initial state to the constructor.</summary>
     protected sealed override void PreStart()
     {
     }
@@ -96,14 +98,16 @@ public abstract partial class AggregateBase
     /// <summary>Sealed: an aggregate has no children.</summary>
     protected sealed override SupervisorStrategy SupervisorStrategy() => base.SupervisorStrategy();
 
-    /// <summary>Interfaces that Akka asks its actors for (timers, stashes, mailboxes) would let messages come in another order, or beside the log.</summary>
+    /// <summary>
+    /// Rejects Akka's actor interfaces (timers, stashes, mailboxes), which would reorder messages or deliver them outside the log.
+    /// </summary>
     private static void RefuseInterfaces(Type aggregate)
     {
         var akka = typeof(ActorBase).Assembly;
         foreach (var demanded in aggregate.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
             if (demanded.Assembly == akka)
-                throw new InvalidOperationException($"An aggregate can't be {demanded.Name}: {NoTimeout}");
+                throw new InvalidOperationException($"An aggregate can't be {demanded.Name}: it only receives commands from the log. Use Timers to schedule a command.");
         }
     }
 }

@@ -5,7 +5,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates;
 
-/// <summary>What all aggregates have in common, whatever their state is. Derive from <see cref="Aggregate{TState}"/>.</summary>
+/// <summary>The non-generic base class of aggregates. Derive from <see cref="Aggregate{TState}"/>.</summary>
 public abstract partial class AggregateBase : ActorBase
 {
     internal AggregateBase(AggregateDefinition definition)
@@ -18,32 +18,36 @@ public abstract partial class AggregateBase : ActorBase
         Log = ActorBase.Context.GetLogger();
     }
 
-    /// <summary>The id of the aggregate whose command or query is handled. Throws <see cref="InvalidOperationException"/> at any other time.</summary>
+    /// <summary>
+    /// The id of the aggregate whose command or query is being handled. Throws <see cref="InvalidOperationException"/> outside a handler.
+    /// </summary>
     protected string Id => Turn.Id;
 
     /// <summary>
-    /// Time, chance and new GUIDs: the same on every replica. It speaks while a command or query is handled, and throws
+    /// Time, random numbers and new GUIDs that are the same on every replica. Available while a command or query is being handled; throws
     /// <see cref="InvalidOperationException"/> at any other time.
     /// </summary>
     protected ApplyContext Apply => Turn.Apply;
 
-    /// <summary>Has commands of this aggregate run when it is time.</summary>
+    /// <summary>Schedules commands for this aggregate.</summary>
     protected AggregateTimers Timers { get; }
 
-    /// <summary>Has things done outside, once the command is committed, and takes the answers in as commands of this aggregate.</summary>
+    /// <summary>Runs side effects after the command is committed, and delivers their results to this aggregate as commands.</summary>
     protected AggregateEffects Effects { get; }
 
-    /// <summary>Writes to the actor system's log. Every replica writes its own line, and writes it again when the log is replayed.</summary>
+    /// <summary>
+    /// Writes to the actor system's log. Every replica writes each line, and writes it again when the Raft log is replayed.
+    /// </summary>
     protected ILoggingAdapter Log { get; }
 
     internal AggregateDefinition Definition { get; }
 
     internal AggregateContext Turn { get; }
 
-    /// <summary>Of the aggregate whose turn it is.</summary>
+    /// <summary>The state of the current aggregate.</summary>
     internal abstract object? State { get; set; }
 
-    /// <summary>Declares tags, by which events of this type are found among all that has happened.</summary>
+    /// <summary>Declares tags by which readers can select events of this type.</summary>
     protected void Tag<T>(params IEnumerable<string> tags)
         where T : notnull
     {

@@ -5,8 +5,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>
-/// The aggregate whose command or query is handled, and what its handler asks of the shard. All of it stands on the shard's own agenda, which takes it back
-/// if the command fails; here is kept which of that is this aggregate's.
+/// The context of the aggregate whose command or query is being handled. Its timers and effects go into the shard's scheduled work, which
+/// is rolled back if the command fails. This class tracks which of them belong to the aggregate.
 /// </summary>
 internal sealed class AggregateContext(AggregateDefinition definition)
 {
@@ -17,7 +17,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     private ReplicatedEffects? _effects;
     private string? _id;
 
-    // Events that have happened elsewhere have had their timers and calls there: none is started again.
+    // The timers and effects of imported events have already run in the source system, so they are not started again.
     private bool _isOfPast;
 
     public string Id => _id ?? throw new InvalidOperationException("An aggregate has an id while its command or query is handled, and at no other time.");
@@ -26,14 +26,14 @@ internal sealed class AggregateContext(AggregateDefinition definition)
 
     public ReplicatedEffects Effects => _effects ?? throw new InvalidOperationException("Effects can be used in the handlers of an aggregate that was started.");
 
-    /// <summary>What the aggregate has under way. Handlers change it.</summary>
+    /// <summary>The aggregate's pending timers and effects. Handlers change it.</summary>
     public AggregateMetadata Metadata { get; private set; }
 
-    /// <summary>The shard that holds the aggregates begins to use their class.</summary>
+    /// <summary>Attaches the context to the shard that hosts the aggregates.</summary>
     public void Serve(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) =>
         (_shard, _apply, _effects) = (shard, apply, effects);
 
-    /// <summary>It is an aggregate's turn.</summary>
+    /// <summary>Makes an aggregate the current one.</summary>
     public void Begin(string id, AggregateMetadata plans, bool isOfPast) => (_id, Metadata, _isOfPast) = (id, plans, isOfPast);
 
     public void End() => _id = null;
@@ -89,6 +89,6 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     private StateMachineApi Shard =>
         _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
 
-    // The length tells the id from the key, whatever is in them.
+    // The length prefix separates the id from the key, whatever characters they contain.
     private static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";
 }

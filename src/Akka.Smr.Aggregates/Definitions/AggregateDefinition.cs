@@ -4,7 +4,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>Everything that an aggregate's constructor declares. Closed when the constructor has run.</summary>
+/// <summary>The declarations made by an aggregate's constructor. Read-only after the constructor has run.</summary>
 internal sealed class AggregateDefinition(Type state, object? initial)
 {
     private readonly List<EventHandling> _events = [];
@@ -21,10 +21,10 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>Commands and queries.</summary>
     public HandlerTable Handlers { get; } = WithHistory();
 
-    /// <summary>What was before it; null for the first version, and for one that needs nothing from before.</summary>
+    /// <summary>The upgrade from the previous version; null for the first version and for one that needs no conversion.</summary>
     public StateUpgrade? Upgrade { get; private set; }
 
-    /// <summary>Writes a state in a form that is the same on every replica, or null.</summary>
+    /// <summary>Writes the canonical encoding of a state; null if none is declared.</summary>
     public Action<object?, IBufferWriter<byte>>? Digest { get; private set; }
 
     public void Declare(Handler handler)
@@ -65,7 +65,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
 
     public void Close() => _isClosed = true;
 
-    /// <summary>What an event does. Throws <see cref="InvalidOperationException"/> if nobody has said it.</summary>
+    /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
     public EventHandling HandlingOf(object happened)
     {
         var type = happened.GetType();
@@ -77,7 +77,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         return found;
     }
 
-    /// <summary>The tags of an event, each once, in the order of their declaration.</summary>
+    /// <summary>The distinct tags of an event, in declaration order.</summary>
     public IReadOnlyList<string> TagsOf(object happened)
     {
         List<string>? tags = null;
@@ -97,16 +97,19 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         return tags ?? (IReadOnlyList<string>)[];
     }
 
-    /// <summary>What comes from another system is taken by the shard, whatever the aggregate declares. It is told to regions as all that it handles.</summary>
+    /// <summary>
+    /// Creates a table with the import messages, which the shard handles for every aggregate. They are listed here because regions learn
+    /// the handled types from this table.
+    /// </summary>
     private static HandlerTable WithHistory()
     {
         var handlers = new HandlerTable();
         handlers.Add(new Handler<ImportEvents>(HandledByShard, isQuery: false));
-        handlers.Add(new Handler<AdaptedHistory>(HandledByShard, isQuery: false));
+        handlers.Add(new Handler<AdaptedImport>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         return handlers;
 
-        static object HandledByShard(object _) => throw new InvalidOperationException("The shard takes histories itself.");
+        static object HandledByShard(object _) => throw new InvalidOperationException("Import messages are handled by the shard, not by the aggregate.");
     }
 
     private void ThrowIfClosed()

@@ -5,8 +5,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// What an aggregate has done outside: cards charged, mails sent, other actors told. A handler only says what; it is done once the command is committed,
-/// by the node that leads, and never by all of them.
+/// Requests side effects for an aggregate, such as charging a card, sending mail or messaging another actor. A handler only describes the
+/// effect. The leader alone executes it, after the command is committed.
 /// </summary>
 public sealed class AggregateEffects
 {
@@ -15,24 +15,28 @@ public sealed class AggregateEffects
     internal AggregateEffects(AggregateContext turn) => _turn = turn;
 
     /// <summary>
-    /// Has something done that needs an answer. An ordinary actor of the user's, which was named when the aggregates were started, is given it as an
-    /// <see cref="EffectCall"/>; what that answers is a command of this aggregate.
+    /// Runs an effect that needs a reply. The effect actor given when the aggregates were started receives it as an
+    /// <see cref="EffectCall"/>, and its reply becomes a command of this aggregate.
     /// </summary>
     /// <remarks>
-    /// It is done at least once: again after a failure, and by the next leader after a fail-over, until an answer is in the log, always under the same
-    /// <see cref="EffectCall.Key"/>. The answer is applied once. After <c>effects.max-attempts</c> the aggregate is given <see cref="EffectGivenUp"/> instead,
-    /// which it must declare. An aggregate that has ended meanwhile hears no answer.
+    /// Execution is at least once: the effect is retried after a failure or a leader change, with the same <see cref="EffectCall.Key"/>,
+    /// until a reply is in the log. The reply is applied once. After <c>effects.max-attempts</c> the aggregate receives
+    /// <see cref="EffectGivenUp"/> instead, for which it must declare a handler. An aggregate that has ended in the meantime receives no
+    /// reply.
     /// </remarks>
-    /// <param name="message">What is to be done. It is kept until it is answered.</param>
+    /// <param name="message">Describes the effect. It is stored until the reply arrives.</param>
     public void Run(object message) => _turn.Call(message);
 
-    /// <summary>Tells an actor something, without an answer. It may be lost, when the leader fails at that moment, and come twice.</summary>
+    /// <summary>
+    /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and may arrive
+    /// twice.
+    /// </summary>
     /// <param name="target">The actor.</param>
-    /// <param name="message">What it is told; never changed afterwards.</param>
+    /// <param name="message">The message. It must not be mutated afterwards.</param>
     public void Tell(IActorRef target, object message) => _turn.Effects.Tell(target, message);
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
-    /// <param name="path">The actor's path, such as <c>/user/mailer</c> on the node that leads, or with an address.</param>
-    /// <param name="message">What it is told; never changed afterwards.</param>
+    /// <param name="path">The actor's path, either local to the leader, such as <c>/user/mailer</c>, or with an address.</param>
+    /// <param name="message">The message. It must not be mutated afterwards.</param>
     public void Tell(string path, object message) => _turn.Effects.Tell(path, message);
 }

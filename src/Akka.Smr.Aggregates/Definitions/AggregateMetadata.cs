@@ -2,20 +2,22 @@ using System.Collections.Immutable;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>What is known of an aggregate beside its state and its events.</summary>
-/// <param name="Born">The index of the command by which it came to be: it tells this aggregate from others that had the same id.</param>
-/// <param name="Calls">How many of its calls to the outside are not answered.</param>
+/// <summary>The data that a shard keeps about an aggregate besides its state and events.</summary>
+/// <param name="Born">
+/// The index of the command that created the aggregate. Distinguishes it from other aggregates that had the same id.
+/// </param>
+/// <param name="Calls">The number of its effects that have no reply yet.</param>
 /// <param name="Timers">The names of its timers; null for none.</param>
 internal readonly record struct AggregateMetadata(long Born, int Calls, ImmutableSortedSet<string>? Timers)
 {
-    /// <summary>Up to which event it has come from another system; zero for one that has begun here.</summary>
+    /// <summary>The sequence number of the last imported event; zero if the aggregate was not imported.</summary>
     public long Arrived { get; init; }
 
-    /// <summary>Whether more is to come from there.</summary>
+    /// <summary>True while the import is incomplete.</summary>
     public bool IsArriving { get; init; }
 
     public bool IsEmpty => Calls == 0 && Timers is null;
 
-    /// <summary>The same without a timer.</summary>
+    /// <summary>Returns a copy without the given timer.</summary>
     public AggregateMetadata Without(string timer) => this with { Timers = Timers?.Remove(timer) is { Count: > 0 } left ? left : null };
 }

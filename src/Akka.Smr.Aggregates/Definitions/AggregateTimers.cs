@@ -4,13 +4,13 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// Timers of one aggregate, used in its handlers as <c>IWithTimers</c> is in an actor's. Each runs a command of the same aggregate, once, whoever leads, and
-/// after fail-over and restart. They rest while the aggregate does, and keep nothing in memory but their message's bytes.
+/// The timers of one aggregate, used in its handlers like <c>IWithTimers</c> in an actor. Each firing runs a command of the same aggregate
+/// exactly once, across leader changes and restarts. The timers of a passivated aggregate keep only their serialized messages in memory.
 /// </summary>
 /// <remarks>
-/// They go by <see cref="ApplyContext.ClusterTime"/>: never early; late by the time that the group was without a leader, and a few milliseconds. If the command
-/// that starts or cancels a timer is refused or throws, the timer is as it was before. Nobody waits for the reply to what a timer runs; if that
-/// fails, each replica writes a warning into its log. An aggregate that ends has no timers any more.
+/// Timers use <see cref="ApplyContext.ClusterTime"/>. They never fire early, and are late by a few milliseconds plus the time that the
+/// group had no leader. If the command that starts or cancels a timer is refused or throws, the timer is unchanged. The reply to a timer's
+/// command is discarded; if the command fails, each replica logs a warning. Ending an aggregate cancels its timers.
 /// </remarks>
 public sealed class AggregateTimers
 {
@@ -20,33 +20,35 @@ public sealed class AggregateTimers
 
     internal AggregateTimers(AggregateContext turn) => _turn = turn;
 
-    /// <summary>Runs a command once, after a time. A timer of the same name is replaced.</summary>
-    /// <param name="key">The aggregate's name for the timer.</param>
+    /// <summary>Runs a command once after a delay. Replaces a timer with the same key.</summary>
+    /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
-    /// <param name="timeout">From now on; zero for right after this command.</param>
+    /// <param name="timeout">The delay; zero to run right after the current command.</param>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) => _turn.StartTimer(key, message, timeout, TimeSpan.Zero);
 
-    /// <summary>Runs a command again and again, the first time after one interval. A timer of the same name is replaced.</summary>
+    /// <summary>Runs a command periodically, starting after one interval. Replaces a timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />
     public void StartPeriodicTimer(string key, object message, TimeSpan interval) => StartPeriodicTimer(key, message, interval, interval);
 
-    /// <summary>Runs a command again and again, until it is cancelled. Times that were missed are made up for once. A timer of the same name is replaced.</summary>
-    /// <param name="key">The aggregate's name for the timer.</param>
+    /// <summary>
+    /// Runs a command periodically until the timer is cancelled. Missed firings are coalesced into one. Replaces a timer with the same key.
+    /// </summary>
+    /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
-    /// <param name="initialDelay">Until the first time.</param>
-    /// <param name="interval">From one time to the next, at least a millisecond.</param>
+    /// <param name="initialDelay">The delay before the first firing.</param>
+    /// <param name="interval">The time between firings, at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(interval, ShortestInterval);
         _turn.StartTimer(key, message, initialDelay, interval);
     }
 
-    /// <summary>Whether a timer of this name is still to go off. Queries may ask, too.</summary>
+    /// <summary>Returns true if a timer with this key is pending. May also be called in queries.</summary>
     public bool IsTimerActive(string key) => _turn.IsTimerActive(key);
 
-    /// <summary>Calls the aggregate's timer of this name off, if there is one.</summary>
+    /// <summary>Cancels the aggregate's timer with this key, if there is one.</summary>
     public void Cancel(string key) => _turn.CancelTimer(key);
 
-    /// <summary>Calls all timers of the aggregate off.</summary>
+    /// <summary>Cancels all timers of the aggregate.</summary>
     public void CancelAll() => _turn.CancelAllTimers();
 }

@@ -3,8 +3,8 @@ using Akka.Smr.Aggregates.Definitions;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// What a handler of a command returns: what has happened, and what the caller is told. It is made by <c>Persist</c>, <c>Reply</c> and <c>Refuse</c> of the
-/// aggregate, and never changes: each method returns another one.
+/// The result of a command handler: the events to persist and the reply. Created by the aggregate's <c>Persist</c>, <c>Reply</c> and
+/// <c>Refuse</c>. It is immutable: each method returns a new instance.
 /// </summary>
 /// <typeparam name="TState">The state of the aggregate.</typeparam>
 public sealed record Decision<TState> : IDecision
@@ -27,8 +27,8 @@ public sealed record Decision<TState> : IDecision
 
     bool IDecision.IsEnd => IsEnd;
 
-    /// <summary>Answers the caller. Without an answer of its own a command is answered with null.</summary>
-    /// <param name="reply">Is given the state as it is after the events.</param>
+    /// <summary>Sets the reply to the caller. The default reply is null.</summary>
+    /// <param name="reply">Computes the reply from the state after the events.</param>
     public Decision<TState> Reply(Func<TState, object?> reply)
     {
         if (reply is null)
@@ -36,15 +36,18 @@ public sealed record Decision<TState> : IDecision
         return Refusal is null ? this with { _reply = reply } : throw Refused();
     }
 
-    /// <summary>Answers the caller.</summary>
-    /// <param name="reply">The answer. It may be null, but the word <c>null</c> is taken for a function: leave the call out then.</param>
+    /// <summary>Sets the reply to the caller.</summary>
+    /// <param name="reply">
+    /// The reply. It may be null, but the literal <c>null</c> binds to the function overload: omit the call instead.
+    /// </param>
     public Decision<TState> Reply(object? reply) => Refusal is null ? this with { _reply = _ => reply } : throw Refused();
 
     /// <summary>
-    /// These events are the aggregate's last: it is gone, with its state and timers. Its calls to the outside are still made, and nobody hears their answers.
-    /// Whoever speaks to the same id again begins another aggregate, whose events count from 1; sessions belong to the id, and go on.
+    /// Ends the aggregate after these events and deletes its state and timers. Its pending effects still run, but their replies are
+    /// discarded. A later message to the same id starts a new aggregate, whose events are numbered from 1. Sessions belong to the id and
+    /// continue.
     /// </summary>
-    /// <exception cref="InvalidOperationException">There is no event that would tell others of it.</exception>
+    /// <exception cref="InvalidOperationException">The decision has no event from which readers could learn of the end.</exception>
     public Decision<TState> End() => Events.Count > 0
         ? this with { IsEnd = true }
         : throw new InvalidOperationException("An aggregate ends with an event, by which others hear of it: Persist(new Closed()).End().");

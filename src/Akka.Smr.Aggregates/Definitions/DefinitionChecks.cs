@@ -4,25 +4,26 @@ using System.Reflection;
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>
-/// Mistakes in an aggregate's class that would show late, and on some replicas only. A program may have run with them, so a node warns and starts; a test fails.
+/// Detects mistakes in an aggregate class that would show up late and only on some replicas. Existing programs may contain them, so a node
+/// logs a warning and starts, whereas a test fails.
 /// </summary>
 internal static class DefinitionChecks
 {
     private const int MostDepth = 8;
 
-    /// <summary>A sentence for each.</summary>
-    /// <param name="definition">What the class has declared.</param>
-    /// <param name="readBack">Its first state, after it has been bytes.</param>
+    /// <summary>Returns one message per mistake.</summary>
+    /// <param name="definition">The declarations of the class.</param>
+    /// <param name="readBack">The initial state after a serialization round trip.</param>
     public static IEnumerable<string> Of(AggregateDefinition definition, object? readBack)
     {
         foreach (var place in LostComparers(definition.Initial, readBack, definition.StateType.Name, MostDepth))
         {
-            yield return $"{place} loses its comparer when the state becomes bytes, which happens at different times on each replica: they would decide differently. "
-                + "Keep what is compared in the form that counts, in lower case for one, or sort a list in the handler; or bind a serializer that restores the comparer.";
+            yield return $"{place} loses its comparer when the state is serialized. That happens at different times on each replica, so the replicas would diverge. "
+                + "Store normalized keys (for example in lower case), sort a list in the handler, or bind a serializer that restores the comparer.";
         }
 
         if (definition.Upgrade is { } upgrade && StateTypeOf(upgrade.Before.Type) is { } old && !old.IsAssignableTo(upgrade.OldState) && !old.IsAssignableFrom(upgrade.OldState))
-            yield return $"Upgrade takes a {upgrade.OldState.Name}, and the state of {upgrade.Before.Type.Name} is a {old.Name}: its aggregates can't be read in this version. Write Upgrade<{old.Name}>.";
+            yield return $"Upgrade takes a {upgrade.OldState.Name}, but the state of {upgrade.Before.Type.Name} is a {old.Name}, so this version cannot read its aggregates. Write Upgrade<{old.Name}>.";
     }
 
     private static Type? StateTypeOf(Type? aggregate) =>
@@ -37,7 +38,7 @@ internal static class DefinitionChecks
         if (before is IEnumerable)
             return IsAsGood(ComparerOf(after), ComparerOf(before)) ? [] : [place];
 
-        // Fields, for a property may compute, and throw.
+        // Reads fields, because a property may compute its value and throw.
         return
             from field in before.GetType() == after.GetType() && !before.GetType().IsPrimitive ? FieldsOf(before.GetType()) : []
             from lost in LostComparers(field.GetValue(before), field.GetValue(after), $"{place}.{field.Name.TrimStart('<').Split('>')[0]}", depth - 1)
@@ -50,7 +51,10 @@ internal static class DefinitionChecks
     private static object? ComparerOf(object collection) =>
         collection.GetType().GetProperties().FirstOrDefault(static property => property.Name is "KeyComparer" or "Comparer")?.GetValue(collection);
 
-    /// <summary>Texts are equal by their letters in any case, and ordered by them where .NET knows no cultures.</summary>
+    /// <summary>
+    /// Returns true if the restored comparer is equivalent. String equality is ordinal by default, and so is string order in
+    /// globalization-invariant mode.
+    /// </summary>
     private static bool IsAsGood(object? now, object? before) => before is null || before.Equals(now) || (now is not null && before is not StringComparer && before.GetType() == now.GetType())
         || (StringComparer.Ordinal.Equals(before) && (ReferenceEquals(now, EqualityComparer<string>.Default) || (now is IComparer<string> order && order.Compare("a", "B") > 0)));
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>What events of one type do to the state of the aggregate whose turn it is.</summary>
+/// <summary>Applies events of one type to the state of the current aggregate.</summary>
 internal abstract class EventHandling(Type type)
 {
     public Type Type { get; } = type;

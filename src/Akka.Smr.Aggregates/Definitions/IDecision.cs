@@ -1,17 +1,17 @@
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>A <see cref="Decision{TState}"/>, for whoever does not know the state's type.</summary>
+/// <summary>The non-generic view of a <see cref="Decision{TState}"/>.</summary>
 internal interface IDecision
 {
-    /// <summary>What has happened, in order.</summary>
+    /// <summary>The events to persist, in order.</summary>
     IReadOnlyList<object> Events { get; }
 
-    /// <summary>Why the command is refused; null if it isn't.</summary>
+    /// <summary>The reason for refusing the command; null if it is accepted.</summary>
     string? Refusal { get; }
 
-    /// <summary>Whether the events are the aggregate's last.</summary>
+    /// <summary>True if the aggregate ends after these events.</summary>
     bool IsEnd { get; }
 
-    /// <summary>The answer, given the state after the events.</summary>
+    /// <summary>Computes the reply from the state after the events.</summary>
     object? ReplyTo(object? state);
 }

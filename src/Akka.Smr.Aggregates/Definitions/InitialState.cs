@@ -3,10 +3,12 @@ using System.Reflection;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>The state of an aggregate whose class names none.</summary>
+/// <summary>Creates the initial state of an aggregate whose class does not provide one.</summary>
 internal static class InitialState
 {
-    /// <summary>Makes one of default values. Throws <see cref="InvalidOperationException"/> where a value would be null that may not be.</summary>
+    /// <summary>
+    /// Creates a state of default values. Throws <see cref="InvalidOperationException"/> if a non-nullable member would be null.
+    /// </summary>
     public static TState Of<TState>()
     {
         if (typeof(TState).IsValueType)
@@ -15,7 +17,7 @@ internal static class InitialState
         if (constructors.FirstOrDefault(static one => one.GetParameters().Length == 0) is { } simple)
             return (TState)simple.Invoke([]);
         if (typeof(TState).IsAbstract || constructors is not [var constructor])
-            throw new InvalidOperationException($"What does the aggregate begin with? Give its constructor the first {typeof(TState).Name}: base(...).");
+            throw new InvalidOperationException($"Cannot create a default {typeof(TState).Name}. Pass the initial state in the aggregate's constructor: base(...).");
 
         var nullability = new NullabilityInfoContext();
         return (TState)constructor.Invoke([.. constructor.GetParameters().Select(parameter => DefaultOf(parameter, nullability, typeof(TState)))]);
@@ -27,13 +29,13 @@ internal static class InitialState
             return parameter.DefaultValue;
         var type = parameter.ParameterType;
 
-        // An immutable array is a value, and of no use before it was made.
+        // ImmutableArray is a value type, but its default value is unusable.
         var isUnmade = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
         if (type.IsValueType && !isUnmade)
             return Nullable.GetUnderlyingType(type) is null ? Activator.CreateInstance(type) : null;
         return !isUnmade && nullability.Create(parameter).WriteState == NullabilityState.Nullable
             ? null
             : throw new InvalidOperationException(
-                $"{parameter.Name} of {state.Name} has no default value. Give the aggregate's constructor the first state: base(new {state.Name}(...)).");
+                $"{parameter.Name} of {state.Name} has no default value. Pass the initial state in the aggregate's constructor: base(new {state.Name}(...)).");
     }
 }

@@ -2,8 +2,8 @@ using Akka.Actor;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
-/// <summary>What an aggregate has said about the version before it.</summary>
-/// <param name="Before">Makes the aggregate of that version.</param>
+/// <summary>An aggregate's declared upgrade from its previous version.</summary>
+/// <param name="Before">Creates the previous version of the aggregate.</param>
 /// <param name="OldState">The type of its state.</param>
-/// <param name="Take">Makes today's state of one of that type.</param>
+/// <param name="Take">Converts a state of that type to the current type.</param>
 internal sealed record StateUpgrade(Props Before, Type OldState, Func<object?, object?> Take);

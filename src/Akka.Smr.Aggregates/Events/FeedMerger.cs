@@ -4,11 +4,14 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Aggregates.Events;
 
 /// <summary>
-/// Makes one order of the feeds of all shards. Events stay in the feed where they were written, so those of an aggregate that has moved stand in several: a feed
-/// stops at an event until the others have come as far as it says. It names only what was written before it, so no two wait for each other.
+/// Merges the feeds of all shards in causal order. Events stay in the feed where they were written, so the events of an aggregate that has
+/// moved span several feeds. A feed is blocked at an event until the other feeds have reached the positions that the event depends on. An
+/// event depends only on earlier events, so feeds cannot deadlock.
 /// </summary>
-/// <param name="after">For each shard, the last event that the reader has had.</param>
-/// <param name="isWanted">Which events are told. The others keep their order all the same, so that what has passed is a place where any reader may go on.</param>
+/// <param name="after">For each shard, the last event that the reader has received.</param>
+/// <param name="isWanted">
+/// Selects the events to emit. The others are ordered too, so that any reader can resume from the resulting positions.
+/// </param>
 /// <param name="timestamps">See <see cref="RegionEvent.PlaceTimestamps"/>.</param>
 internal sealed class FeedMerger(
     IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted, IReadOnlyDictionary<int, long>? timestamps = null)
@@ -22,7 +25,9 @@ internal sealed class FeedMerger(
     /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>Takes a shard's next page, when the one before has passed. Returns what may be told now, of any shard.</summary>
+    /// <summary>
+    /// Adds a shard's next page, after its previous page has been consumed. Returns the events of all shards that can now be emitted.
+    /// </summary>
     public List<RegionEvent> Add(FeedPage page)
     {
         _stopped.Add(page);
@@ -72,12 +77,15 @@ internal sealed class FeedMerger(
     }
 }
 
-/// <summary>Events that follow each other in one shard's feed.</summary>
+/// <summary>Consecutive events of one shard's feed.</summary>
 internal sealed class FeedPage
 {
     public Queue<(int Shard, FeedEntry Entry)> Events { get; } = new();
 
-    /// <summary>Ends with the page, which is empty by then, when all were told. Nothing more is taken from the shard until then, so a feed that is stopped costs a page.</summary>
+    /// <summary>
+    /// Completes with the now empty page when all its events are consumed. The shard is not read until then, so a blocked feed buffers only
+    /// one page.
+    /// </summary>
     public TaskCompletionSource<FeedPage> Passed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public FeedPage With(int shard, FeedEntry next)

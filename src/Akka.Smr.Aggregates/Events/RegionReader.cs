@@ -104,7 +104,7 @@ internal sealed class RegionReader
 
     private SmrClient ClientOf(int shard) => _smr.Client(_shards.NameOf(shard));
 
-    /// <summary>A shard's feed in pages, each when the one before has passed.</summary>
+    /// <summary>Splits a shard's feed into pages. Each page is emitted after the previous one has been consumed.</summary>
     private static Source<FeedPage, NotUsed> Pages(int shard, Source<FeedEntry, NotUsed> feed) => feed
         .Batch(PageEvents, first => new FeedPage().With(shard, first), (page, next) => page.With(shard, next))
         .SelectMany(static page => new[] { Task.FromResult(page), page.Passed.Task })

@@ -9,10 +9,10 @@ using Akka.Util;
 
 namespace Akka.Smr.Aggregates.Events;
 
-/// <summary>The shards of a region for somebody who reads from all of them, those too that come later.</summary>
+/// <summary>Lists the shards of a region, including those added later, for a reader that reads all of them.</summary>
 internal sealed class ShardsOfRegion
 {
-    // How often the plan is looked at in a second, whatever goes wrong.
+    // The maximum number of plan queries per second, even when they fail.
     private const int MostLooks = 5;
 
     private readonly RegionGroups _groups;
@@ -25,7 +25,8 @@ internal sealed class ShardsOfRegion
     }
 
     /// <summary>
-    /// The number of each shard, once: first all of the present plan, then those that are added. Their groups are known on this node.
+    /// Emits each shard number once: first those of the current plan, then those added later. Their groups have proxies on this node by
+    /// then.
     /// </summary>
     /// <param name="expected">
     /// Shards that the reader has positions in. If the local plan lacks one, the latest plan is read instead.
@@ -35,7 +36,7 @@ internal sealed class ShardsOfRegion
         .Throttle(MostLooks, TimeSpan.FromSeconds(1), MostLooks, ThrottleMode.Shaping)
         .Where(static numbers => numbers.Count > 0);
 
-    /// <summary>What the group of a shard is called.</summary>
+    /// <summary>Returns the group name of a shard.</summary>
     public string NameOf(int number) => _groups.NameOf(number);
 
     private async Task<Option<((RegionPlan, ReadConsistency), IReadOnlyList<int>)>> Next(
@@ -57,7 +58,7 @@ internal sealed class ShardsOfRegion
         }
         catch (SmrRejectedException)
         {
-            // No replica can say at the moment.
+            // No replica can answer at the moment.
         }
 
         return ((known, read), []);
@@ -70,6 +71,6 @@ internal sealed class ShardsOfRegion
         return [.. Used(plan).Except(Used(known))];
     }
 
-    // One that is unused may never be founded.
+    // The group of an unused shard may never be bootstrapped.
     private static IEnumerable<int> Used(RegionPlan plan) => plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number);
 }

@@ -10,15 +10,18 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Handovers;
 
-/// <summary>Runs an <see cref="HandoverProtocol"/> between two shards, for the region's <see cref="PlacementCoordinator"/>, and asks each question until it is answered.</summary>
+/// <summary>
+/// Runs a <see cref="HandoverProtocol"/> between two shards for the region's <see cref="PlacementCoordinator"/>, and retries each request
+/// until it is answered.
+/// </summary>
 internal sealed class HandoverDriver : UntypedActor
 {
     private const int MostPieceBytes = 96 * 1024;
 
-    // What a piece takes beside its bytes, which grow by a third in JSON.
+    // The overhead of a chunk besides its data, which grows by a third in JSON.
     private const int PieceHeadBytes = 240;
 
-    // The plan hears how far a long handover has come, and no attempt runs into its time-out while slices are out of service.
+    // Limits one run, so that the plan records the progress of a long handover and no attempt times out while slices are out of service.
     private static readonly TimeSpan Shift = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
 
@@ -41,7 +44,7 @@ internal sealed class HandoverDriver : UntypedActor
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    // The members of a new shard hear of it with their next beacons.
+    // The members of a new shard learn about it with their next node heartbeats, so the first batch gets more time.
     private TimeSpan Patience => _errand.HasMoved ? Shift : TimeSpan.FromTicks(Math.Min((_settings.AwayAfter + Shift).Ticks, LongestWait.Ticks));
 
     public static Props Props(RegionGroups groups, RunHandover order, IActorRef asker) =>
@@ -81,7 +84,7 @@ internal sealed class HandoverDriver : UntypedActor
         }
     }
 
-    // Pieces are too large where nodes differ in max-command-bytes.
+    // A chunk can be too large if nodes have different max-command-bytes.
     private static bool IsForGood(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
         or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }
         or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
@@ -94,7 +97,7 @@ internal sealed class HandoverDriver : UntypedActor
             _errand.Close();
         var (shard, question) = _errand.Next;
 
-        // A shard whose table of sessions is full is one that has to split.
+        // Commands are sent without a session: a shard with a full session table is one that needs to split.
         object asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : ProxyApi.Idempotent(question);
         (shard == _what.From ? _giver : _taker).Submit(asked, MessageKind.None, new ActorCompletion(Self, question));
     }
@@ -103,9 +106,9 @@ internal sealed class HandoverDriver : UntypedActor
     {
         var log = Context.GetLogger();
         if (outcome.Slices.Count > 0)
-            log.Info("Region {0}: {1} of {2} slices have gone from shard {3} to {4}.", _settings.Name, outcome.Slices.Count, _what.Slices.Count, _what.From, _what.To);
+            log.Info("Region {0}: {1} of {2} slices have moved from shard {3} to {4}.", _settings.Name, outcome.Slices.Count, _what.Slices.Count, _what.From, _what.To);
         else
-            log.Warning("Region {0}: {1} slices stay in shard {2}, and don't go to {3}. {4}", _settings.Name, _what.Slices.Count, _what.From, _what.To, _errand.Refusal ?? _trouble);
+            log.Warning("Region {0}: {1} slices stay in shard {2} because the handover to shard {3} failed. {4}", _settings.Name, _what.Slices.Count, _what.From, _what.To, _errand.Refusal ?? _trouble);
         _asker.Tell(outcome);
     }
 

@@ -5,15 +5,15 @@ using Akka.Smr.Aggregates.Protocol;
 namespace Akka.Smr.Aggregates.Handovers;
 
 /// <summary>
-/// What to ask giver and taker next in a handover. It knows nothing that they don't: one may end at any step, another begin, and several go on at once. Every
-/// question may be asked again.
+/// Decides the next request to the source or target shard of a handover. It holds no state that the shards lack, so an instance may stop at
+/// any step, another may start, and several may run at once. Every request is idempotent.
 /// </summary>
 /// <remarks>
-/// Slices go a few at a time, about as many as make one piece, so that commands wait for a few writes however large the shard is. The first leg has none: it
-/// brings the names of ended sessions, which may be many, and shows whether the taker takes what the giver packs.
+/// Slices move in batches of about one chunk, so commands wait for only a few writes however large the shard is. The first batch has no
+/// slices. It transfers the names of ended sessions, which may be many, and verifies that the target accepts the source's payloads.
 /// </remarks>
 /// <param name="what">The handover.</param>
-/// <param name="pieceBytes">How much of a cargo fits one command.</param>
+/// <param name="pieceBytes">The number of payload bytes that fit in one command.</param>
 internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
 {
     private const int MostSlices = 32;
@@ -24,20 +24,21 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
     private bool _isClosing;
 
     /// <summary>
-    /// Whom to ask what. It begins by refusing a leg that there never is: nothing is taken out of service unless the taker has just been seen to write.
+    /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
+    /// slice is taken out of service.
     /// </summary>
     public (int Shard, object Question) Next { get; private set; } = (what.To, new RefuseLeg(new TransferBatchId(what.Number, 0), ""));
 
-    /// <summary>Whether a slice has gone.</summary>
+    /// <summary>True once a slice has moved.</summary>
     public bool HasMoved { get; private set; }
 
-    /// <summary>Why the last leg did not go; null if it did.</summary>
+    /// <summary>The reason why the last batch was rejected; null if it was accepted.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>What the plan is told; null until the handover is closed.</summary>
+    /// <summary>The result to report to the coordinator; null until the handover is closed.</summary>
     public HandedOver? Outcome { get; private set; }
 
-    /// <summary>No further leg is to begin. One that is open is brought to its end. Not to be called while a question is out.</summary>
+    /// <summary>Starts no further batch; an open batch is still completed. Must not be called while a request is in flight.</summary>
     public void Close()
     {
         _isClosing = true;
@@ -45,7 +46,7 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
             TellGiver((Next.Question as AdvanceHandover)?.Heard);
     }
 
-    /// <summary>Takes in the reply to <see cref="Next"/>.</summary>
+    /// <summary>Handles the reply to <see cref="Next"/>.</summary>
     public void Hear(object? reply)
     {
         switch (reply)
@@ -68,13 +69,16 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
                 Hear(verdict);
                 break;
             default:
-                // No leg is open, or not the one that is known here.
+                // No batch is open, or the open one is not the batch known here.
                 TellGiver(null);
                 break;
         }
     }
 
-    /// <summary>The shard's handler has thrown at <see cref="Next"/>. What can't be packed or unpacked stays where it is.</summary>
+    /// <summary>
+    /// Handles an exception that the shard threw for <see cref="Next"/>. Slices that cannot be serialized or deserialized stay in the
+    /// source shard.
+    /// </summary>
     public void Fail(string why)
     {
         if (Next.Question is ReadCargo or TransferChunk)
@@ -90,7 +94,7 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
         else if (_open.Slices.Count > 0)
             _isClosing = true;
         else
-            _slices = 0; // It costs nobody anything to try again, and a new shard may just be coming to the giver's version.
+            _slices = 0; // Retrying an empty batch blocks no command, and a new shard may be about to reach the source's version.
         TellGiver(verdict);
     }
 

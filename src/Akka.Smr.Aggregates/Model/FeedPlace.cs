@@ -1,4 +1,4 @@
 namespace Akka.Smr.Aggregates.Model;
 
-/// <summary>An event in the feed of a shard.</summary>
+/// <summary>The position of an event in a shard's feed.</summary>
 internal readonly record struct FeedPlace(int Shard, long Offset);

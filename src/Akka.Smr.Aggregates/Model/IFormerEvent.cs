@@ -1,8 +1,8 @@
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// An event of a type that is no longer made. Keep the type as it was, and let it say what it is today: then events from its time are read for good, by whoever
-/// can read the type.
+/// An event of a type that is no longer written. Keep the type unchanged and implement the conversion to the current type. Old events then
+/// stay readable for any reader that can deserialize the type.
 /// <code>
 /// public sealed record Placed(decimal Total) : IFormerEvent
 /// {
@@ -12,6 +12,6 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public interface IFormerEvent
 {
-    /// <summary>The same event as one of today. It may be a former one itself, which is asked in turn.</summary>
+    /// <summary>Converts the event to a newer type. If the result is also an <see cref="IFormerEvent"/>, it is converted in turn.</summary>
     object Today();
 }

@@ -2,5 +2,5 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Model;
 
-/// <summary>What <see cref="PlanSerializer"/> is bound to. Each has a name of its own there.</summary>
+/// <summary>Marks the types that <see cref="PlanSerializer"/> serializes. Each has its own manifest there.</summary>
 internal interface IRegionMessage;

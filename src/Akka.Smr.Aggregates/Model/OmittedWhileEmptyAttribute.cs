@@ -1,8 +1,8 @@
 namespace Akka.Smr.Aggregates.Model;
 
 /// <summary>
-/// On a member of a plan that came later than others: it is written only when it has something in it. So members of several versions write the same bytes for
-/// what all of them know, and are not taken for replicas that differ.
+/// Marks a plan property that was added in a later version. It is serialized only when it is not empty. Replicas of different versions then
+/// write the same bytes for the data that all of them know, and are not reported as diverged.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class OmittedWhileEmptyAttribute : Attribute;

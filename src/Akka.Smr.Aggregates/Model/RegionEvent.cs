@@ -3,31 +3,31 @@ using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates;
 
-/// <summary>An event of a region, and where it stands.</summary>
-/// <param name="Shard">The number of the shard whose feed it is in. It stays there when its aggregate moves.</param>
-/// <param name="Offset">Its place in that feed. It grows from event to event.</param>
+/// <summary>An event of a region, with its position.</summary>
+/// <param name="Shard">The number of the shard whose feed holds the event. The event stays there when its aggregate moves.</param>
+/// <param name="Offset">The event's offset in that feed. It increases from event to event.</param>
 /// <param name="Happened">The event.</param>
 public sealed record RegionEvent(int Shard, long Offset, AggregateEvent Happened)
 {
-    /// <summary>The slice of its aggregate, from 0 to 1023. An id has the same one for ever.</summary>
+    /// <summary>The slice of the event's aggregate, from 0 to 1023. The slice of an id never changes.</summary>
     public int Slice => Slices.Of(Happened.AggregateId);
 
     /// <summary>
-    /// Its place among the events of its <see cref="Slice"/>, through all splits and merges: above 0, and higher for each later one, with gaps. It is the same for
-    /// every reader, so whoever keeps the last one of each slice knows an event that comes again.
+    /// The event's position within its <see cref="Slice"/>, across all splits and merges. It is positive and increasing, with gaps. It is
+    /// the same for every reader, so a reader can detect duplicates by storing the last value of each slice.
     /// </summary>
-    /// <remarks>Each summand only grows while a slice goes from shard to shard, and so does the sum.</remarks>
+    /// <remarks>Each summand only increases as a slice moves from shard to shard, so the sum does too.</remarks>
     public long SliceOffset => Offset + Happened.Follows.Sum(static place => place.Offset);
 
     /// <summary>
-    /// How far the stream that has told it has come in each shard, with this event and with those that it has passed over: the <c>after</c> of a stream that goes on
-    /// behind it. It is no part of the event, and does not count when two are compared.
+    /// The stream's position in each shard, including this event and the events that were filtered out. Pass it as <c>after</c> to resume
+    /// after this event. It is not part of the event and is ignored in equality comparisons.
     /// </summary>
     public IReadOnlyDictionary<int, long> Places { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 
     /// <summary>
     /// The timestamp, in UTC ticks, of the event at each of the <see cref="Places"/>. A stream that resumes with both fails if a shard has
-    /// another event at its position, as after the region was recreated. It does not count when two events are compared.
+    /// a different event at its position, for example after the region was recreated. It is ignored in equality comparisons.
     /// </summary>
     public IReadOnlyDictionary<int, long> PlaceTimestamps { get; init; } = ImmutableSortedDictionary<int, long>.Empty;
 

@@ -5,7 +5,7 @@ namespace Akka.Smr.Aggregates.Model;
 /// <summary>The events of aggregates are their history, so a region ignores the default retention limits of plain groups.</summary>
 internal static class RegionRetention
 {
-    /// <summary>Removes the limits from settings that were made in code without a <see cref="GroupSettings.Feed"/>.</summary>
+    /// <summary>Removes the limits from settings that were created in code without a <see cref="GroupSettings.Feed"/>.</summary>
     public static GroupSettings UnlessSet(GroupSettings group) => ReferenceEquals(group?.Feed, FeedOptions.Unset)
         ? group with { Feed = new FeedOptions { MaxBytes = 0, MaxAge = TimeSpan.Zero } }
         : group!;

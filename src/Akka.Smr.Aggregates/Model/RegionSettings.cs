@@ -4,57 +4,63 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
-/// All settings of one region on one node: <c>akka.smr.regions.NAME</c>, over the defaults in <c>akka.smr.region</c>. The comments of
-/// <c>reference.conf</c> say the bounds of each, and what depends on it.
+/// The settings of one region on one node: <c>akka.smr.regions.NAME</c>, with defaults from <c>akka.smr.region</c>. The comments in
+/// <c>reference.conf</c> give the range and effect of each setting.
 /// </summary>
 public sealed record RegionSettings
 {
     /// <summary>The region's name: letters, digits, '-' and '_', at most 48.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The nodes that found the region, the same list on all of them. May be empty with <see cref="ExpectNodes"/>.</summary>
+    /// <summary>
+    /// The nodes that bootstrap the region. The list must be the same on all of them. May be empty if <see cref="ExpectNodes"/> is set.
+    /// </summary>
     public IReadOnlyList<MemberAddress> Members { get; init; } = [];
 
-    /// <summary>Without a list: the region begins when so many nodes of the cluster have come. Zero: the list counts.</summary>
+    /// <summary>
+    /// Used instead of a member list: the region starts when this many cluster nodes are present. Zero means that the list is used.
+    /// </summary>
     public int ExpectNodes { get; init; }
 
-    /// <summary>Only cluster nodes with this role have aggregates. Empty: all.</summary>
+    /// <summary>Only cluster nodes with this role host aggregates. Empty means all nodes.</summary>
     public string Role { get; init; } = "";
 
-    /// <summary>What this node shares the fate of. Empty: the node's first cluster role that begins with <see cref="ZoneRole"/>.</summary>
+    /// <summary>
+    /// The failure domain of this node. Empty means the node's first cluster role that starts with <see cref="ZoneRole"/>.
+    /// </summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>How the cluster roles begin that are zones.</summary>
+    /// <summary>The prefix of the cluster roles that name zones.</summary>
     public string ZoneRole { get; init; } = "zone-";
 
-    /// <summary>How many shards a new region has.</summary>
+    /// <summary>The number of shards of a new region.</summary>
     public int Shards { get; init; } = 32;
 
-    /// <summary>How many members each shard has.</summary>
+    /// <summary>The number of members of each shard.</summary>
     public int Replicas { get; init; } = 3;
 
-    /// <summary>How many shards may change their members at the same time, and how many may split or merge.</summary>
+    /// <summary>The maximum number of concurrent replica moves, and separately of concurrent splits and merges.</summary>
     public int MovesAtOnce { get; init; } = 2;
 
-    /// <summary>How often a node says that it is there, and asks whether anything has moved.</summary>
+    /// <summary>The interval at which a node sends a heartbeat to the coordinator group and checks for a new plan.</summary>
     public TimeSpan BeaconInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>A node that was not heard for so long gets no members.</summary>
+    /// <summary>A node that has sent no heartbeat for this long receives no new replicas.</summary>
     public TimeSpan AwayAfter { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A node that was not heard for so long is replaced by others.</summary>
+    /// <summary>The replicas of a node that has sent no heartbeat for this long are moved to other nodes.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromMinutes(30);
 
-    /// <summary>So long after a shard has moved away from a node, what it has stored there is erased. Zero for never; at most 30 days.</summary>
+    /// <summary>The delay after which a node erases the data of a shard that has moved away. Zero means never; at most 30 days.</summary>
     public TimeSpan EraseAfter { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many aggregates of a shard are kept as objects on each node.</summary>
+    /// <summary>The maximum number of active aggregates, which are kept as objects, per shard and node.</summary>
     public int AwakeAggregates { get; init; } = 1000;
 
-    /// <summary>When shards split and merge.</summary>
+    /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();
 
-    /// <summary>The settings of each shard. Its name, members and beginning are the region's business.</summary>
+    /// <summary>The group settings of each shard. The region sets the name, members and bootstrap mode itself.</summary>
     /// <remarks>All events are retained unless <see cref="GroupSettings.Feed"/> is set.</remarks>
     public required GroupSettings Group { get; init => field = RegionRetention.UnlessSet(value); }
 
@@ -64,22 +70,26 @@ public sealed record RegionSettings
     /// <summary>The name of this node's member in all groups; known once the region starts.</summary>
     internal string NodeName => Group.NodeName;
 
-    /// <summary>With how many nodes the region is founded.</summary>
+    /// <summary>The number of nodes that bootstrap the region.</summary>
     internal int FoundingNodes => Members.Count > 0 ? Members.Count : ExpectNodes;
 
-    /// <summary>How many of them found the group that keeps the plan: an odd number, for one more would make nothing safer.</summary>
+    /// <summary>
+    /// The number of those nodes that bootstrap the coordinator group. It is odd from three on, because one more member would not improve
+    /// fault tolerance.
+    /// </summary>
     internal int KeeperCount => FoundingNodes switch { >= 5 => 5, >= 3 => 3, var few => few };
 
-    /// <summary>Those who do, where there is a list.</summary>
+    /// <summary>The initial members of the coordinator group, if there is a member list.</summary>
     internal IReadOnlyList<MemberAddress> Keepers => [.. Members.Take(KeeperCount)];
 
-    /// <summary>Whether these settings say the same, list of members included.</summary>
+    /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>
         (this with { Members = other.Members, Group = other.Group }) == other && Members.SequenceEqual(other.Members) && Group.IsSameAs(other.Group);
 
     /// <summary>
-    /// Reads <c>akka.smr.regions.NAME</c> of a whole configuration, over <c>akka.smr.region</c>, over the reference. Throws
-    /// <see cref="ConfigurationException"/>, naming the key, for a value of the wrong form and for a key that does not exist; ranges are judged when the region starts.
+    /// Reads <c>akka.smr.regions.NAME</c>, falling back to <c>akka.smr.region</c> and then to the reference configuration. Throws a
+    /// <see cref="ConfigurationException"/> that names the key for a malformed value or an unknown key. Ranges are validated when the
+    /// region starts.
     /// </summary>
     /// <param name="name">The region's name.</param>
     /// <param name="config">The whole configuration.</param>

@@ -4,23 +4,23 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Model;
 
-/// <summary>What stands in HOCON about one region, key by key.</summary>
+/// <summary>Parses the HOCON section of one region.</summary>
 internal static class RegionSettingsParser
 {
     private const string Defaults = "akka.smr.region";
 
-    // A region knows by itself who its groups' members are, and how they begin.
+    // A region determines the members and bootstrap mode of its groups itself.
     private static readonly string[] NotForGroups =
         ["members", "bootstrap", "bootstrap-expect", "role", "restore-from", "restore-at", "state-machine"];
 
-    /// <summary>Reads <c>akka.smr.regions.NAME</c> over <c>akka.smr.region</c>.</summary>
+    /// <summary>Reads <c>akka.smr.regions.NAME</c>, falling back to <c>akka.smr.region</c>.</summary>
     public static RegionSettings Read(string name, Config config)
     {
         RegionSettingsValidator.CheckName(name);
         var whole = ByteOrderMark.Over(ByteOrderMark.Over(config, RegionSettings.Reference), SmrSettings.Reference);
         CheckKeys(whole);
 
-        // A section of the user's own lies over the defaults for all regions; without one there are only these.
+        // The region's own section, if there is one, overrides the defaults for all regions.
         var path = $"akka.smr.regions.\"{name}\"";
         var defaults = whole.GetConfig(Defaults);
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
@@ -58,7 +58,7 @@ internal static class RegionSettingsParser
         MaxShards = reader.Count("max-shards"),
     };
 
-    /// <summary>Without what all groups may have from akka.smr.group and those of a region can't.</summary>
+    /// <summary>Clears the settings inherited from akka.smr.group that do not apply to the groups of a region.</summary>
     private static GroupSettings OfRegion(GroupSettings group) => group with
     {
         Members = [],
@@ -91,7 +91,7 @@ internal static class RegionSettingsParser
         foreach (var key in NotForGroups)
         {
             if (group.IsObject() && group.GetObject().Items.ContainsKey(key))
-                throw new ConfigurationException($"{path}.group.{key} is no setting: a region knows by itself who is in its groups, and how they begin.");
+                throw new ConfigurationException($"{path}.group.{key} is not a valid setting: a region configures the members, bootstrap and state machine of its groups itself. Remove the key.");
         }
 
         KnownKeys.Check(group, knownOfGroups, $"{path}.group");

@@ -4,40 +4,40 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Model;
 
-/// <summary>What a region's settings must obey.</summary>
+/// <summary>Validates a region's settings.</summary>
 internal static class RegionSettingsValidator
 {
     private const int MaxNameLength = 48;
     private const int MaxNodes = 1000;
 
-    /// <summary>Throws <see cref="ConfigurationException"/> if this can't be a region's name.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> if the name is not a valid region name.</summary>
     public static void CheckName(string name)
     {
         var isName = name is { Length: > 0 and <= MaxNameLength } && char.IsAsciiLetterOrDigit(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
         if (!isName)
-            throw new ConfigurationException($"\"{name}\" can't be a region's name: 1 to {MaxNameLength} letters, digits, '-' and '_', the first a letter or a digit.");
+            throw new ConfigurationException($"\"{name}\" can't be a region's name: use 1 to {MaxNameLength} letters, digits, '-' and '_', starting with a letter or a digit.");
     }
 
-    /// <summary>Throws <see cref="ConfigurationException"/> that names every key that is wrong.</summary>
-    /// <param name="settings">Complete.</param>
-    /// <param name="isInCluster">Whether the actor system takes part in a cluster.</param>
+    /// <summary>Throws a <see cref="ConfigurationException"/> that names every invalid key.</summary>
+    /// <param name="settings">The resolved settings.</param>
+    /// <param name="isInCluster">True if the actor system is part of a cluster.</param>
     public static void Check(RegionSettings settings, bool isInCluster)
     {
         CheckName(settings.Name);
         var path = $"akka.smr.regions.{settings.Name}";
         var complaints = new ValidationErrors(path);
-        complaints.Require(settings.Members.Count <= MaxNodes, "members", settings.Members.Count, $"a region is founded by at most {MaxNodes} nodes; more can come later");
+        complaints.Require(settings.Members.Count <= MaxNodes, "members", settings.Members.Count, $"at most {MaxNodes} nodes can bootstrap a region; more can join later");
         complaints.Require(
             settings.Members.Select(static member => member.Name).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count, "members",
-            string.Join(", ", settings.Members.Select(static member => member.Name)), "each node has a name of its own");
+            string.Join(", ", settings.Members.Select(static member => member.Name)), "node names must be unique");
         complaints.Require(
             settings.Members.All(static member => !member.IsWitness && member.Priority == 0 && Address.TryParse(member.Address, out _)), "members",
-            string.Join(", ", settings.Members.Select(static member => member.Address)), "each is a node's name and address, and nothing else: no witness, and no priority");
+            string.Join(", ", settings.Members.Select(static member => member.Address)), "each entry must be a node's name and address; witnesses and priorities are not supported");
         complaints.Between("expect-nodes", settings.ExpectNodes, 0, MaxNodes);
         complaints.Require(
             settings.Members.Count > 0 || settings.ExpectNodes > 0, "members", "[]",
             "a region needs nodes: list them, as in [\"n1=akka.tcp://shop@10.0.0.1:4051\"], or set expect-nodes");
-        complaints.Require(settings.Members.Count == 0 || settings.ExpectNodes == 0, "expect-nodes", settings.ExpectNodes, "there is a list of members already: set one of the two");
+        complaints.Require(settings.Members.Count == 0 || settings.ExpectNodes == 0, "expect-nodes", settings.ExpectNodes, "members is also set; set only one of the two");
         complaints.Require(settings.ExpectNodes == 0 || isInCluster, "expect-nodes", settings.ExpectNodes, "it counts nodes of the cluster: set akka.actor.provider = cluster, or list the members");
         complaints.Require(settings.Role.Length == 0 || isInCluster, "role", settings.Role, "only nodes of a cluster have roles: set akka.actor.provider = cluster, or leave it out");
         complaints.Between("shards", settings.Shards, 1, Slices.Count);

@@ -1,17 +1,20 @@
 namespace Akka.Smr.Aggregates.Model;
 
 /// <summary>
-/// A session belongs to one aggregate, for two may live in different groups, now or later. So the aggregate's id is part of its name, and says to which
-/// slice the group's memory of it belongs.
+/// Builds session names for shards. A session belongs to one aggregate, because two aggregates may be in different groups, now or later.
+/// The name therefore includes the aggregate's id, which determines the slice that the session belongs to.
 /// </summary>
 internal static class SessionNames
 {
     private const char Separator = '\n';
 
-    /// <summary>What a shard calls a caller's session.</summary>
+    /// <summary>Returns the name under which a shard stores a caller's session.</summary>
     public static string Of(string id, string session) => $"{id}{Separator}{session}";
 
-    /// <summary>Whether it is of one of some slices. If the separator stands in the id or the caller's name too, it is of each slice that it can be read for.</summary>
+    /// <summary>
+    /// Returns true if the session may belong to one of the slices. If the id or the caller's session name contains the separator, the name
+    /// is ambiguous and belongs to the slice of every possible reading.
+    /// </summary>
     public static bool MayBeOf(ReadOnlySpan<byte> name, Func<int, bool> slices)
     {
         while (name.LastIndexOf((byte)Separator) is > 0 and var end)

@@ -3,20 +3,20 @@ using System.Text;
 namespace Akka.Smr.Aggregates.Model;
 
 /// <summary>
-/// Which slice an aggregate belongs to. What is stored lies where this says, so it is the same for ever, on every machine, whatever a shard's
-/// number or a user's extractor may become.
+/// Maps aggregate ids to slices. Stored data depends on this mapping, so it must never change and must be the same on every machine,
+/// regardless of the shard count or the user's extractor.
 /// </summary>
 internal static class Slices
 {
-    /// <summary>How many there are. A shard holds whole ones.</summary>
+    /// <summary>The number of slices. A shard holds whole slices.</summary>
     public const int Count = 1024;
 
     private const int MostBytesOnStack = 256;
 
-    /// <summary>The shard that a slice begins in, in a region that is founded with so many.</summary>
+    /// <summary>Returns the initial shard of a slice, given the region's initial shard count.</summary>
     public static int FirstShardOf(int slice, int shards) => 1 + (slice * shards / Count);
 
-    /// <summary>The slice of an id, from 0 to 1023, by its bytes in UTF-8.</summary>
+    /// <summary>Returns the slice of an id, from 0 to 1023, by hashing its UTF-8 bytes.</summary>
     public static int Of(string id)
     {
         var size = Encoding.UTF8.GetMaxByteCount(id.Length);
@@ -27,7 +27,7 @@ internal static class Slices
     /// <inheritdoc cref="Of(string)" />
     public static int Of(ReadOnlySpan<byte> bytes)
     {
-        // FNV-1a in 64 bits, and the end of MurmurHash3, which lets every byte count in the low bits.
+        // 64-bit FNV-1a, followed by the MurmurHash3 finalizer so that every byte affects the low bits.
         var hash = 14695981039346656037UL;
         foreach (var b in bytes)
             hash = (hash ^ b) * 1099511628211UL;

@@ -3,19 +3,20 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>
-/// Who is to lead each shard: the member that stands first in the plan. Whoever leads in its place hands over, once that one is there and well.
+/// Chooses the preferred leader of each shard, which is the first member in the plan. Any other leader transfers leadership to that member
+/// once it is available and healthy.
 /// </summary>
 internal static class LeaderBalancer
 {
-    // So many commands a second count as much as another shard to lead.
+    // This many commands per second weigh as much as leading one more shard.
     private const int CommandsOfOneShard = 20;
 
-    // Loads waver. No leader changes to gain less than this share of what a node has to do on average.
+    // Load fluctuates. A leader is not changed for a gain of less than 1/Tolerance of the average load per node.
     private const int Tolerance = 5;
 
     /// <summary>
-    /// The same plan with first places that are spread by load, and as few of them changed as need be. Groups on the move are let alone, and so is the one that
-    /// keeps the plan.
+    /// Returns the plan with preferred leaders balanced by load, changing as few as possible. Skips the coordinator group and groups with a
+    /// move in progress.
     /// </summary>
     public static RegionPlan Spread(RegionPlan plan, Func<RegionNode, NodeLiveness> presence, IReadOnlyDictionary<int, ShardLoad>? loads = null)
     {
@@ -28,7 +29,7 @@ internal static class LeaderBalancer
 
         var slack = plan.Groups.Sum(group => WeightOf(group) - 1) / (Tolerance * Math.Max(1, leads.Count));
 
-        // Whoever is not there leads nothing, and any member that is has less than it.
+        // An unavailable node cannot lead, so any available member is preferred to it.
         var changed = new Dictionary<int, RegionGroup>();
         foreach (var group in plan.Groups.Skip(1).Where(static group => !group.IsMoving).OrderByDescending(WeightOf))
         {

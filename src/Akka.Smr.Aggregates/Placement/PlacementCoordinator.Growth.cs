@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Plans;
 
 namespace Akka.Smr.Aggregates.Placement;
 
-/// <content>Splits and merges, by the rules of <see cref="SplitMergePolicy"/>.</content>
+/// <content>Handles splits and merges according to <see cref="SplitMergePolicy"/>.</content>
 internal sealed partial class PlacementCoordinator
 {
     private void DeclareGrowth()
@@ -21,7 +21,7 @@ internal sealed partial class PlacementCoordinator
 
     private SplitMergePolicy Reshape(PlanState state) => new(state, Apply.ClusterTime);
 
-    /// <summary>Has the handovers made that are new.</summary>
+    /// <summary>Starts an effect for each new handover.</summary>
     private PlanState Carry(PlanState before, PlanState after)
     {
         foreach (var handover in after.Plan.Handovers.Where(handover => handover.Number > before.Growth!.LastHandover))
@@ -29,7 +29,9 @@ internal sealed partial class PlacementCoordinator
         return after;
     }
 
-    /// <summary>A handover is never given up: only the shards know where its slices are, and some may be out of service.</summary>
+    /// <summary>
+    /// Retries a handover. A handover is never abandoned: only the shards know where its slices are, and some may be out of service.
+    /// </summary>
     private PlanState CarryAgain(PlanState state, long number)
     {
         foreach (var handover in state.Plan.Handovers.Where(handover => handover.Number == number))

@@ -5,10 +5,13 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>
-/// Keeps a region's plan, as the state machine of the region's own group. It decides what moves, by the rules of <see cref="Rebalancer"/>, and has each
-/// move made by the member that leads: so a move that was begun goes on after any failure, and none is made twice.
+/// The state machine of the coordinator group, which stores a region's plan. It chooses replica moves with <see cref="Rebalancer"/> and
+/// runs them as effects on the leader, so a started move continues after any failure and none is made twice.
 /// </summary>
-/// <remarks>From version 2 on, moves that can't go on take no room from others, and a member that is dismissed may go with nobody in its place.</remarks>
+/// <remarks>
+/// From version 2 on, blocked moves do not count towards the limit of concurrent moves, and a dismissed member may be removed without a
+/// replacement.
+/// </remarks>
 [StateMachineVersion(2, Since = 1)]
 internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState>
 {
@@ -71,7 +74,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         return (next, next.Plan);
     }
 
-    /// <summary>Begins as many moves and handovers as there may be at once, and says who is to lead what stays.</summary>
+    /// <summary>Starts as many moves and handovers as the limits allow, and chooses the preferred leaders of the other groups.</summary>
     private PlanState Advance(PlanState state)
     {
         var now = Apply.ClusterTime;
@@ -138,8 +141,8 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     }
 
     /// <summary>
-    /// Nobody knows whether it was done. Who could not be brought in is sent off, so that no group counts a member that the plan does not know; who
-    /// could not be sent off, is to be sent off still.
+    /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
+    /// the plan does not list. A failed removal is retried.
     /// </summary>
     private PlanState GivenUp(PlanState state, object call)
     {

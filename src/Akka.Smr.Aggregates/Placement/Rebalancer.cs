@@ -3,8 +3,8 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>
-/// What moves next, if anything should: whatever restores copies goes first, then what gives members zones of their own, then what spreads the load.
-/// Each move leaves less to do, so that it ends, and a plan that is as it should be stays as it is.
+/// Chooses the next replica move. In order of priority, it restores missing replicas, separates members into different zones, and balances
+/// load. Each move improves the plan, so rebalancing terminates and a balanced plan stays unchanged.
 /// </summary>
 internal sealed class Rebalancer
 {
@@ -15,7 +15,7 @@ internal sealed class Rebalancer
     private readonly Dictionary<string, NodeLiveness> _presence;
     private readonly List<RegionNode> _takers;
 
-    // How many members each node has, or is about to have.
+    // The number of replicas that each node has or is about to have.
     private readonly Dictionary<string, int> _load;
 
     private Rebalancer(RegionPlan plan, Func<RegionNode, NodeLiveness> presence)
@@ -29,9 +29,9 @@ internal sealed class Rebalancer
             _load[node.Name]++;
     }
 
-    /// <summary>The next move; null if everything is where it should be, or can't get there.</summary>
-    /// <param name="plan">A plan with shards. Groups on the move are let alone.</param>
-    /// <param name="presence">Which nodes can be counted on.</param>
+    /// <summary>Returns the next move; null if none is needed or possible.</summary>
+    /// <param name="plan">A plan with shards. Groups with a move in progress are skipped.</param>
+    /// <param name="presence">Returns the liveness of a node.</param>
     public static Move? Of(RegionPlan plan, Func<RegionNode, NodeLiveness> presence)
     {
         var next = new Rebalancer(plan, presence);
@@ -39,8 +39,8 @@ internal sealed class Rebalancer
     }
 
     /// <summary>
-    /// A member that was dismissed, of a group that has more than it needs: as group 0 has where five nodes have founded it. Null if there is none, or the
-    /// others would lack a majority that answers.
+    /// Finds a dismissed member of a group that has more members than it needs, such as group 0 when five nodes bootstrapped it. Returns
+    /// null if there is none, or if the remaining members would lack a live majority.
     /// </summary>
     public static (RegionGroup Group, string Member)? Spare(RegionPlan plan, Func<RegionNode, NodeLiveness> presence) => (
         from @group in plan.Groups
@@ -49,13 +49,13 @@ internal sealed class Rebalancer
         where plan.Find(member) is { IsLeaving: true } && CanGoOn(plan, @group with { Members = [.. @group.Members.Where(other => other != member)] }, presence)
         select ((RegionGroup, string)?)(@group, member)).FirstOrDefault();
 
-    /// <summary>Whether a majority of a group's members answers.</summary>
+    /// <summary>Returns true if a majority of a group's members is live.</summary>
     public static bool CanGoOn(RegionPlan plan, RegionGroup group, Func<RegionNode, NodeLiveness> presence) =>
         group.Members.Count(member => plan.Find(member) is { } node && Answers(presence(node))) > group.Members.Count / 2;
 
     /// <summary>
-    /// Whether a group can take a member in and let one go, at every step with a majority that answers. While the new one catches up it counts for
-    /// nothing; from then on all of them count.
+    /// Returns true if a group keeps a live majority at every step of adding one member and removing another. The new member does not count
+    /// until it has caught up; after that, all members count.
     /// </summary>
     public static bool KeepsMajority(int members, int here, bool isLosingOneThatIsHere)
     {
@@ -85,7 +85,7 @@ internal sealed class Rebalancer
         where taker is not null
         select new Move(@group.Number, taker.Name, null)).FirstOrDefault();
 
-    /// <summary>Two members in one zone, and another zone without any.</summary>
+    /// <summary>Finds a move for a group that has two members in one zone and none in another.</summary>
     private Move? Separate()
     {
         foreach (var group in _plan.Groups.Where(group => !group.IsMoving && AreAllHere(group)))
@@ -102,7 +102,10 @@ internal sealed class Rebalancer
         return null;
     }
 
-    /// <summary>From whoever has most to whoever has least, as long as that makes them more alike. The group that keeps the plan stays where it is.</summary>
+    /// <summary>
+    /// Finds a move from the node with the most replicas to the node with the fewest, if that reduces the difference. The coordinator group
+    /// is never moved for this.
+    /// </summary>
     private Move? Spread() => (
         from giver in _takers.OrderByDescending(node => _load[node.Name])
         from taker in _takers.OrderBy(node => _load[node.Name])
@@ -113,7 +116,7 @@ internal sealed class Rebalancer
         where Zones.Crowding([.. members.Where(member => member != giver), taker]) <= Zones.Crowding(members)
         select new Move(@group.Number, taker.Name, giver.Name)).FirstOrDefault();
 
-    /// <summary>Who is to become a member: in a zone of its own if there is one, with the least to do.</summary>
+    /// <summary>Chooses the new member: the least loaded node, preferably in a zone that has no other member.</summary>
     private RegionNode? Taker(RegionGroup group, string? without)
     {
         var stay = Members(group).Where(member => member.Name != without).ToList();

@@ -3,18 +3,21 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>
-/// A node that starts looks for the plan on the first nodes of its list. So the group that keeps it must not wander off from them, one replacement after the
-/// other: those that come back take a place in it again, until two have one.
+/// Keeps the coordinator group on the seed nodes. A starting node looks for the plan on the first nodes of its member list, so successive
+/// replacements must not move the group off them. Seed nodes that return rejoin the group until two of them are members.
 /// </summary>
 internal static class SeedNodeAffinity
 {
     // One of them may be down.
     private const int AtHome = 2;
 
-    /// <summary>The move that a node should ask for; null for none. It never crowds a zone more, or <see cref="Rebalancer"/> would undo it.</summary>
-    /// <param name="plan">One with shards.</param>
-    /// <param name="listed">The nodes where the plan is looked for.</param>
-    /// <param name="node">Who asks.</param>
+    /// <summary>
+    /// Returns the move that a node should request, or null. The move never increases zone crowding, because <see cref="Rebalancer"/> would
+    /// undo it.
+    /// </summary>
+    /// <param name="plan">A plan with shards.</param>
+    /// <param name="listed">The seed nodes, where starting nodes look for the plan.</param>
+    /// <param name="node">The requesting node.</param>
     public static MoveMember? Of(RegionPlan plan, IReadOnlyList<string> listed, string node)
     {
         var keepers = plan.Groups[0];

@@ -4,8 +4,8 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>
-/// Splits and merges in the plan. Both are a handover of slices: half of them to a shard that has none, or all of them to any other. Whatever begins one returns
-/// the state with it as the last of <see cref="RegionPlan.Handovers"/>.
+/// Decides shard splits and merges. Both are handovers: a split moves half of the slices to an empty shard, and a merge moves all of them
+/// to another shard. A method that starts one returns the state with the new handover last in <see cref="RegionPlan.Handovers"/>.
 /// </summary>
 internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 {
@@ -13,7 +13,10 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 
     private GrowthState Growth => state.Growth!;
 
-    /// <summary>Begins what the limits ask for, the fullest shard's split first; null for nothing. Shards are let alone that lack a member.</summary>
+    /// <summary>
+    /// Starts the next split or merge that the limits call for, splitting the fullest shard first. Returns null if there is none. Skips
+    /// shards with an unavailable member.
+    /// </summary>
     public PlanState? Next()
     {
         if (Plan.IsHeld || WhyNone() is not null || Plan.Handovers.Count >= state.Terms!.Moves)
@@ -32,7 +35,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         return small.OrderBy(static load => (load.Slices, load.Bytes)).ToList() is [var least, var next, ..] ? Merge(least.Shard, next.Shard) : null;
     }
 
-    /// <summary>What stands in the way of a split, as the end of a sentence; null for nothing.</summary>
+    /// <summary>Returns the reason why a shard cannot split, as a clause for an error message; null if it can.</summary>
     public string? WhyNoSplit(int shard) => WhyNone() ?? WhyNot(shard)
         ?? (Plan.SlicesOf(shard).Count < 2 ? "it has fewer than two slices"
             : Spare() is not null ? null
@@ -40,11 +43,14 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             : NodesHere().Count < Math.Min(Plan.Replicas, Plan.Find(shard)!.Members.Count) ? "too few nodes are there for another shard"
             : null);
 
-    /// <summary>The same of a merge.</summary>
+    /// <summary>Returns the reason why a shard cannot merge; null if it can.</summary>
     public string? WhyNoMerge(int shard, int into) => WhyNone() ?? WhyNot(shard) ?? WhyNot(into)
         ?? (shard == into ? "that is the same one" : Plan.Slices.Contains(shard) ? null : "it has no slices");
 
-    /// <summary>Ids hash evenly, so half of the slices are half of the load. Where one aggregate has most of it, its half splits again.</summary>
+    /// <summary>
+    /// Starts a split. Ids hash evenly, so half of the slices carry half of the load. If one aggregate carries most of the load, its half
+    /// splits again.
+    /// </summary>
     public PlanState Split(int shard)
     {
         var slices = Plan.SlicesOf(shard);
@@ -59,7 +65,9 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 
     public PlanState Merge(int shard, int into) => Begin(state, shard, into, Plan.SlicesOf(shard));
 
-    /// <summary>Writes down where the slices of a closed handover are. If some have moved and some have not, another one begins for the rest.</summary>
+    /// <summary>
+    /// Records the new owner of the slices of a closed handover. If only some have moved, starts another handover for the rest.
+    /// </summary>
     public PlanState End(HandedOver done)
     {
         if (Plan.Handovers.FirstOrDefault(handover => handover.Number == done.Number) is not { } ended)
@@ -77,7 +85,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     }
 
     /// <summary>
-    /// Without the shards that never had a slice and lose a member. They may never have been founded, and then nobody could take that member's place.
+    /// Removes shards that never had a slice and are losing a member. Their group may never have been bootstrapped, in which case the
+    /// member could not be replaced.
     /// </summary>
     public PlanState ForgetUnused()
     {
@@ -105,7 +114,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         : Plan.IsHandingOver(shard) ? $"slices are on their way to or from shard {shard} already"
         : null;
 
-    /// <summary>How many shards have slices when all that has begun is done.</summary>
+    /// <summary>Returns the number of non-empty shards after all current handovers complete.</summary>
     private int ShardsToBe()
     {
         var owners = Plan.Slices.ToArray();

@@ -3,12 +3,12 @@ using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>Where shards are founded: spread evenly, and the members of each over as many zones as there are.</summary>
+/// <summary>Places new shards evenly over the nodes, with the members of each in as many zones as possible.</summary>
 internal static class FirstPlacement
 {
-    /// <summary>Gives a plan that has nodes its shards.</summary>
-    /// <param name="plan">With its nodes, and with the group that keeps it.</param>
-    /// <param name="shards">How many, from 1 to <see cref="Slices.Count"/>.</param>
+    /// <summary>Adds the initial shards to a plan.</summary>
+    /// <param name="plan">A plan with its nodes and the coordinator group.</param>
+    /// <param name="shards">The number of shards, from 1 to <see cref="Slices.Count"/>.</param>
     public static RegionPlan Of(RegionPlan plan, int shards)
     {
         return plan with
@@ -19,7 +19,7 @@ internal static class FirstPlacement
         };
     }
 
-    /// <summary>One more shard for a plan, on some of these nodes.</summary>
+    /// <summary>Places one additional shard on some of the given nodes.</summary>
     public static RegionGroup Of(RegionPlan plan, int number, IReadOnlyList<RegionNode> nodes) => Place(plan, [number], nodes).Single();
 
     private static IEnumerable<RegionGroup> Place(RegionPlan plan, IEnumerable<int> numbers, IReadOnlyList<RegionNode> nodes)
@@ -32,14 +32,17 @@ internal static class FirstPlacement
             while (chosen.Count < Math.Min(plan.Replicas, nodes.Count))
                 chosen.Add(Next(nodes, chosen, members, number));
 
-            // Whoever stands first is to lead, and that is spread as well.
+            // The first member is the preferred leader, so that position is balanced too.
             var leader = chosen.MinBy(node => first[node.Name])!;
             first[leader.Name]++;
             yield return new RegionGroup(number, [leader.Name, .. chosen.Where(node => node != leader).Select(static node => node.Name)]);
         }
     }
 
-    /// <summary>The least loaded node, in a zone of its own if there is one. Among equals it begins elsewhere for each shard, so that not the same ones share all.</summary>
+    /// <summary>
+    /// Returns the least loaded node, preferably in an unused zone. Ties are broken from a different starting node for each shard, so that
+    /// the shards do not all share the same sets of nodes.
+    /// </summary>
     private static RegionNode Next(IReadOnlyList<RegionNode> nodes, List<RegionNode> chosen, Dictionary<string, int> members, int number)
     {
         var next = Enumerable.Range(0, nodes.Count)

@@ -3,34 +3,36 @@ using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>What the keepers of a plan know for splits and merges.</summary>
-/// <param name="Limits">What was said last.</param>
+/// <summary>The coordinator's state for deciding splits and merges.</summary>
+/// <param name="Limits">The most recently reported settings.</param>
 internal sealed record GrowthState(GrowthSettings Limits)
 {
-    // Two such shards together are still far from splitting again.
+    // The fill level below which a shard may merge. Two such shards together are still far from splitting again.
     private const double Small = 0.25;
 
-    /// <summary>The nodes that have weighed their shards. All others may be of a version that knows no handovers.</summary>
+    /// <summary>The nodes that have reported shard statistics. Any other node may run a version without handovers.</summary>
     public IReadOnlyList<string> Able { get; init; } = [];
 
-    /// <summary>By shard. Invariant: each is of the slices that its shard has now, and none is of a shard in a handover.</summary>
+    /// <summary>
+    /// The load of each shard. Invariant: each entry was measured for the shard's current slices, and no shard in a handover has one.
+    /// </summary>
     public ImmutableSortedDictionary<int, ShardLoad> Loads { get; init; } = ImmutableSortedDictionary<int, ShardLoad>.Empty;
 
-    /// <summary>Of these, since when each has been small enough to merge.</summary>
+    /// <summary>For the shards in <see cref="Loads"/> that are small enough to merge, the time since when they have been.</summary>
     public ImmutableSortedDictionary<int, TimeSpan> SmallSince { get; init; } = ImmutableSortedDictionary<int, TimeSpan>.Empty;
 
-    /// <summary>No number is given to two handovers.</summary>
+    /// <summary>The last handover number. Numbers are never reused.</summary>
     public long LastHandover { get; init; }
 
-    /// <summary>Nor to two groups: the disks of the first may still be there.</summary>
+    /// <summary>The last shard number. Numbers are never reused, because the data of a removed group may still be stored.</summary>
     public int LastShard { get; init; }
 
-    /// <summary>How much of the nearer limit a shard has reached; above 1 it is to split.</summary>
+    /// <summary>Returns a shard's load as a fraction of the nearer limit. Above 1, the shard should split.</summary>
     public double FillOf(ShardLoad load) => Math.Max(
         Limits.SplitAboveBytes > 0 ? (double)load.Bytes / Limits.SplitAboveBytes : 0,
         Limits.SplitAboveCommands > 0 ? (double)load.Commands / Limits.SplitAboveCommands : 0);
 
-    /// <summary>Takes a node's report in, but for what it has weighed before slices moved.</summary>
+    /// <summary>Applies a node's report, ignoring measurements taken before slices moved.</summary>
     public GrowthState Hear(ShardStatsReport report, RegionPlan plan, TimeSpan now)
     {
         var next = this with { Limits = report.Limits, Able = [.. plan.Nodes.Select(static node => node.Name).Where(node => node == report.Node || Able.Contains(node))] };

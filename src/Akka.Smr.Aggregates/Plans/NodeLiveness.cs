@@ -1,17 +1,17 @@
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>Whether a node can be counted on.</summary>
+/// <summary>The availability of a node for placement.</summary>
 internal enum NodeLiveness : byte
 {
-    /// <summary>It was heard a moment ago.</summary>
+    /// <summary>The node has sent a heartbeat recently.</summary>
     Here = 0,
 
-    /// <summary>It is silent, and may come back.</summary>
+    /// <summary>The node has missed heartbeats but may return.</summary>
     Away = 1,
 
-    /// <summary>It was silent for so long, or was told to leave, that others are to take its place.</summary>
+    /// <summary>The node is live but was dismissed. Its replicas must move to other nodes.</summary>
     Leaving = 2,
 
-    /// <summary>As <see cref="Leaving"/>, and it does not answer.</summary>
+    /// <summary>The node is not live, and was dismissed or has been silent for too long. Its replicas must move to other nodes.</summary>
     Gone = 3,
 }

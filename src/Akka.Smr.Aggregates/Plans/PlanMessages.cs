@@ -4,55 +4,58 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>A node is there, and may have members. Said again and again, for who is silent for long is replaced.</summary>
-/// <param name="Name">Its member's name in all groups.</param>
-/// <param name="Address">Where it is.</param>
-/// <param name="Zone">What it shares the fate of.</param>
-/// <param name="Terms">What it would have the region be.</param>
-/// <param name="Known">The version of the plan that it has. The answer is a <see cref="PlanUpdate"/>.</param>
+/// <summary>Registers a node as available for replicas. It is sent periodically, because a node that stays silent is replaced.</summary>
+/// <param name="Name">The node's member name in all groups.</param>
+/// <param name="Address">The node's address.</param>
+/// <param name="Zone">The node's failure domain.</param>
+/// <param name="Terms">The region parameters configured on the node. Unrelated to Raft terms.</param>
+/// <param name="Known">The plan version that the node has. The reply is a <see cref="PlanUpdate"/>.</param>
 internal sealed record NodeHeartbeat(string Name, string Address, string Zone, RegionParameters Terms, long Known) : IRegionMessage
 {
-    /// <summary>Whether it is a member of the group that keeps the plan.</summary>
+    /// <summary>True if the node is a member of the coordinator group.</summary>
     public bool IsKeeper { get; init; }
 }
 
-/// <summary>What the settings of a node say about the whole region. Those of the node with which it is complete count for the founding, later those heard last.</summary>
-/// <param name="Nodes">With how many nodes the region is founded.</param>
-/// <param name="Shards">How many shards it is founded with.</param>
-/// <param name="Replicas">How many members each group is to have.</param>
+/// <summary>
+/// The region-wide part of a node's settings. Bootstrap uses those of the last required node to arrive; afterwards the most recently
+/// received ones apply.
+/// </summary>
+/// <param name="Nodes">The number of nodes required for bootstrap.</param>
+/// <param name="Shards">The initial number of shards.</param>
+/// <param name="Replicas">The target number of members per group.</param>
 internal sealed record RegionParameters(int Nodes, int Shards, int Replicas)
 {
-    /// <summary>For <see cref="Nodes"/>: it is not to be founded yet, however many there are.</summary>
+    /// <summary>The value of <see cref="Nodes"/> that defers bootstrap, however many nodes are present.</summary>
     public const int NotYet = int.MaxValue;
 
-    /// <summary>How many groups may be on the move at once.</summary>
+    /// <summary>The maximum number of concurrent moves.</summary>
     public int Moves { get; init; } = 1;
 
-    /// <summary>After this time without a word a node is away.</summary>
+    /// <summary>The time without a heartbeat after which a node counts as away.</summary>
     public TimeSpan AwayAfter { get; init; }
 
-    /// <summary>After this time without a word others take its place.</summary>
+    /// <summary>The time without a heartbeat after which a node is replaced.</summary>
     public TimeSpan GoneAfter { get; init; }
 }
 
-/// <summary>Asks for the plan, if there is one that is newer.</summary>
-/// <param name="Known">The version that the asker has. The answer is a <see cref="PlanUpdate"/>.</param>
+/// <summary>Requests the plan if a newer version exists.</summary>
+/// <param name="Known">The version that the sender has. The reply is a <see cref="PlanUpdate"/>.</param>
 internal sealed record GetPlan(long Known) : IRegionMessage;
 
-/// <summary>The plan, if it is newer than the asker's.</summary>
-/// <param name="Plan">It; null for no news.</param>
+/// <summary>The plan, if it is newer than the requester's.</summary>
+/// <param name="Plan">The plan; null if it is not newer.</param>
 internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage;
 
-/// <summary>An operator asks for the plan, whatever he knows.</summary>
+/// <summary>An operator's unconditional query for the plan.</summary>
 internal sealed record ShowPlan : IRegionMessage;
 
-/// <summary>Asks for a part of a plan that is too large for one reply. The answer is a <see cref="PlanPage"/>.</summary>
-/// <param name="Offset">Where it begins, in the bytes of a <see cref="PackedPlan"/>.</param>
-/// <param name="MostBytes">How long it may be.</param>
+/// <summary>Requests a page of a plan that is too large for one reply. The reply is a <see cref="PlanPage"/>.</summary>
+/// <param name="Offset">The page's offset in the bytes of a <see cref="PackedPlan"/>.</param>
+/// <param name="MostBytes">The maximum page size.</param>
 internal sealed record ReadPlan(int Offset, int MostBytes) : IRegionMessage;
 
-/// <summary>A part of the plan as it is now.</summary>
-/// <param name="Stamp">Pages fit together if they have the same.</param>
-/// <param name="Length">Of all pages together.</param>
-/// <param name="Bytes">Of this one.</param>
+/// <summary>A page of the current plan.</summary>
+/// <param name="Stamp">Pages belong together if their stamps are equal.</param>
+/// <param name="Length">The total length of all pages.</param>
+/// <param name="Bytes">The content of this page.</param>
 internal sealed record PlanPage(long Stamp, int Length, byte[] Bytes) : IRegionMessage;

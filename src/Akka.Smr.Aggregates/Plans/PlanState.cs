@@ -3,16 +3,16 @@ using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>What the region's own group keeps: the plan, and what the nodes' settings say about the region as a whole.</summary>
-/// <param name="Plan">Where everything is.</param>
-/// <param name="Terms">What was said last; null before the first node has come.</param>
+/// <summary>The state of the coordinator group: the plan and the region-wide parameters.</summary>
+/// <param name="Plan">The placement plan.</param>
+/// <param name="Terms">The most recently received region parameters (unrelated to Raft terms); null before the first heartbeat.</param>
 internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRegionMessage
 {
-    /// <summary>What splits and merges go by; null until a node has weighed its shards.</summary>
+    /// <summary>The state for splits and merges; null until a node has reported shard statistics.</summary>
     [OmittedWhileEmpty]
     public GrowthState? Growth { get; init; }
 
-    /// <summary>Takes in that a node is there. The plan has a new version only if something about it is new.</summary>
+    /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
     public PlanState Hear(NodeHeartbeat node, TimeSpan now)
     {
         var known = Plan.Find(node.Name);
@@ -28,7 +28,7 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
         return this with { Plan = plan, Terms = node.Terms };
     }
 
-    /// <summary>Whether a node can be counted on, by how long it was not heard.</summary>
+    /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
     public NodeLiveness PresenceOf(RegionNode node, TimeSpan now)
     {
         var silence = now - node.HeardAt;
@@ -38,14 +38,14 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
         return answers ? NodeLiveness.Here : silence < Terms!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
     }
 
-    /// <summary>Without the nodes that are gone and have nothing left. Who comes back is a new one.</summary>
+    /// <summary>Removes the nodes that are gone and have no replicas left. A node that returns registers as a new one.</summary>
     public PlanState ForgetGone(TimeSpan now)
     {
         var left = Plan.Nodes.Where(node => PresenceOf(node, now) != NodeLiveness.Gone || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
         return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
     }
 
-    /// <summary>The first placement, once as many nodes have come as the region is to begin with.</summary>
+    /// <summary>Creates the initial placement once the required number of nodes has registered.</summary>
     private static RegionPlan Found(RegionPlan plan, NodeHeartbeat node)
     {
         var keepers = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);

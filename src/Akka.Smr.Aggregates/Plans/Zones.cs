@@ -2,13 +2,13 @@ using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Plans;
 
-/// <summary>What nodes share the fate of: a rack, a room, a data centre.</summary>
+/// <summary>Helpers for zones, the failure domains of nodes: a rack, a room or a data centre.</summary>
 internal static class Zones
 {
-    /// <summary>Whether one failure may take both. A node without a zone has one of its own.</summary>
+    /// <summary>Returns true if two nodes share a failure domain. A node without a zone shares none.</summary>
     public static bool AreSame(RegionNode left, RegionNode right) => left.Zone.Length > 0 && left.Zone == right.Zone;
 
-    /// <summary>How many members of a group are in a zone where another one is before them.</summary>
+    /// <summary>Counts the members that are in the same zone as an earlier member.</summary>
     public static int Crowding(IEnumerable<RegionNode> members)
     {
         var all = members.ToList();

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>To a shard: a query for one of its aggregates. The reply is what the aggregate replies.</summary>
-/// <param name="Id">The aggregate's, within its region.</param>
-/// <param name="Message">What is asked.</param>
+/// <summary>A query for one of a shard's aggregates. The shard returns the aggregate's reply.</summary>
+/// <param name="Id">The aggregate's id within its region.</param>
+/// <param name="Message">The user's query.</param>
 internal sealed record AggregateQuery(string Id, object Message) : AggregateEnvelope(Id, Message);

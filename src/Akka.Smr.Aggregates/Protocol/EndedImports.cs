@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>
-/// Tombstones of the imported aggregates that have ended. A migration asks for them, and does not import these ids again.
+/// Tombstones of the imported aggregates that have ended. A migration queries them so that it does not import these ids again.
 /// </summary>
 /// <remarks>
 /// Only queries read them, and they are not part of the digest. Commands therefore have the same results as in version 1.0.0, which keeps

@@ -1,30 +1,33 @@
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>
-/// To an aggregate, from whoever moves it here out of another system: what has happened to it there. Until the last of it has come the aggregate takes no
-/// commands. Its events keep the numbers that they had there. The reply is the number up to which the aggregate has them; what it has is passed over, and after a gap
-/// nothing is taken.
+/// Imports an aggregate's events from another system. The aggregate accepts no commands until the import is complete. Events keep their
+/// original sequence numbers. Duplicates are skipped, and events after a gap are ignored. The reply is the aggregate's last sequence
+/// number.
 /// </summary>
-/// <param name="After">The number of the event before the first one; with a snapshot, that of the last event which is in it.</param>
-/// <param name="Events">What has happened since.</param>
+/// <param name="After">The sequence number before the first event; with a snapshot, that of the last event included in it.</param>
+/// <param name="Events">The events after that number.</param>
 internal sealed record ImportEvents(long After, IReadOnlyList<PastEvent> Events)
 {
     /// <summary>The state as of <see cref="After"/>; null if there is no snapshot.</summary>
     public object? Snapshot { get; init; }
 
-    /// <summary>Whether nothing follows: from here on the aggregate takes commands.</summary>
+    /// <summary>True for the last batch, after which the aggregate accepts commands.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>Whether the handlers of its events start timers and calls. Only those do that older versions have written: logs must give what they gave.</summary>
+    /// <summary>
+    /// True if the event handlers start timers and effects. Set only in commands written by older versions, whose logs must replay with the
+    /// same results.
+    /// </summary>
     public bool StartsPlans { get; init; }
 }
 
-/// <summary>An event that has happened elsewhere.</summary>
-/// <param name="Event">What it is here.</param>
-/// <param name="UtcTicks">When it has happened.</param>
+/// <summary>An imported event.</summary>
+/// <param name="Event">The event, converted for this aggregate.</param>
+/// <param name="UtcTicks">The time at which the event was originally written.</param>
 internal readonly record struct PastEvent(object Event, long UtcTicks)
 {
-    /// <summary>The events that have this one's number.</summary>
+    /// <summary>The events that share this event's sequence number.</summary>
     public IReadOnlyList<object> Parts => Event is EventGroup group ? group.Events : [Event];
 }
 
@@ -32,10 +35,10 @@ internal readonly record struct PastEvent(object Event, long UtcTicks)
 internal sealed record EventGroup(IReadOnlyList<object> Events);
 
 /// <summary>
-/// A history that contains an <see cref="EventGroup"/>. Version 1.0.0 cannot apply that, and does not know this type, so the command does
-/// not enter the log while a member of that version objects.
+/// An import that contains an <see cref="EventGroup"/>. Version 1.0.0 cannot apply that and does not know this type, so the command is not
+/// admitted to the log while a member of that version rejects it.
 /// </summary>
-internal sealed record AdaptedHistory(ImportEvents History);
+internal sealed record AdaptedImport(ImportEvents History);
 
 /// <summary>A query for the last imported event number of an imported aggregate that has ended. The reply is zero for other ids.</summary>
 internal sealed record GetEndedImport

@@ -3,50 +3,60 @@ using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>Names a leg of a handover: the few slices that go at one time. For each shard, later legs have higher ones.</summary>
+/// <summary>Identifies a batch of a handover: the few slices that move together. For each shard, later batches have higher ids.</summary>
 /// <param name="Handover">The handover's number.</param>
-/// <param name="Index">Where in the giver's log the slices were taken out of service.</param>
+/// <param name="Index">The index in the source's log at which the slices were taken out of service.</param>
 internal readonly record struct TransferBatchId(long Handover, long Index)
 {
     public bool IsBefore(TransferBatchId other) => (Handover, Index).CompareTo((other.Handover, other.Index)) < 0;
 }
 
-/// <summary>The taker's word on a leg. It never changes.</summary>
-/// <param name="Leg">Which.</param>
-/// <param name="Refusal">Why the slices stay with the giver; null if the taker has them.</param>
-/// <param name="Mark">How far the taker has the names of the giver's ended sessions; zero for no further than before.</param>
+/// <summary>The target shard's final decision on a batch.</summary>
+/// <param name="Leg">The batch.</param>
+/// <param name="Refusal">The reason why the slices stay with the source; null if the target has accepted them.</param>
+/// <param name="Mark">The position up to which the target has the names of the source's ended sessions; zero if unchanged.</param>
 internal sealed record TransferDecision(TransferBatchId Leg, string? Refusal, UInt128 Mark);
 
-/// <summary>To the giver: end the open leg as the taker has said, and begin the next unless one is open. The reply is a <see cref="HandoverProgress"/>.</summary>
+/// <summary>
+/// Tells the source shard to finish the open batch according to the target's decision, and to start the next if none is open. The reply is
+/// a <see cref="HandoverProgress"/>.
+/// </summary>
 /// <param name="What">The handover.</param>
-/// <param name="Heard">The taker's last word; null for none.</param>
-/// <param name="Next">How many slices the next leg has at most; null to close the handover, so that it never has another.</param>
+/// <param name="Heard">The target's last decision; null for none.</param>
+/// <param name="Next">The maximum number of slices in the next batch; null to close the handover permanently.</param>
 internal sealed record AdvanceHandover(RegionHandover What, TransferDecision? Heard, int? Next) : IRegionMessage;
 
-/// <summary>The answer to <see cref="AdvanceHandover"/>.</summary>
-/// <param name="Open">The leg that waits for the taker's word; null if the handover is over.</param>
-/// <param name="Slices">Those of the leg; of a handover that is over, all that have gone.</param>
+/// <summary>The reply to <see cref="AdvanceHandover"/>.</summary>
+/// <param name="Open">The batch that awaits the target's decision; null if the handover is closed.</param>
+/// <param name="Slices">The slices of that batch; for a closed handover, all slices that have moved.</param>
 internal sealed record HandoverProgress(TransferBatchId? Open, IReadOnlyList<int> Slices) : IRegionMessage;
 
-/// <summary>To the giver, as a query. The reply is a <see cref="TransferChunk"/>, or null if the leg is not open.</summary>
-/// <param name="Leg">Whose cargo.</param>
-/// <param name="Mark">From the taker's verdicts so far.</param>
-/// <param name="Offset">The first byte.</param>
-/// <param name="MostBytes">How many.</param>
+/// <summary>
+/// Queries the source shard for a chunk of a batch's payload. The reply is a <see cref="TransferChunk"/>, or null if the batch is not open.
+/// </summary>
+/// <param name="Leg">The batch.</param>
+/// <param name="Mark">The session mark from the target's decisions so far.</param>
+/// <param name="Offset">The offset of the first byte.</param>
+/// <param name="MostBytes">The maximum number of bytes.</param>
 internal sealed record ReadCargo(TransferBatchId Leg, UInt128 Mark, int Offset, int MostBytes) : IRegionMessage;
 
-/// <summary>Some bytes of a <see cref="TransferPayload"/>. To the taker it is a command, whose reply is a <see cref="TransferAck"/>.</summary>
-/// <param name="Leg">Whose cargo.</param>
-/// <param name="Hash">Of the whole. Two replicas of the giver may make different bytes of the same aggregates, and their pieces must not be mixed.</param>
-/// <param name="Length">Of the whole.</param>
-/// <param name="Offset">Where these stand in it.</param>
-/// <param name="Bytes">They.</param>
+/// <summary>
+/// A chunk of a <see cref="TransferPayload"/>. It is sent to the target shard as a command, whose reply is a <see cref="TransferAck"/>.
+/// </summary>
+/// <param name="Leg">The batch.</param>
+/// <param name="Hash">
+/// The hash of the whole payload. Two replicas of the source may serialize the same aggregates differently, and their chunks must not be
+/// mixed.
+/// </param>
+/// <param name="Length">The length of the whole payload.</param>
+/// <param name="Offset">The chunk's offset in the payload.</param>
+/// <param name="Bytes">The chunk's content.</param>
 internal sealed record TransferChunk(TransferBatchId Leg, string Hash, int Length, int Offset, ReadOnlyMemory<byte> Bytes) : IRegionMessage;
 
-/// <summary>To the taker: refuse this leg, unless it is decided. The reply is a <see cref="TransferAck"/>.</summary>
+/// <summary>Tells the target shard to reject a batch unless it is already decided. The reply is a <see cref="TransferAck"/>.</summary>
 internal sealed record RefuseLeg(TransferBatchId Leg, string Why) : IRegionMessage;
 
-/// <summary>What the taker has of a leg.</summary>
-/// <param name="Bytes">How many of its cargo.</param>
-/// <param name="Verdict">On this leg or a later one; null while bytes are missing.</param>
+/// <summary>The target shard's progress on a batch.</summary>
+/// <param name="Bytes">The number of payload bytes received.</param>
+/// <param name="Verdict">The decision on this batch or a later one; null while bytes are missing.</param>
 internal sealed record TransferAck(int Bytes, TransferDecision? Verdict) : IRegionMessage;

@@ -2,11 +2,13 @@ using Akka.Smr.Aggregates.Shards;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>What a shard's snapshot is made of.</summary>
+/// <summary>A part of a shard's snapshot.</summary>
 internal interface IShardPart;
 
-/// <summary>Some aggregates of a shard, in its snapshot: their ids, and each as <see cref="AggregateRecordCodec"/> writes it.</summary>
-internal sealed record ShardPart(IReadOnlyList<(string Id, ReadOnlyMemory<byte> Life)> Aggregates) : IShardPart
+/// <summary>
+/// A snapshot part with some aggregates of a shard: their ids and their records as written by <see cref="AggregateRecordCodec"/>.
+/// </summary>
+internal sealed record ShardPart(IReadOnlyList<(string Id, ReadOnlyMemory<byte> Record)> Aggregates) : IShardPart
 {
     public IReadOnlyList<EndedImport> EndedImports { get; init; } = [];
 }

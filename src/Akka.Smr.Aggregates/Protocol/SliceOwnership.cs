@@ -3,37 +3,42 @@ using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>What handovers have made of a shard. It is part of the replicated state, and stands in snapshots once there has been one.</summary>
+/// <summary>
+/// Records which slices a shard has received and given away. It is part of the replicated state, and is included in snapshots after the
+/// first handover.
+/// </summary>
 internal sealed record SliceOwnership : IShardPart, IRegionMessage
 {
-    /// <summary>Of a shard that has what it was founded with.</summary>
+    /// <summary>The value for a shard that has taken part in no handover.</summary>
     public static SliceOwnership Untouched { get; } = new();
 
-    /// <summary>The slices that have come from other shards and are served here.</summary>
+    /// <summary>The slices that were received from other shards and are served here.</summary>
     public ImmutableSortedDictionary<int, SlicePast> Come { get; init; } = ImmutableSortedDictionary<int, SlicePast>.Empty;
 
-    /// <summary>The slices that are served here no more, and to which shard each has gone; zero for those of <see cref="Leaving"/>.</summary>
+    /// <summary>The slices that are no longer served here, each with its target shard; zero for those in <see cref="Leaving"/>.</summary>
     public ImmutableSortedDictionary<int, int> Gone { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
 
-    /// <summary>The leg that waits for the taker's word. Its aggregates and sessions are still here, and nothing changes them.</summary>
+    /// <summary>The outgoing batch that awaits the target's decision. Its aggregates and sessions are still stored here, frozen.</summary>
     public TransferBatch? Leaving { get; init; }
 
-    /// <summary>No handover up to this number takes anything from here any more.</summary>
+    /// <summary>Outgoing handovers up to this number are closed and can start no further batch.</summary>
     public long Closed { get; init; }
 
-    /// <summary>What has come of a cargo that is not whole yet, in order.</summary>
+    /// <summary>The chunks received so far of an incomplete payload, in order.</summary>
     public ImmutableList<TransferChunk> Arriving { get; init; } = [];
 
-    /// <summary>The last word on a leg that was to come here. Nothing is taken of that leg, or an earlier one, any more.</summary>
+    /// <summary>The decision on the last incoming batch. Chunks of that batch and of earlier ones are no longer accepted.</summary>
     public TransferDecision? Decided { get; init; }
 }
 
-/// <summary>What a slice brings along from the shards where it was.</summary>
-/// <param name="Index">What its aggregates see in <c>Apply.Index</c>, less the index in this shard's log; on the way, all of it.</param>
+/// <summary>The offsets that a slice carries over from its previous shards.</summary>
+/// <param name="Index">
+/// The value that its aggregates see in <c>Apply.Index</c>, minus the index in this shard's log. In transit it is the full value.
+/// </param>
 /// <param name="Ticks">The same for <c>Apply.ClusterTime</c>.</param>
-/// <param name="Trail">Where its events end in the feeds of those shards.</param>
+/// <param name="Trail">The positions at which its events end in the feeds of those shards.</param>
 internal sealed record SlicePast(long Index, long Ticks, IReadOnlyList<FeedPlace> Trail)
 {
-    /// <summary>Of one that has never moved.</summary>
+    /// <summary>The value for a slice that has never moved.</summary>
     public static SlicePast None { get; } = new(0, 0, []);
 }

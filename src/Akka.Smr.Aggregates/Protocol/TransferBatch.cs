@@ -2,17 +2,19 @@ using System.Collections.Immutable;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
-/// <summary>Slices that no shard serves for a moment, with what their aggregates had on the agenda. Time stands still for them.</summary>
-/// <param name="Id">Names it.</param>
-/// <param name="To">The shard that is to take them.</param>
-/// <param name="Slices">They.</param>
-/// <param name="Timers">The first that is due first.</param>
-/// <param name="Calls">To the outside, the oldest first, each with the key that it has had so far.</param>
+/// <summary>
+/// A batch of slices in transit, which no shard serves, with the timers and effects of their aggregates. Their clock is stopped meanwhile.
+/// </summary>
+/// <param name="Id">The batch's id.</param>
+/// <param name="To">The target shard.</param>
+/// <param name="Slices">The slices and their offsets.</param>
+/// <param name="Timers">The timers, ordered by due time.</param>
+/// <param name="Calls">The pending effects, oldest first, each with its existing idempotency key.</param>
 internal sealed record TransferBatch(TransferBatchId Id, int To, ImmutableSortedDictionary<int, SlicePast> Slices, IReadOnlyList<SuspendedTimer> Timers, IReadOnlyList<byte[]> Calls);
 
-/// <summary>A timer that is on no agenda.</summary>
-/// <param name="Key">The shard's name for it.</param>
-/// <param name="LeftTicks">How long it had still to wait.</param>
-/// <param name="IntervalTicks">Zero for one that goes off once.</param>
-/// <param name="Command">What it runs, as bytes.</param>
+/// <summary>A timer that is suspended during a transfer.</summary>
+/// <param name="Key">The timer's name within the shard.</param>
+/// <param name="LeftTicks">The remaining delay.</param>
+/// <param name="IntervalTicks">The interval; zero for a single timer.</param>
+/// <param name="Command">The serialized command that the timer runs.</param>
 internal sealed record SuspendedTimer(string Key, long LeftTicks, long IntervalTicks, ReadOnlyMemory<byte> Command);

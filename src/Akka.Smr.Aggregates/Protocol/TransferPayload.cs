@@ -6,11 +6,11 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>
-/// All that goes from one shard to another in a leg. It stands in the taker's log, as protocol buffers:
+/// The data that one batch moves between shards. It is stored in the target's log as protocol buffers:
 /// <code>
-/// message Cargo {
+/// message TransferPayload {
 ///   uint64 version = 1;       // of the aggregates' class
-///   bytes leg = 2;            // JSON
+///   bytes batch = 2;          // JSON
 ///   ShardPart aggregates = 3;
 ///   bytes sessions = 4;       // an export of the session table
 /// }

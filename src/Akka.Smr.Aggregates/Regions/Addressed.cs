@@ -4,9 +4,9 @@ using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>To the ref of a shard: a message to one of its aggregates.</summary>
-/// <param name="Id">The aggregate's.</param>
-/// <param name="Message">What it is told.</param>
+/// <summary>A message to a shard's proxy for one of the shard's aggregates.</summary>
+/// <param name="Id">The aggregate's id.</param>
+/// <param name="Message">The user's message.</param>
 internal sealed record Addressed(string Id, object Message) : IEntityMessage, INoSerializationVerificationNeeded
 {
     /// <inheritdoc />

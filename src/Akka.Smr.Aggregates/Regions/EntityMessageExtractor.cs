@@ -4,22 +4,22 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Reads from a message which aggregate it is for, and makes of it what the aggregate's shard is told. As in Cluster.Sharding an envelope says so by
-/// itself, and the user's extractor is asked about everything else.
+/// Extracts the aggregate id from a message and builds the message for the aggregate's shard. As in Cluster.Sharding, an envelope carries
+/// its own id, and the user's extractor handles all other messages.
 /// </summary>
 internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
 {
-    /// <summary>Reads a message.</summary>
-    /// <param name="message">What a user has told the region.</param>
-    /// <param name="id">The aggregate's; empty if the message names none.</param>
-    /// <returns>What its shard is told; null if there is nothing to tell.</returns>
-    /// <exception cref="Exception">Whatever the user's extractor throws.</exception>
+    /// <summary>Extracts the id and builds the shard's message.</summary>
+    /// <param name="message">The message that the user sent to the region.</param>
+    /// <param name="id">The aggregate's id; empty if the message has none.</param>
+    /// <returns>The message for the shard; null if there is no id or no content.</returns>
+    /// <exception cref="Exception">Any exception that the user's extractor throws.</exception>
     public object? Read(object message, out string id)
     {
         var (found, content) = Extract(message);
         if (found.Length == 0 && Inside(message) is { } inside)
         {
-            // The envelope may also stand inside a session's command, or a query with a consistency.
+            // The envelope may also be inside a session command or a query with a consistency level.
             (found, content) = Extract(inside);
             content = content is null ? null : Around(message, content);
         }
@@ -28,7 +28,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         return found.Length == 0 || content is null ? null : Address(found, content);
     }
 
-    /// <summary>A query that was read here, for the newest state whatever its asker would have made do with.</summary>
+    /// <summary>Converts an extracted query to a linearizable one, whatever consistency the caller requested.</summary>
     public static SmrQuery AsLinearizable(object query) => new(Inside(query) ?? query, ReadConsistency.Linearizable);
 
     private (string Id, object? Content) Extract(object message) => message switch
@@ -51,7 +51,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         SmrCommand command => command with { Message = content },
         SmrQuery query => query with { Message = content },
 
-        // An index is one of a shard's log, and the aggregate may be in another shard by now. The newest state is new enough for any.
+        // An index refers to one shard's log, and the aggregate may have moved to another shard. A linearizable read satisfies any index.
         SmrBoundedQuery { Bound.Index: > 0 } => new SmrQuery(content, ReadConsistency.Linearizable),
         SmrBoundedQuery query => query with { Message = content },
         _ => content,

@@ -7,10 +7,11 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>The replicas of a region on this node: they come and go as the plan says.</summary>
+/// <summary>Starts and stops this node's replicas of a region to match the plan.</summary>
 /// <remarks>
-/// Group 0 can't rely on that. After a restart a node has no plan, or an old one, and there may be no newer one until this very node has voted. So until the
-/// group has answered a command from here, its replica is not ended; and if it does not answer, one is begun on whatever this disk has.
+/// Group 0 cannot rely on the plan alone. After a restart a node has no plan or an old one, and no newer plan may exist until this node has
+/// voted. The local replica of group 0 is therefore not stopped until the group has answered a command from this node. If the group does
+/// not answer, a replica is started from whatever is in local storage.
 /// </remarks>
 internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, RegionGroups groups, ShardActors actors)
 {
@@ -19,7 +20,9 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 
-    /// <summary>Begins the replicas that are missing, ends those of groups that count this node no more, and tells the others who has moved.</summary>
+    /// <summary>
+    /// Starts missing replicas, stops those of groups that no longer include this node, and updates the member addresses of the others.
+    /// </summary>
     public void Follow(RegionPlan before, RegionPlan plan)
     {
         _leftovers.Follow(plan, Now);
@@ -38,7 +41,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         }
     }
 
-    /// <summary>This node has tried to say that it is there, and has followed the answer if there was one.</summary>
+    /// <summary>Called after a heartbeat has completed or failed, and after the plan in its reply has been applied.</summary>
     public void AfterEnlisting(bool isDone, RegionPlan plan)
     {
         if (_isEnlisted)
@@ -50,27 +53,30 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             TryBegin(0, groups.ForKeepers() with { Bootstrap = BootstrapMode.Join }, plan);
     }
 
-    /// <summary>Has a <see cref="ShardDataCleaner"/> look after the next shard that has been away for long enough, if there is one.</summary>
+    /// <summary>Starts a <see cref="ShardDataCleaner"/> for the next shard that moved away long enough ago, if there is one.</summary>
     public void Sweep(IActorContext region, RegionPlan plan)
     {
         if (_leftovers.Begin(Now) is { } shard)
             region.ActorBeside(ShardDataCleaner.Props(groups, plan, shard));
     }
 
-    /// <summary>The janitor has ended. Its shard may have been waiting to come back.</summary>
+    /// <summary>Called when the cleaner has stopped. Its shard may be waiting to start on this node again.</summary>
     public void AfterSweeping(bool isClean, RegionPlan plan)
     {
         _leftovers.End(isClean, Now);
         Follow(plan, plan);
     }
 
-    /// <summary>A longer list founds nothing unless all of its first nodes have lost their disks.</summary>
+    /// <summary>
+    /// Warns of a member list with a single node. A longer list bootstraps a second region only if all its seed nodes have lost their
+    /// storage.
+    /// </summary>
     private void WarnOfListOfOne(RegionPlan before, RegionPlan plan)
     {
         if (settings.Members is [var only] && only.Name == settings.NodeName && before.AddressesOf(0).Count <= 1 && plan.Find(0) is { Members.Count: > 1 } keepers)
         {
             smr.System.Log.Warning(
-                "Region {0}: the list of members names this node alone. Started with an empty disk, it would found a second region. List those who keep the plan now: {1}.",
+                "Region {0}: the member list contains only this node. If it starts with empty storage, it would bootstrap a second region. List the current members of group 0: {1}.",
                 settings.Name, string.Join(", ", keepers.Members));
         }
     }
@@ -83,8 +89,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         }
         catch (ConfigurationException refused)
         {
-            // The other shards go on. It is tried again when the plan changes.
-            smr.System.Log.Error(refused, "Region {0}: group {1} can't run on this node: {2}", settings.Name, number, refused.Message);
+            // The other shards continue. The start is retried when the plan changes.
+            smr.System.Log.Error(refused, "Region {0}: group {1} cannot start on this node: {2}", settings.Name, number, refused.Message);
         }
     }
 

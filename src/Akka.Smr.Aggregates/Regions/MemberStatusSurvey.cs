@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>What the members of a group have said of themselves, when all were asked at once.</summary>
+/// <summary>Collects the status of all members of a group, which are queried concurrently.</summary>
 internal sealed class MemberStatusSurvey(int asked)
 {
     private const string Leading = "Leader";
@@ -14,13 +14,16 @@ internal sealed class MemberStatusSurvey(int asked)
     private readonly List<GroupStatus> _said = [];
     private int _unheard = asked;
 
-    /// <summary>Whether each has answered, or was waited for long enough.</summary>
+    /// <summary>True when every member has replied or timed out.</summary>
     public bool IsOver => _unheard == 0;
 
-    /// <summary>What the leader has said; null while none has.</summary>
+    /// <summary>The leader's status; null until a leader has replied.</summary>
     public GroupStatus? Leader => _said.Where(static status => status.Role == Leading).MaxBy(static status => status.Term);
 
-    /// <summary>Asks each member of a group, for some may be down. The asker gets a <see cref="RequestCompleted"/> about the roll call for each.</summary>
+    /// <summary>
+    /// Queries every member, because some may be down. The requester receives one <see cref="RequestCompleted"/> about this survey per
+    /// member.
+    /// </summary>
     public static MemberStatusSurvey Begin(IActorRef group, IReadOnlyList<string> members, IActorRef asker)
     {
         var roll = new MemberStatusSurvey(members.Count);
@@ -29,7 +32,7 @@ internal sealed class MemberStatusSurvey(int asked)
         return roll;
     }
 
-    /// <summary>Takes an answer; null for a member that gives none.</summary>
+    /// <summary>Records a reply; null for a member that did not reply.</summary>
     public void Hear(GroupStatus? status)
     {
         _unheard--;
@@ -37,16 +40,16 @@ internal sealed class MemberStatusSurvey(int asked)
             _said.Add(status);
     }
 
-    /// <summary>Whether the leader counts a node among its voters.</summary>
+    /// <summary>Returns true if the leader lists the node as a voter.</summary>
     public bool Votes(string node) => Voters.Contains(node);
 
     /// <summary>
-    /// Whether the group's events are safe without a member: a majority of the other voters has them all. A new member votes as soon as it has state and log,
-    /// and may fetch older events for long after that.
+    /// Returns true if a member can be removed without losing events, because a majority of the other voters has all of them. A new member
+    /// votes as soon as it has the state and the log, and may still be fetching older events long after that.
     /// </summary>
     public bool CanSpare(string node) => Leader is { } leader && (!Votes(node) || OthersHaveAll(node, leader));
 
-    /// <summary>Whether the group has no member on a node, and no need of the events that one has left there.</summary>
+    /// <summary>Returns true if the node is not a member and the group does not need the events stored there.</summary>
     public bool HasDoneWithout(string node) => Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAll(node, leader);
 
     private IEnumerable<string> Voters => (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
@@ -57,7 +60,7 @@ internal sealed class MemberStatusSurvey(int asked)
         return staying.Count(voter => _said.Exists(status => status.Node == voter && HasAll(status, leader))) > staying.Count / 2;
     }
 
-    // Who lags behind the leader's log will be sent a snapshot, and does not know yet what it lacks.
+    // A member that lags behind the start of the leader's log will receive a snapshot, and does not yet know which events it lacks.
     private static bool HasAll(GroupStatus status, GroupStatus leader) =>
         status is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 } && status.AppliedIndex >= leader.FirstLogIndex - 1;
 }

@@ -3,21 +3,21 @@ using Akka.Smr.Aggregates.Placement;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Of which shards this node may have stored something that nobody needs, and which of them is due to be erased. A node does not know where it has been a
-/// member before its start: so each shard that has ever moved, and is not here, is looked after once. Group 0 never is: it is small, and a node may have
-/// to run it whatever the plan says.
+/// Tracks the shards that may have left orphaned data on this node, and when each is due to be erased. A node does not know which shards it
+/// hosted before it started, so every shard that has ever moved and is not hosted here is checked once. Group 0 is never erased: it is
+/// small, and a node may have to run it regardless of the plan.
 /// </summary>
 /// <param name="node">This node's name.</param>
-/// <param name="after">How long a shard must have been away; zero for never.</param>
+/// <param name="after">The delay between a shard's departure and its cleanup; zero for never.</param>
 internal sealed class OrphanedShardTracker(string node, TimeSpan after)
 {
-    // By shard: when it is due. Never again once it is clean, unless it comes back.
+    // The due time of each shard. A clean shard is not due again unless it returns to this node.
     private readonly SortedDictionary<int, TimeSpan> _due = [];
 
-    /// <summary>The shard that is being erased, and must not run here meanwhile; null for none.</summary>
+    /// <summary>The shard that is being erased and must not run here meanwhile; null for none.</summary>
     public int? InHand { get; private set; }
 
-    /// <summary>Takes in a new plan.</summary>
+    /// <summary>Updates the tracked shards from a new plan.</summary>
     public void Follow(RegionPlan plan, TimeSpan now)
     {
         var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && after > TimeSpan.Zero).Select(static group => group.Number).ToHashSet();
@@ -27,10 +27,10 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan after)
             _due.TryAdd(shard, now + after);
     }
 
-    /// <summary>Takes the next shard in hand; null if none is due, or one is in hand.</summary>
+    /// <summary>Makes the next due shard the current one and returns it; null if none is due or a cleanup is in progress.</summary>
     public int? Begin(TimeSpan now) => InHand is null ? InHand = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
 
-    /// <summary>The shard in hand is clean, or is tried again after as long a time.</summary>
+    /// <summary>Completes the current cleanup. If the shard is not clean, it is retried after the same delay.</summary>
     public void End(bool isClean, TimeSpan now)
     {
         if (InHand is { } shard && _due.ContainsKey(shard))

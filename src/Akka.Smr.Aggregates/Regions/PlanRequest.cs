@@ -7,16 +7,17 @@ using Akka.Smr.Clients;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// A request to group 0 that is answered with the plan. If that is too large for one reply it is read in pages, and whoever has asked is answered as if it
-/// had fitted. One question is under way at a time, and each is asked in the answer to the one before: so it needs no actor.
+/// A request to group 0 whose reply is the plan. A plan that is too large for one reply is read in pages, transparently to the caller. Each
+/// page is requested from the completion of the previous one, so only one request is in flight and no actor is needed.
 /// </summary>
 internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) : RequestCompletion
 {
-    // As Base64 a first page fits the default of max-command-bytes, and the least one its minimum. Only the replica knows its limit, so the size is found by halving.
+    // In Base64, the initial page size fits the default max-command-bytes and the minimum page size fits its lower bound. Only the replica
+    // knows its limit, so the size is found by halving.
     private const int FirstPageBytes = 88 * 1024;
     private const int LeastPageBytes = 88;
 
-    // How often the plan may change under the reader, before the asker is told.
+    // The number of times that the plan may change during the read before the request fails.
     private const int MostRestarts = 16;
 
     private readonly List<byte> _bytes = [];
@@ -24,7 +25,7 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
     private int _restarts;
     private long _stamp;
 
-    // What was said in place of the plan; null until then.
+    // The result that was received instead of the plan; null until then.
     private SmrResult<object?>? _unreadable;
 
     public static void Send(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) =>
@@ -37,7 +38,7 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         return result;
     }
 
-    /// <summary>Whether a request was done, and its reply could not be told.</summary>
+    /// <summary>Returns true if a request was executed but its reply could not be delivered.</summary>
     public static bool IsUnreadable(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
 
     public override void Answer(in SmrResult<object?> result)
@@ -62,13 +63,13 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         }
         else
         {
-            GiveUp(result.Rejection == SmrRejection.NotHandled ? "a member of group 0 is of an older version, which has none." : result.Detail);
+            GiveUp(result.Rejection == SmrRejection.NotHandled ? "a member of group 0 runs an older version that does not support paging." : result.Detail);
         }
     }
 
     private void AskForPage()
     {
-        // After a command the plan must show what it has done. A query keeps the consistency with which it was asked.
+        // After a command, the plan must reflect that command. A query keeps its requested consistency.
         var read = new ReadPlan(_bytes.Count, _pageBytes);
         object question = handling == MessageKind.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
         keepers.Submit(question, MessageKind.Query, this);
@@ -88,7 +89,7 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         }
 
         if (_restarts > MostRestarts)
-            GiveUp("it changes faster than they are read.");
+            GiveUp("the plan changes faster than its pages can be read.");
         else if (_bytes.Count < page.Length)
             AskForPage();
         else
@@ -104,7 +105,7 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         }
         catch (Exception malformed)
         {
-            // This runs within the group's proxy, which others need.
+            // This runs inside the group's proxy, which other requests depend on, so it must not throw.
             GiveUp(malformed.Message);
             return;
         }
@@ -114,7 +115,9 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         asker.Answer(result with { Value = known is null ? plan : new PlanUpdate(plan.Version > known ? plan : null) });
     }
 
-    /// <summary>Never with the outcome of a page: a command that was done must not be told as rejected.</summary>
+    /// <summary>
+    /// Fails with an unknown outcome, never with the outcome of a page read: an executed command must not be reported as rejected.
+    /// </summary>
     private void GiveUp(string? why) =>
-        asker.Answer(Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Nor could the plan be read in pages: {why}"));
+        asker.Answer(Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Reading the plan in pages also failed: {why}"));
 }

@@ -10,12 +10,12 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Keeps a node's copy of the plan up to date, and says that the node is there. One question is under way at a time, and the next follows soon while
-/// something is about to change, else after <c>beacon-interval</c>.
+/// Keeps a node's copy of the plan up to date and sends the node's heartbeats. One poll is in flight at a time. The next follows quickly
+/// while the plan is about to change, and otherwise after <c>beacon-interval</c>.
 /// </summary>
 internal sealed class PlanWatch
 {
-    // While the region begins, or members or slices are on their way.
+    // The poll interval while the region is bootstrapping or a move or handover is in progress.
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(250);
 
     private readonly ActorTimers _timers;
@@ -28,21 +28,21 @@ internal sealed class PlanWatch
     private readonly bool _mayKeep;
     private bool _isHurrying;
 
-    public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef keepers, bool hasAggregates)
+    public PlanWatch(IActorContext context, ActorTimers timers, RegionSettings settings, IActorRef coordinator, bool hasAggregates)
     {
-        (_timers, _settings, _region, _keepers, _hasAggregates) = (timers, settings, context.Self, keepers, hasAggregates);
+        (_timers, _settings, _region, _keepers, _hasAggregates) = (timers, settings, context.Self, coordinator, hasAggregates);
         _log = context.System.Log;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         _mayKeep = hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
-    /// <summary>Why there is a newer plan that this node does not have; null if none is known of.</summary>
+    /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Asks what is new.</summary>
+    /// <summary>Polls for a newer plan.</summary>
     public void Look(RegionPlan plan)
     {
-        // Any replica that was ever there can tell the plan, whether somebody leads or not.
+        // Any current or former replica can return the plan, even without a leader.
         if (!_hasAggregates || !plan.IsFounded)
             Ask(new GetPlan(plan.Version), MessageKind.Query);
         if (!_hasAggregates)
@@ -53,7 +53,7 @@ internal sealed class PlanWatch
             Enlist(plan, isKeeper: false);
     }
 
-    /// <summary>Asks for the newest plan out of turn, for a shard has shown that there is one.</summary>
+    /// <summary>Requests the latest plan immediately, because a shard's reply has shown that a newer one exists.</summary>
     public void Hurry(RegionPlan plan)
     {
         if (_isHurrying)
@@ -63,7 +63,7 @@ internal sealed class PlanWatch
         PlanRequest.Send(_keepers, question, MessageKind.Query, new ActorCompletion(_region, question));
     }
 
-    /// <summary>Takes an answer in. Returns the plan, if it is a newer one.</summary>
+    /// <summary>Handles a reply. Returns the plan if it is newer.</summary>
     public RegionPlan? Hear(RequestCompleted told, RegionPlan plan)
     {
         var news = told.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && found.Version > plan.Version ? found : null;
@@ -84,12 +84,15 @@ internal sealed class PlanWatch
         if (!PlanRequest.IsUnreadable(result))
             return;
         var isNew = Trouble is null;
-        Trouble = $"The plan of the region \"{_settings.Name}\" does not reach this node, which asks again. The answer was: {result.Detail}";
+        Trouble = $"The plan of the region \"{_settings.Name}\" could not be read on this node; retrying. Last result: {result.Detail}";
         if (isNew)
             _log.Warning("{0}", Trouble);
     }
 
-    /// <summary>Only a group that is founded can take anybody in. Those who have founded it keep the plan from then on; it does not know the others, who stand ready as well.</summary>
+    /// <summary>
+    /// Registers the node once the coordinator group is bootstrapped, because only then can it accept heartbeats. The nodes that
+    /// bootstrapped it are its members. The other nodes that started a replica as candidates are unknown to it.
+    /// </summary>
     private void OnStatus(in SmrResult<object?> result, RegionPlan plan)
     {
         if (result.Value is StatusReport { Status: var status } && (status.Members.Count > 0 || status.FaultKind == ReplicaFault.NotAMember))
@@ -100,9 +103,10 @@ internal sealed class PlanWatch
 
     private void Enlist(RegionPlan plan, bool isKeeper)
     {
-        // Other nodes must not make up the number while one is missing that keeps the plan: it would be a voter of which the plan does not know.
-        var keepers = (plan.Find(0)?.Members ?? []).Union(isKeeper ? [_settings.NodeName] : []).Count();
-        var nodes = plan.IsFounded || keepers >= _settings.KeeperCount ? _settings.FoundingNodes : RegionParameters.NotYet;
+        // Other nodes must not complete the node count while a coordinator member is missing: that member would be a voter that the plan
+        // does not list.
+        var coordinatorCount = (plan.Find(0)?.Members ?? []).Union(isKeeper ? [_settings.NodeName] : []).Count();
+        var nodes = plan.IsFounded || coordinatorCount >= _settings.KeeperCount ? _settings.FoundingNodes : RegionParameters.NotYet;
         var terms = new RegionParameters(nodes, _settings.Shards, _settings.Replicas)
         {
             Moves = _settings.MovesAtOnce,
@@ -125,7 +129,7 @@ internal sealed class PlanWatch
         _timers.StartSingleTimer(again, again, pause < _settings.BeaconInterval ? pause : _settings.BeaconInterval);
     }
 
-    /// <summary>It is time to look again.</summary>
+    /// <summary>Triggers the next poll.</summary>
     internal sealed record LookAgain : ILocalMessage
     {
         public static LookAgain Instance { get; } = new();

@@ -11,8 +11,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// A region on one node, and the ref that users have of it. It knows where every aggregate lives by its <see cref="RoutingTable"/>, and hands each message on to the
-/// ref of its shard, which answers whoever has asked.
+/// The actor for a region's <see cref="IActorRef"/> on one node. It finds each aggregate's shard in the <see cref="RoutingTable"/> and
+/// forwards the message to that shard's proxy, which replies to the caller.
 /// </summary>
 internal sealed class RegionActor : UntypedActor
 {
@@ -28,10 +28,10 @@ internal sealed class RegionActor : UntypedActor
     private readonly RoutingTable _routes;
     private long _letters;
 
-    // For when the timer is set that ends the waiting; null if it is not.
+    // The due time of the timer that expires buffered requests; null if it is not set.
     private TimeSpan? _armedFor;
 
-    // In which the message in hand was sent; the default while nobody traces.
+    // The trace context of the current message; default if tracing is off.
     private ActivityContext _span;
 
     public RegionActor(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings)
@@ -47,15 +47,15 @@ internal sealed class RegionActor : UntypedActor
 
     private RegionPlan Plan => _routes.Plan;
 
-    /// <summary>Whoever has sent the message in hand; null for nobody.</summary>
+    /// <summary>The completion for the sender of the current message; null if there is no sender.</summary>
     private RequestCompletion? Asker => ProxyApi.CallerFor(Sender, Context);
 
-    /// <summary>The region of a node.</summary>
-    /// <param name="settings">Complete and checked.</param>
-    /// <param name="reader">Reads addresses.</param>
-    /// <param name="groups">Its groups.</param>
-    /// <param name="keepers">The ref of the group that keeps the plan.</param>
-    /// <param name="lodgings">The replicas of this node; null for a proxy.</param>
+    /// <summary>Creates the Props of a node's region actor.</summary>
+    /// <param name="settings">The resolved and validated settings.</param>
+    /// <param name="reader">Extracts aggregate ids.</param>
+    /// <param name="groups">The region's groups.</param>
+    /// <param name="keepers">The proxy of the coordinator group.</param>
+    /// <param name="lodgings">Manages this node's replicas; null for a proxy.</param>
     public static Props Props(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings) =>
         Actor.Props.Create(() => new RegionActor(settings, reader, groups, keepers, lodgings));
 
@@ -95,22 +95,22 @@ internal sealed class RegionActor : UntypedActor
             case RoutingTable.Search search:
                 _routes.Seek(search);
                 break;
-            case RequestCompleted told when _routes.Hear(told, Now):
+            case RequestCompleted completed when _routes.Hear(completed, Now):
                 Arm();
                 break;
-            case RequestCompleted told when _rounds?.Hear(told) == true || _scales?.Hear(told) == true:
+            case RequestCompleted completed when _rounds?.Hear(completed) == true || _scales?.Hear(completed) == true:
                 break;
-            case RequestCompleted told:
-                if (_watch.Hear(told, Plan) is { } plan)
+            case RequestCompleted completed:
+                if (_watch.Hear(completed, Plan) is { } plan)
                     Follow(plan);
-                if (told.About is NodeHeartbeat)
-                    _lodgings?.AfterEnlisting(told.Result.IsDone, Plan);
+                if (completed.About is NodeHeartbeat)
+                    _lodgings?.AfterEnlisting(completed.Result.IsDone, Plan);
                 break;
             case Overdue:
                 GiveBackOverdue();
                 break;
             case ISmrMessage or Status:
-                // Nothing that a user has sent; and a refusal is never answered by a refusal.
+                // These are not user messages. Rejecting a failure with another failure could loop.
                 Unhandled(message);
                 break;
             default:
@@ -129,14 +129,14 @@ internal sealed class RegionActor : UntypedActor
         }
         catch (Exception thrown)
         {
-            Refuse(Asker, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" has failed at {message.GetType()}: {thrown.Message}");
+            Refuse(Asker, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" threw an exception for {message.GetType()}: {thrown.Message}");
             return;
         }
 
         if (told is null)
         {
-            var what = id.Length == 0 ? "names no aggregate" : "has nothing in it";
-            Refuse(Asker, SmrRejection.NotHandled, $"{message.GetType()} {what}, says the extractor of the region \"{_settings.Name}\": send a ShardingEnvelope, or have the extractor read it.");
+            var what = id.Length == 0 ? "names no aggregate" : "has no content";
+            Refuse(Asker, SmrRejection.NotHandled, $"{message.GetType()} {what}, according to the extractor of the region \"{_settings.Name}\". Send a ShardingEnvelope, or handle the type in the extractor.");
             return;
         }
 
@@ -146,8 +146,8 @@ internal sealed class RegionActor : UntypedActor
             return;
         if (_waiting.Count >= _settings.Group.MaxPendingRequests)
         {
-            var what = Plan.IsFounded ? "aggregates that move" : "the region to begin";
-            Refuse(letter, SmrRejection.Overloaded, $"{_waiting.Count} requests wait already for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
+            var what = Plan.IsFounded ? "aggregates that are moving" : "the region to start";
+            Refuse(letter, SmrRejection.Overloaded, $"{_waiting.Count} requests are already waiting for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
             return;
         }
 
@@ -157,7 +157,7 @@ internal sealed class RegionActor : UntypedActor
 
     private void Follow(RegionPlan plan)
     {
-        // Who only asks learns from no command of its own where the plan is kept by now.
+        // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
         if (_lodgings is null && plan.IsFounded)
             _keepers.UpdateMembers(plan.AddressesOf(0));
         _lodgings?.Follow(Plan, plan);
@@ -169,8 +169,8 @@ internal sealed class RegionActor : UntypedActor
     {
         var now = Now;
         var why = Plan.IsFounded
-            ? $"The aggregate is on its way to another shard of the region \"{_settings.Name}\", and has not arrived. See that both shards, and group 0, have a majority of their members."
-            : $"The region \"{_settings.Name}\" has not begun, as far as this node knows: {Plan.Nodes.Count} of {_settings.FoundingNodes} nodes have come. See that all of them run, and reach each other.";
+            ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". Check that both shards and group 0 have a majority of their members."
+            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of {_settings.FoundingNodes} nodes have registered. Check that all of them are running and can reach each other.";
         foreach (var letter in _waiting.Take(letter => letter.Until <= now))
             Refuse(letter, SmrRejection.Unavailable, _watch.Trouble ?? why);
         _armedFor = null;
@@ -193,7 +193,7 @@ internal sealed class RegionActor : UntypedActor
             asker.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
     }
 
-    /// <summary>The time of somebody who waits is over.</summary>
+    /// <summary>Signals that a buffered request has reached its deadline.</summary>
     private sealed record Overdue : ILocalMessage
     {
         public static Overdue Instance { get; } = new();

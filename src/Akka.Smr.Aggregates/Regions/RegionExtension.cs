@@ -10,17 +10,17 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>The regions that were started on a node. Any thread may call.</summary>
+/// <summary>The registry of the regions started on a node. Thread-safe.</summary>
 internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<Running>> _running = new(StringComparer.Ordinal);
 
     public static RegionExtension Of(ActorSystem system) => system.WithExtension<RegionExtension, Provider>();
 
-    /// <summary>Starts a region, or returns the ref of the one that runs.</summary>
-    /// <param name="settings">Its settings.</param>
-    /// <param name="actors">What its shards run; null for a proxy.</param>
-    /// <param name="extractor">The user's; null for none.</param>
+    /// <summary>Starts a region, or returns the reference of the running one.</summary>
+    /// <param name="settings">The region's settings.</param>
+    /// <param name="actors">The actors that its shards run; null for a proxy.</param>
+    /// <param name="extractor">The user's extractor; null for none.</param>
     public IActorRef Start(RegionSettings settings, ShardActors? actors, IMessageExtractor? extractor)
     {
         RegionSettingsValidator.CheckName(settings.Name);
@@ -32,21 +32,21 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             if (actors is null)
                 return region;
             if (isProxy)
-                throw new InvalidOperationException($"The region \"{settings.Name}\" runs on this node as a proxy: start it with its aggregates first, or not at all.");
+                throw new InvalidOperationException($"The region \"{settings.Name}\" already runs on this node as a proxy. To host aggregates here, call StartAggregates before StartAggregatesProxy.");
             if (!asked.IsSameAs(settings))
-                throw new InvalidOperationException($"The region \"{settings.Name}\" runs on this node with other settings. It is started once, with the settings that hold until the actor system ends.");
+                throw new InvalidOperationException($"The region \"{settings.Name}\" runs on this node with other settings. Its settings cannot change until the actor system terminates.");
             return region;
         }
         catch when (!running.IsValueCreated)
         {
-            // What could not be started may be tried again.
+            // A failed start may be retried.
             _running.TryRemove(KeyValuePair.Create(settings.Name, running));
             throw;
         }
     }
 
-    /// <summary>The groups of a region that was started here.</summary>
-    /// <exception cref="InvalidOperationException">It was not.</exception>
+    /// <summary>Returns the groups of a region that was started on this node.</summary>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionGroups GroupsOf(string region) => _running.TryGetValue(region, out var running)
         ? new RegionGroups(Smr.Get(system), running.Value.Settings)
         : throw new InvalidOperationException($"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
@@ -62,7 +62,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
 
-        // Whoever founds the group that keeps the plan has a replica of it from the beginning; where the cluster says who that is, all stand ready.
+        // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
+        // starts one as a candidate.
         var groups = new RegionGroups(smr, settings);
         var isKeeper = actors is not null && (settings.Members.Count == 0 || settings.Keepers.Any(keeper => keeper.Name == settings.NodeName));
         var keepers = isKeeper

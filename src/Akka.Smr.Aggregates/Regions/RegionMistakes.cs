@@ -3,7 +3,7 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>Reports spelling mistakes in a region's settings that no single value shows.</summary>
+/// <summary>Reports misspellings in a region's settings that cannot be detected from a single value.</summary>
 internal static class RegionMistakes
 {
     /// <summary>Logs the warnings about the defaults of all regions.</summary>
@@ -11,8 +11,8 @@ internal static class RegionMistakes
 
     /// <summary>Logs the warnings about one region, and throws if a name or an address is misspelled.</summary>
     /// <param name="system">The actor system.</param>
-    /// <param name="settings">Complete.</param>
-    /// <param name="isProxy">Whether this node only sends requests.</param>
+    /// <param name="settings">The resolved settings.</param>
+    /// <param name="isProxy">True if this node only sends requests.</param>
     public static void Check(ExtendedActorSystem system, RegionSettings settings, bool isProxy)
     {
         var path = $"akka.smr.regions.{settings.Name}";
@@ -22,7 +22,7 @@ internal static class RegionMistakes
         if (settings.FoundingNodes == 0 && SettingsWarnings.SectionInOtherCase(config, "akka.smr.regions", settings.Name) is { } other)
             complaints.Require(false, "members", "[]", other);
 
-        // A node that is not listed counts as one that joins later, and the region would wait for the listed one for ever.
+        // An unlisted node counts as one that joins later, so the region would wait forever for the misspelled one.
         if (!isProxy && MemberList.Misspelling(settings.Members, settings.NodeName, system.Provider.DefaultAddress) is { } cause)
             complaints.Require(false, "members", string.Join(", ", settings.Members.Select(static member => member.Name)), cause);
         complaints.Throw();

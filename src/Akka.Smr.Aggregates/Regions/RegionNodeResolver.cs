@@ -4,15 +4,15 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>What a region's settings leave to its node: who and where it is, and what it shares the fate of.</summary>
+/// <summary>Resolves the node-specific parts of a region's settings: node name, address and zone.</summary>
 internal static class RegionNodeResolver
 {
-    /// <summary>Fills in what was left open.</summary>
+    /// <summary>Fills in the settings that were left unset.</summary>
     public static RegionSettings Complete(ExtendedActorSystem system, RegionSettings asked)
     {
         IReadOnlyList<MemberAddress> members = [.. asked.Members.Select(static member => member with { Address = NodeAddress.Spell(member.Address) })];
 
-        // With the local actor provider there is nobody else.
+        // With the local actor provider there are no other nodes.
         var own = system.Provider.DefaultAddress;
         if (members.Count == 0 && asked.ExpectNodes == 0 && own.Host is null)
             members = [new MemberAddress(asked.Group.NodeName.Length > 0 ? asked.Group.NodeName : MemberList.NameOf(own), own.ToString())];
@@ -26,7 +26,7 @@ internal static class RegionNodeResolver
         return asked with { Group = group with { Members = [] }, Members = group.Members, Zone = ZoneOf(system, asked) };
     }
 
-    /// <summary>Whether this node is one of those that the region's role means.</summary>
+    /// <summary>Returns true if the region requires no role or this node has the role.</summary>
     public static bool MayHaveAggregates(ExtendedActorSystem system, RegionSettings settings) =>
         settings.Role.Length == 0 || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
 

@@ -11,9 +11,9 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Makes one change of a group's members, for the region's <see cref="PlacementCoordinator"/>. It first asks the group's leader whether it is done already, for an
-/// attempt before this one may have done it. A member goes only when others have the events, and hands over first if it leads.
-/// Slices it leaves to a <see cref="HandoverDriver"/>.
+/// Executes one membership change for the region's <see cref="PlacementCoordinator"/>. It first asks the group's leader whether an earlier
+/// attempt has already made the change. A member is removed only when the others have its events, and transfers leadership first if it is
+/// the leader. Handovers are delegated to a <see cref="HandoverDriver"/>.
 /// </summary>
 internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
 {
@@ -24,7 +24,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     private AddReplica? _bringIn;
     private string _node = "";
 
-    // Null once it was acted on.
+    // Null once its result has been acted on.
     private MemberStatusSurvey? _roll;
 
     public static Props Props(RegionGroups groups) => Actor.Props.Create(() => new ReplicaMoveExecutor(groups));
@@ -54,7 +54,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
                 FindLeader();
                 break;
             case RequestCompleted told:
-                Fail(told.Result.Detail ?? "It was not done, and nobody says why.");
+                Fail(told.Result.Detail ?? "The membership change failed without a reported reason.");
                 break;
             default:
                 Unhandled(message);
@@ -69,7 +69,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         FindLeader();
     }
 
-    /// <summary>Not by this node's replica alone, which may be the one that waits to be added.</summary>
+    /// <summary>Queries all members, because this node's replica may be the one that is waiting to be added.</summary>
     private void FindLeader() => _roll = MemberStatusSurvey.Begin(_group, _members, Self);
 
     private void Hear(MemberStatusSurvey roll, GroupStatus? status)
@@ -83,9 +83,9 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         else if (roll.IsOver)
         {
             Fail(roll.Leader is null
-                ? "Nobody leads the group yet."
+                ? "The group has no leader yet."
                 : $"{_node} stays in {roll.Leader.Group} until a majority of the other members answers and has all events; see their GroupStatus.MissingEvents. "
-                    + "If events are lost for good, remove it by SmrClient.RemoveMember.");
+                    + "If events are permanently lost, remove the member with SmrClient.RemoveMember.");
         }
     }
 
@@ -103,8 +103,8 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
             Ask(new ChangeMembership(MembershipStep.Remove, _node, ""), leader);
     }
 
-    private void Ask(ISmrMessage message, string? at) =>
-        _group.SubmitAdmin(message, new ActorCompletion(Self, message), at);
+    private void Ask(ISmrMessage message, string? address) =>
+        _group.SubmitAdmin(message, new ActorCompletion(Self, message), address);
 
     private void Fail(string why) => _asker.Tell(new Status.Failure(new InvalidOperationException(why)));
 }

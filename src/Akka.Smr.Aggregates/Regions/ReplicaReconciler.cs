@@ -9,19 +9,20 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Looks after this node's replicas, now and then. What they lead and others should by the plan is handed over, for after a failure somebody else leads and
-/// would go on for ever. And a replica that its group does not know has lost its disk: the plan is told, so that it becomes a member anew. Only replicas of this
-/// node are asked, so that no group wakes for it.
+/// Periodically reconciles this node's replicas with the plan. A replica that leads in place of the preferred leader transfers leadership,
+/// because a leader elected after a failure would otherwise stay forever. A replica that its group does not recognize has lost its storage,
+/// and is reported to the coordinator so that it can be added anew. Only local replicas are queried, so no quiesced group wakes up.
 /// </summary>
 internal sealed class ReplicaReconciler(IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef keepers)
 {
     private const string Leading = "Leader";
 
-    // By their numbers. Who has just been added may not know it yet, so only what is seen twice counts.
+    // The numbers of the groups that did not recognize the local replica. A newly added replica may not know its membership yet, so only a
+    // second observation is reported.
     private readonly HashSet<int> _disowned = [];
     private TimeSpan _next;
 
-    /// <summary>Begins another round, if it is time.</summary>
+    /// <summary>Starts the next round if it is due.</summary>
     public void Begin(RegionPlan plan, TimeSpan now)
     {
         if (now < _next || !plan.IsFounded || plan.IsHeld)
@@ -33,7 +34,7 @@ internal sealed class ReplicaReconciler(IActorRef region, string address, Region
             Tell(move, new Visit(0, settings.NodeName));
     }
 
-    /// <summary>Takes an answer in. Returns whether it was to a question from here.</summary>
+    /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
     public bool Hear(RequestCompleted told)
     {
         if (told.About is not Visit visit)
@@ -47,7 +48,7 @@ internal sealed class ReplicaReconciler(IActorRef region, string address, Region
             return true;
         }
 
-        // What can't be handed over now is looked at again.
+        // A transfer that fails now is retried in the next round.
         _disowned.Remove(visit.Group);
         if (status is { Role: Leading, IntendedMembers.Count: 0 } && visit.Heir != settings.NodeName && visit.Group > 0)
             Ask(visit, new TransferLeadership(visit.Heir));
@@ -59,6 +60,6 @@ internal sealed class ReplicaReconciler(IActorRef region, string address, Region
     private void Ask(Visit visit, ISmrMessage message) =>
         groups.Proxy(visit.Group, [address]).SubmitAdmin(message, new ActorCompletion(region, visit), address);
 
-    /// <summary>A question to the replica of a group.</summary>
+    /// <summary>Identifies a request to a group's local replica.</summary>
     private sealed record Visit(int Group, string Heir);
 }

@@ -6,27 +6,31 @@ using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>A message for an aggregate. Its asker is answered by the ref of the shard; only one that the shard sends elsewhere comes back to the region.</summary>
-/// <param name="region">Is told of that, as a <see cref="RequestCompleted"/>.</param>
-/// <param name="asker">Who waits; null for nobody.</param>
+/// <summary>
+/// A request that is being routed to an aggregate. The shard's proxy completes it directly; it returns to the region only if the shard
+/// redirects it.
+/// </summary>
+/// <param name="region">Receives redirects as <see cref="RequestCompleted"/>.</param>
+/// <param name="asker">The caller's completion; null if no reply is expected.</param>
 internal sealed class RoutedRequest(IActorRef region, RequestCompletion? asker) : RequestCompletion
 {
-    // In a caller's session it may have been run by the shard that has sent it on: the answer was lost, and the session has moved since.
+    // A command in a caller's session may have been executed by the redirecting shard, if its reply was lost and the session has moved
+    // since.
     private bool _mayHaveRun;
 
-    /// <summary>Counts the letters of the region on this node.</summary>
+    /// <summary>The request's arrival number in this node's region actor.</summary>
     public required long Number { get; init; }
 
-    /// <summary>The aggregate's.</summary>
+    /// <summary>The aggregate's slice.</summary>
     public required int Slice { get; init; }
 
-    /// <summary>What its shard is told.</summary>
+    /// <summary>The message for the shard.</summary>
     public required object Message { get; set; }
 
-    /// <summary>From when on it does not wait for its shard to be found.</summary>
+    /// <summary>The deadline for finding the request's shard.</summary>
     public required TimeSpan Until { get; init; }
 
-    /// <summary>In which it was sent.</summary>
+    /// <summary>The trace context in which the request was sent.</summary>
     public ActivityContext Span { get; init; }
 
     public bool HasAsker => asker is not null;
@@ -42,7 +46,7 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? asker) 
         }
         else if (_mayHaveRun && result.Outcome == SmrOutcome.Rejected)
         {
-            asker?.Answer(Results.Unknown(UnknownReason.TimedOut, $"Its session has moved to another shard, which has not said whether it was done: {result.Detail}"));
+            asker?.Answer(Results.Unknown(UnknownReason.TimedOut, $"The command's session has moved to another shard, which has not reported whether the command was applied: {result.Detail}"));
         }
         else
         {

@@ -9,15 +9,17 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Which shard this node sends the letters of each slice to: what the plan has said, corrected by the shards, which know sooner.
+/// Maps each slice to the shard to which this node sends its requests. It follows the plan and is corrected by the shards' redirects, which
+/// arrive sooner.
 /// </summary>
 /// <remarks>
-/// A route never changes while letters may be on their way, or later ones would overtake those that come back. The slice's letters wait, and the old shard is asked
-/// <see cref="GetSliceOwner"/>: when it answers, all from before have been run or are back.
+/// A route never changes while requests may be in flight, because later requests would overtake redirected ones. Instead, the slice's
+/// requests are buffered and the old shard is sent <see cref="GetSliceOwner"/>. When it replies, all earlier requests have been executed or
+/// redirected.
 /// </remarks>
 internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting)
 {
-    // A leg takes a few writes, as many questions do. Only one that takes longer is worth a timer, which is slower than a write.
+    // A batch takes a few writes, and so do this many lookups. Only a longer batch is worth a timer, which is slower than a write.
     private const int QuickQuestions = 4;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
@@ -25,7 +27,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     private readonly Dictionary<int, IActorRef> _shards = [];
     private readonly GroupSettings _settings = groups.Settings.Group;
 
-    /// <summary>This node's copy.</summary>
+    /// <summary>This node's copy of the plan.</summary>
     public RegionPlan Plan { get; private set; } = new();
 
     public IActorRef ShardOf(int number)
@@ -35,7 +37,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         return shard;
     }
 
-    /// <summary>Hands a letter to its shard; false if it has to wait.</summary>
+    /// <summary>Sends a request to its shard. Returns false if the request must wait.</summary>
     public bool TrySend(RoutedRequest letter, TimeSpan now)
     {
         ref var route = ref _routes[letter.Slice];
@@ -46,7 +48,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         return true;
     }
 
-    /// <summary>There is a newer plan.</summary>
+    /// <summary>Applies a newer plan.</summary>
     public void Follow(RegionPlan plan, TimeSpan now)
     {
         var before = Plan;
@@ -72,7 +74,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         SendWaiting(now);
     }
 
-    /// <summary>Takes an answer in. Returns whether it was to something from here.</summary>
+    /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
     public bool Hear(RequestCompleted told, TimeSpan now)
     {
         var said = told.Result.Value as WrongShard;
@@ -83,7 +85,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         return told.About is RoutedRequest or Search;
     }
 
-    /// <summary>Asks where a slice is.</summary>
+    /// <summary>Asks the slice's current shard for the owner of the slice.</summary>
     public void Seek(Search search)
     {
         ref var route = ref _routes[search.Slice];
@@ -95,7 +97,7 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
 
     private void TakeBack(RoutedRequest letter, WrongShard said)
     {
-        // A replica that is behind would say the same again.
+        // A lagging replica would return the same redirect again.
         if (said.IsQuery)
             letter.Message = EntityMessageExtractor.AsLinearizable(letter.Message);
         waiting.Add(letter);
@@ -126,13 +128,15 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
 
     private void SendWaiting(TimeSpan now) => waiting.Take(letter => now < letter.Until && TrySend(letter, now));
 
-    /// <summary>A slice is looked for.</summary>
-    /// <param name="Slice">It.</param>
-    /// <param name="Asked">How often its shard was asked in vain.</param>
+    /// <summary>A lookup of a slice's owner.</summary>
+    /// <param name="Slice">The slice.</param>
+    /// <param name="Asked">The number of unsuccessful attempts.</param>
     internal sealed record Search(int Slice, int Asked) : ILocalMessage;
 
-    /// <param name="Shard">Zero until the region has begun.</param>
-    /// <param name="IsSought">Whether its letters wait. Invariant: exactly one <see cref="Search"/> is under way then.</param>
-    /// <param name="UsedUntil">By when all letters that went this way are answered.</param>
+    /// <param name="Shard">Zero until the region has started.</param>
+    /// <param name="IsSought">
+    /// True while the slice's requests are buffered. Invariant: exactly one <see cref="Search"/> is then in progress.
+    /// </param>
+    /// <param name="UsedUntil">The time by which all requests sent on this route are complete.</param>
     private record struct Route(int Shard, bool IsSought, TimeSpan UsedUntil);
 }

@@ -5,12 +5,15 @@ using Akka.Smr.Aggregates.Shards;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>What every shard of a region runs.</summary>
-/// <param name="Machine">Makes the state machine of a shard, by its number and the plan. It handles <see cref="AggregateCommand"/> and <see cref="AggregateQuery"/>.</param>
-/// <param name="Effects">Makes the actor that does outside what it asks for; null for none.</param>
+/// <summary>The Props of the actors that every shard of a region runs.</summary>
+/// <param name="Machine">
+/// Creates a shard's state machine from its number and the plan. It handles <see cref="AggregateCommand"/> and
+/// <see cref="AggregateQuery"/>.
+/// </param>
+/// <param name="Effects">Creates the effect actor; null for none.</param>
 internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? Effects)
 {
-    /// <summary>For a user's aggregate.</summary>
+    /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
         var shared = new ShardOptions { MostAwake = settings.AwakeAggregates };

@@ -11,21 +11,21 @@ using Akka.Smr.Storage.Cleanup;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>
-/// Erases what this node has stored of a shard that has moved away. The node's own plan may be old, so it first makes sure: the shard's members say that
-/// they have all events without this one, and the plan as it is now does not want it back. No replica of the shard runs here for as long as it lives, so
-/// nothing that it erases has counted since.
+/// Erases this node's data of a shard that has moved away. The local plan may be stale, so it first verifies that the shard's members have
+/// all events without this node, and that the current plan does not place the shard here again. No replica of the shard runs here while
+/// this actor lives, so nothing that it erases can have counted towards a quorum since that check.
 /// </summary>
 internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard) : UntypedActor
 {
     private readonly string _node = groups.Settings.NodeName;
 
-    // Null once it was acted on.
+    // Null once its result has been acted on.
     private MemberStatusSurvey? _roll;
     private bool _isClean;
 
     public static Props Props(RegionGroups groups, RegionPlan plan, int shard) => Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard));
 
-    // Whatever has failed is tried again by the next one.
+    // The next cleaner retries whatever has failed.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(static _ => Directive.Stop);
 
     protected override void PreStart()
@@ -37,12 +37,12 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
             End(isClean: false);
     }
 
-    // However it ends, and only when its eraser has: the shard waits for this.
+    // Reports in every case, and only after the child that erases has stopped: the shard cannot start here until then.
     protected override void PostStop() => Context.Parent.Tell(new Swept(_isClean));
 
     protected override void PreRestart(Exception reason, object message)
     {
-        // It does not begin anew, so that it ends once.
+        // The actor does not restart, so that it reports only once.
     }
 
     protected override void PostRestart(Exception reason) => Context.Stop(Self);
@@ -60,7 +60,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                 break;
             case Erased erased:
                 if (erased.Failure is { } failure)
-                    Context.GetLogger().Warning("Group {0}: what member {1} has left here could not be erased, which is tried again later: {2}", groups.NameOf(shard), _node, failure);
+                    Context.GetLogger().Warning("Group {0}: the local data of former member {1} could not be erased; retrying later: {2}", groups.NameOf(shard), _node, failure);
                 End(isClean: erased.Failure is null);
                 break;
             case RequestCompleted or Terminated:
@@ -105,6 +105,6 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         Context.Stop(Self);
     }
 
-    /// <summary>To its parent, once: whether nothing is left of the shard.</summary>
+    /// <summary>Sent to the parent once. Reports whether all data of the shard is erased.</summary>
     internal sealed record Swept(bool IsClean) : ILocalMessage;
 }

@@ -7,7 +7,10 @@ using Akka.Smr.Clients;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>Weighs the shards that this node is to lead, now and then, and tells the keepers of the plan. It asks the nearest replica, so that no group wakes for it.</summary>
+/// <summary>
+/// Periodically measures the shards of which this node is the preferred leader, and reports to the coordinator group. It queries the
+/// nearest replica, so no quiesced group wakes up.
+/// </summary>
 internal sealed class ShardStatsCollector(IActorRef region, RegionSettings settings, Func<int, IActorRef> shardOf, IActorRef keepers)
 {
     private readonly List<ShardLoad> _loads = [];
@@ -17,10 +20,10 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     private TimeSpan _between;
     private int _unheard;
 
-    // Until the keepers have heard from here nothing can split, so they are told with each beacon.
+    // No shard can split until the coordinator has a report from this node, so the first report is retried with each heartbeat.
     private bool _isHeard;
 
-    /// <summary>Begins another weighing, if it is time.</summary>
+    /// <summary>Starts the next measurement if it is due.</summary>
     public void Begin(RegionPlan plan, TimeSpan now)
     {
         if (_unheard > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null || (_isHeard && now - _begunAt < settings.Growth.WeighInterval))
@@ -31,7 +34,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         ReportOnceAllAreHeard();
     }
 
-    /// <summary>Takes an answer in. Returns whether it was to a question from here.</summary>
+    /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
     public bool Hear(RequestCompleted told)
     {
         if (told.About is not (Weighing or ShardStatsReport))
@@ -54,10 +57,10 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         return true;
     }
 
-    /// <summary>What two weights say; null if slices have moved between them, or the replica has started anew.</summary>
+    /// <summary>Computes the load from two samples; null if slices moved or the replica restarted between them.</summary>
     public static ShardLoad? LoadOf(int shard, ShardStats before, ShardStats after, TimeSpan between)
     {
-        // A replica that catches up runs the commands of a long time in a short one.
+        // A replica that is catching up runs the commands of a long period in a short time.
         var seconds = Math.Max(between.TotalSeconds, (after.At - before.At).TotalSeconds);
         return before.Slices == after.Slices && before.Commands <= after.Commands
             ? new ShardLoad(shard, after.Slices, after.Aggregates, after.Bytes, (long)((after.Commands - before.Commands) / seconds))

@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Routing;
 
-/// <summary>An actor of this package that waits for the outcome of a request: it is told so, whatever it is.</summary>
+/// <summary>Delivers the outcome of a request, successful or not, to an actor of this package as a message.</summary>
 internal sealed class ActorCompletion(IActorRef actor, object about) : RequestCompletion
 {
     public override void Answer(in SmrResult<object?> result) => actor.Tell(new RequestCompleted(about, result), ActorRefs.NoSender);
@@ -12,5 +12,5 @@ internal sealed class ActorCompletion(IActorRef actor, object about) : RequestCo
 
 /// <summary>The outcome of a request.</summary>
 /// <param name="About">The request.</param>
-/// <param name="Result">What became of it.</param>
+/// <param name="Result">The outcome.</param>
 internal sealed record RequestCompleted(object About, SmrResult<object?> Result) : ILocalMessage;

@@ -4,10 +4,10 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>What a shard does with carriers of one type: whether it can depends on what they carry.</summary>
+/// <summary>A shard's handler for envelopes of one type. Whether an envelope is supported depends on the message inside it.</summary>
 /// <param name="carried">The handlers of the aggregate.</param>
-/// <param name="run">Runs it.</param>
-/// <param name="isQuery">Whether it carries queries.</param>
+/// <param name="run">Executes an envelope.</param>
+/// <param name="isQuery">True if the envelopes contain queries.</param>
 internal sealed class AggregateEnvelopeHandler<T>(HandlerTable carried, Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
     where T : AggregateEnvelope
 {
@@ -22,7 +22,7 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable carried, Func<T, 
         return handler?.IsQuery == IsQuery ? null : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
     }
 
-    // Commands and queries in one row, for a proxy goes by the order of their declaration as the aggregate does.
+    // Commands and queries go into one list, because a proxy matches them in declaration order, as the aggregate does.
     public override IEnumerable<HandledType> Describe() => typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(carried.Describe()) : base.Describe();
 
     public override Handler Copy() => new AggregateEnvelopeHandler<T>(carried.Copy(), run, IsQuery);

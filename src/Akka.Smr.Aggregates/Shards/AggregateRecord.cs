@@ -2,15 +2,15 @@ using Akka.Smr.Aggregates.Definitions;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>All that a shard knows of one aggregate, as of a command. It never changes; the next command makes another one.</summary>
-/// <param name="Sequence">The number of its last event.</param>
-/// <param name="Metadata">What it has under way.</param>
+/// <summary>A shard's immutable record of one aggregate, as of a command. The next command creates a new record.</summary>
+/// <param name="Sequence">The sequence number of the aggregate's last event.</param>
+/// <param name="Metadata">The aggregate's timers, effects and import status.</param>
 /// <param name="State">The user's state.</param>
 internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata, object? State)
 {
-    /// <summary>The same as <see cref="AggregateRecordCodec"/> writes it, once that was needed: then it need not be written again.</summary>
+    /// <summary>The record as serialized by <see cref="AggregateRecordCodec"/>, cached on first use.</summary>
     public byte[]? Bytes { get; set; }
 
-    /// <summary>Whether it is as if nobody had ever spoken to it.</summary>
+    /// <summary>True if the record is equivalent to an aggregate that does not exist.</summary>
     public bool IsNothing => Sequence == 0 && Metadata.IsEmpty;
 }

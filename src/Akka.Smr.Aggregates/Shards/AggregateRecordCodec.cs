@@ -7,17 +7,17 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// An aggregate as bytes, in memory and in snapshots, as protocol buffers:
+/// Encodes an aggregate's record, for passivation and snapshots, as protocol buffers:
 /// <code>
-/// message Life {
+/// message AggregateRecord {
 ///   uint64 sequence = 1;
-///   uint64 born = 2;
-///   int64 calls = 3;
+///   uint64 created_at_index = 2;
+///   int64 pending_effects = 3;
 ///   repeated string timers = 4;
 ///   bytes state = 5;               // a UserPayload
 ///   bool of_version_before = 6;    // the state is still to be upgraded
-///   uint64 arrived = 7;            // of one that comes from another system
-///   bool is_arriving = 8;
+///   uint64 last_imported = 7;      // of an imported aggregate
+///   bool is_importing = 8;
 /// }
 /// </code>
 /// </summary>
@@ -39,15 +39,15 @@ internal sealed class AggregateRecordCodec
     }
 
     /// <summary>
-    /// The bytes of an aggregate. They take the place of its objects, so they are read back at once: throws <see cref="UnreadablePartException"/> if that can't
-    /// be done, and what the state's serializer throws.
+    /// Serializes a record. The bytes replace the objects, so they are deserialized once as a check. Throws
+    /// <see cref="UnreadablePartException"/> if that fails; exceptions from the state's serializer propagate.
     /// </summary>
     public byte[] Write(AggregateRecord life)
     {
         if (life.Bytes is { } known)
             return known;
 
-        // Nothing that belongs to a state is ever changed, so it need not be known what is shared in it: that would double its bytes.
+        // States are immutable, so shared references need not be tracked. Tracking them would double the size.
         var state = UserPayload.Encode(_serialization, life.State, PayloadUse.Request, PayloadFormatVersion.Second);
         _states.Decode(state);
         var writer = new ProtoWriter(ExpectedHead + state.Length);
@@ -62,17 +62,18 @@ internal sealed class AggregateRecordCodec
         return life.Bytes = writer.ToArray();
     }
 
-    /// <summary>Marks the bytes of an aggregate as written by the version before.</summary>
+    /// <summary>Marks a serialized record as written by the previous version.</summary>
     public static byte[] AsOfVersionBefore(ReadOnlySpan<byte> life) => [.. life, .. OfVersionBefore];
 
-    /// <summary>The same bytes, with the state as this version has it.</summary>
+    /// <summary>Returns a serialized record with its state upgraded to this version.</summary>
     public byte[] Upgrade(byte[] life) => life.AsSpan().EndsWith(OfVersionBefore) && Read(life) is { Bytes: null } upgraded ? Write(upgraded) : life;
 
     /// <summary>
-    /// Makes the aggregate again. Throws <see cref="UnreadableStateException"/> if this node can't: others may. What the user's upgrade throws passes through.
+    /// Deserializes a record. Throws <see cref="UnreadableStateException"/> if this node cannot, although other nodes may. Exceptions from
+    /// the user's upgrade propagate.
     /// </summary>
-    /// <param name="bytes">What was written.</param>
-    /// <param name="isStateWanted">False for who looks at everything but the state, which is null then.</param>
+    /// <param name="bytes">The serialized record.</param>
+    /// <param name="isStateWanted">False to skip the state, which is then null.</param>
     public AggregateRecord Read(byte[] bytes, bool isStateWanted = true)
     {
         var (sequence, plans, state, isOfVersionBefore) = (0L, default(AggregateMetadata), ReadOnlyMemory<byte>.Empty, false);
@@ -89,7 +90,7 @@ internal sealed class AggregateRecordCodec
                     plans = plans with { Born = reader.Count() };
                     break;
                 case 3:
-                    // Below zero after the answer to a call that a history has started.
+                    // The count is negative after the reply to an effect that an import started.
                     plans = plans with { Calls = ReadCalls(reader.Int64()) };
                     break;
                 case 4:

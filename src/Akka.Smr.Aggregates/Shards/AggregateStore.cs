@@ -5,39 +5,40 @@ using Akka.Smr.Aggregates.Protocol;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// The aggregates of a shard. Those that were spoken to last are there as objects, up to a number; each of the others costs its bytes, its id, and some 100 bytes
-/// beside. What an aggregate does never depends on which of the two it is, so replicas may differ in that.
+/// Stores the aggregates of a shard. The most recently used ones, up to a limit, are active and kept as objects. Each of the others is
+/// passivated and costs its serialized bytes, its id and about 100 bytes of overhead. An aggregate behaves the same in both forms, so
+/// replicas may differ in which ones are active.
 /// </summary>
 /// <remarks>
-/// All of them must fit the memory of the node. Whoever wants to hold more keeps bytes elsewhere: they are laid down in <see cref="Rest"/> and taken up in
-/// <see cref="Find"/>, and <see cref="View()"/> passes them on.
+/// All aggregates must fit in the node's memory. To hold more, the bytes would have to be stored elsewhere: they are written in
+/// <see cref="Rest"/>, read in <see cref="Find"/> and exposed by <see cref="View()"/>.
 /// </remarks>
 internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, Action<string, Exception> notRested)
 {
     private const int BytesBeside = 100;
 
-    // The group waits while they become bytes.
+    // Limits the serializations per size estimate, because the group is blocked meanwhile.
     private const int MostWeighed = 32;
 
-    // By slice and id: an Awake, or the bytes of a Life.
+    // By slice and id: an ActiveAggregate, or a serialized AggregateRecord.
     private readonly Dictionary<int, Dictionary<string, object>> _slices = [];
 
-    // Invariant: the lengths of all bytes in there.
+    // Invariant: the total length of the serialized records in _slices.
     private long _restingBytes;
 
-    // Those that are awake, from the one that was spoken to last to the one that rests next.
+    // The LRU list of active aggregates, from the most recently used to the next to be passivated.
     private Awake? _newest;
     private Awake? _oldest;
 
     public EndedImports EndedImports { get; } = new();
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of aggregates.</summary>
     public int Count => _slices.Values.Sum(static slice => slice.Count);
 
-    /// <summary>How many of them are there as objects.</summary>
+    /// <summary>The number of active aggregates.</summary>
     public int AwakeCount { get; private set; }
 
-    /// <summary>Finds an aggregate, and wakes it if it rests; null if there is none.</summary>
+    /// <summary>Finds an aggregate and activates it if it is passivated; null if it does not exist.</summary>
     public AggregateRecord? Find(string id)
     {
         if (!SliceOf(id).TryGetValue(id, out var known))
@@ -54,7 +55,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
         return life;
     }
 
-    /// <summary>An aggregate is like this from now on. It was found just before, if it was there.</summary>
+    /// <summary>Stores an aggregate's new record. If the aggregate exists, <see cref="Find"/> was called for it just before.</summary>
     public void Put(string id, AggregateRecord life)
     {
         if (life.IsNothing)
@@ -65,14 +66,14 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
             Wake(id, life);
     }
 
-    /// <summary>An aggregate is gone.</summary>
+    /// <summary>Removes an aggregate.</summary>
     public void Remove(string id)
     {
         if (SliceOf(id).Remove(id, out var known))
             Forget(known);
     }
 
-    /// <summary>All aggregates of a slice are gone.</summary>
+    /// <summary>Removes all aggregates of a slice.</summary>
     public void Drop(int slice)
     {
         EndedImports.Drop(slice);
@@ -82,7 +83,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
             Forget(known);
     }
 
-    /// <summary>Takes one in as it was written.</summary>
+    /// <summary>Adds a serialized aggregate.</summary>
     public void Add(string id, byte[] life)
     {
         SliceOf(id).Add(id, life);
@@ -97,12 +98,12 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
     }
 
     /// <summary>
-    /// All aggregates as of now, in no order: of each the id, and a <see cref="AggregateRecord"/> or its bytes. It stays as it is while commands go on, and costs
-    /// 16 bytes for each of them.
+    /// Returns the id and the <see cref="AggregateRecord"/> or bytes of every aggregate, in no particular order. Later commands do not
+    /// change the result. It costs 16 bytes per aggregate.
     /// </summary>
     public KeyValuePair<string, object>[] View() => View(_slices.Keys);
 
-    /// <summary>The same of some slices.</summary>
+    /// <summary>Returns such a view of the given slices.</summary>
     public KeyValuePair<string, object>[] View(IEnumerable<int> slices)
     {
         var found = slices.Where(_slices.ContainsKey).Select(slice => _slices[slice]).ToList();
@@ -118,8 +119,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
     }
 
     /// <summary>
-    /// About how many bytes all would take if they rested. A few of those that are awake and have changed are measured. The others count as they did last, or as
-    /// the middle one of those few. Throws what a state's serializer throws.
+    /// Estimates the serialized size of all aggregates. A few of the changed active ones are measured. The others count with their last
+    /// known size, or else the median of the measured ones. Exceptions from a state's serializer propagate.
     /// </summary>
     public long Weigh()
     {
@@ -168,7 +169,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
         }
         catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
         {
-            // It can do without: its objects are as good as ever. Its turn comes again when all others have had theirs.
+            // The objects are still valid, so the aggregate stays active. Passivation is retried after all other active aggregates.
             Link(awake);
             notRested(awake.Id, thrown);
         }
@@ -203,7 +204,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
 
         public AggregateRecord Life { get; set; } = life;
 
-        /// <summary>How many it had when that was last known; zero if it never was.</summary>
+        /// <summary>The last known serialized size; zero if it was never known.</summary>
         public int Bytes { get; set; }
 
         public Awake? Newer { get; set; }

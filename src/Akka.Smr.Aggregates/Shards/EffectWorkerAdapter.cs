@@ -5,8 +5,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Stands between a group and the user's actor that works outside for its aggregates: the one knows of shards, the other of its own messages. How the user's
-/// actor ends is how this one ends.
+/// Adapts between a group, which sends shard envelopes, and the user's effect actor, which handles its own messages. It stops or fails when
+/// the user's actor does.
 /// </summary>
 internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
 {
@@ -33,6 +33,6 @@ internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
         }
     }
 
-    // Whoever calls hears of what has gone wrong, and says it.
+    // The parent receives the failure and reports it.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(static _ => Directive.Escalate);
 }

@@ -9,17 +9,15 @@ using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>
-/// The part of a shard's state machine that knows which slices it serves, gives them away and takes them in.
-/// </summary>
+/// <summary>The shard's side of the handover protocol: tracks which slices the shard serves, and sends and receives slices.</summary>
 /// <remarks>
-/// No slice is ever served twice, or lost. The giver takes the slices of a leg out of service, and keeps them. The taker decides, at one entry of its log and
-/// for good, whether it has them. The giver lets go of them, or serves them again, on that word about that very leg and on nothing else. Any message may come
-/// twice, or years late.
+/// No slice is ever served by two shards or lost. The source takes a batch's slices out of service and keeps their data. The target accepts
+/// or rejects the batch permanently, at one entry of its log. The source drops the slices or resumes serving them only on the decision
+/// about that same batch. Any message may be duplicated or arbitrarily delayed.
 /// </remarks>
 internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
 {
-    // The cargo that was read last, as one piece. It is this replica's own, and no part of the state.
+    // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
     private (TransferChunk Whole, UInt128 Mark)? _packed;
 
     public SliceOwnership Holdings { get; private set; } = SliceOwnership.Untouched;
@@ -30,7 +28,7 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
 
     public bool Serves(int slice) => ShardOf(slice) == options.Number;
 
-    /// <summary>Who serves a slice, as far as is known here; zero for nobody.</summary>
+    /// <summary>Returns the shard that serves a slice, as far as is known here; zero for none.</summary>
     public int ShardOf(int slice) => Holdings.Gone.TryGetValue(slice, out var taker) ? taker
         : Slices.FirstShardOf(slice, options.FirstShards) == options.Number || Holdings.Come.ContainsKey(slice) ? options.Number
         : 0;
@@ -72,7 +70,7 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         if (IsDecided(piece.Leg))
             return new TransferAck(0, Holdings.Decided);
 
-        // The leg stands in the cargo, so another leg has another hash.
+        // The payload includes the batch, so a different batch has a different hash.
         var pieces = Holdings.Arriving is [var first, ..] && first.Hash == piece.Hash ? Holdings.Arriving : [];
         var had = pieces is [.., var last] ? last.Offset + last.Bytes.Length : 0;
         if (piece.Offset != had)
@@ -93,7 +91,10 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         return new TransferAck(0, verdict);
     }
 
-    /// <summary>Takes slices out of service. An answer to one of their calls is not heard from now on: whoever serves them next calls again, under the same key.</summary>
+    /// <summary>
+    /// Takes slices out of service. Replies to their pending effects are ignored from now on: the shard that serves them next retries the
+    /// effects with the same idempotency keys.
+    /// </summary>
     private void Halt(TransferBatchId id, int to, int[] slices)
     {
         var now = apply.ClusterTime.Ticks;
@@ -116,7 +117,7 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
             new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, shard.LastEvent)]);
     }
 
-    /// <summary>Puts slices into service whose aggregates and sessions are here.</summary>
+    /// <summary>Starts serving slices whose aggregates and sessions are stored here.</summary>
     private void Serve(TransferBatch leg)
     {
         foreach (var timer in leg.Timers)
@@ -164,7 +165,7 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
         return new TransferChunk(leg.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
     }
 
-    /// <summary>Whatever can be wrong with a cargo shows before anything has changed.</summary>
+    /// <summary>Applies a complete payload. Any defect in it is detected before the state changes.</summary>
     private TransferDecision Unpack(ImmutableList<TransferChunk> pieces)
     {
         var (id, bytes) = (pieces[0].Leg, new byte[pieces.Sum(static piece => piece.Bytes.Length)]);

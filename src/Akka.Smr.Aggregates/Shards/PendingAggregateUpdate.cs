@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>What the command at hand makes of its aggregate, until it is certain that it has succeeded.</summary>
+/// <summary>Holds the current command's change to its aggregate until the command is known to have succeeded.</summary>
 internal sealed class PendingAggregateUpdate
 {
     private string? _id;
@@ -11,16 +11,16 @@ internal sealed class PendingAggregateUpdate
 
     public AggregateStore? Store { get; set; }
 
-    /// <summary>The aggregate will be like this.</summary>
+    /// <summary>Stages the aggregate's new record.</summary>
     public void Put(string id, AggregateRecord life) => (_id, _life, _imported) = (id, life, 0);
 
-    /// <summary>The aggregate will be gone. It leaves a tombstone if it has imported events.</summary>
+    /// <summary>Stages the aggregate's removal. It leaves a tombstone if it has imported events.</summary>
     public void Remove(string id, long imported) => (_id, _life, _imported) = (id, null, imported);
 
-    /// <summary>Nothing will change.</summary>
+    /// <summary>Discards the staged change.</summary>
     public void Clear() => (_id, _life) = (null, null);
 
-    /// <summary>The command has succeeded.</summary>
+    /// <summary>Applies the staged change after the command has succeeded.</summary>
     public void Accept()
     {
         if (_id is null)

@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>Aggregates that come from another system, with what has happened to them there.</content>
+/// <content>Imports aggregates and their events from another system.</content>
 internal sealed partial class ShardActor
 {
     private object? TakeHistory(string id, ImportEvents history)
@@ -43,7 +43,10 @@ internal sealed partial class ShardActor
         }
     }
 
-    /// <summary>The aggregate lives here. The same may be said again; anything new is too late, and would be lost without a word.</summary>
+    /// <summary>
+    /// Handles an import for an aggregate that already accepts commands. A duplicate succeeds. New events are refused, because they would
+    /// otherwise be lost silently.
+    /// </summary>
     private static object? Compare(string id, AggregateRecord life, ImportEvents history) =>
         history.After + history.Events.Count <= life.Metadata.Arrived ? life.Metadata.Arrived
         : life.Metadata.Arrived == 0 ? Fail($"{id} has begun here, so that nothing can be moved to it.")

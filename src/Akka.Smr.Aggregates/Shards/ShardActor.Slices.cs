@@ -5,22 +5,25 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <content>Aggregates that come from other shards, and go to them.</content>
+/// <content>Handles aggregates that move between shards.</content>
 internal sealed partial class ShardActor
 {
-    // Its objects and its name. With the default limits a shard splits before its table of sessions is full.
+    // The estimated size of a session's objects and name. With the default limits, a shard splits before its session table is full.
     private const int BytesOfSession = 600;
 
     private readonly HandoverParticipant _slices;
 
-    // Of the aggregate whose turn it is.
+    // The offsets of the current aggregate's slice.
     private SlicePast _past = SlicePast.None;
     private long _commands;
 
-    /// <summary>Nothing for a shard that has had no handover: its snapshot and digest are those of replicas that know of none.</summary>
+    /// <summary>
+    /// The slice ownership as snapshot parts. Empty for a shard without handovers, so that its snapshot and digest match those of versions
+    /// that do not support handovers.
+    /// </summary>
     private SliceOwnership[] Moved => ReferenceEquals(_slices.Holdings, SliceOwnership.Untouched) ? [] : [_slices.Holdings];
 
-    // Before the aggregate's handlers: a proxy goes by the first type that fits, and an aggregate may handle any object.
+    // Declared before the aggregate's handlers, because a proxy uses the first matching type and an aggregate may handle any object.
     private void DeclareHandovers()
     {
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
@@ -34,7 +37,7 @@ internal sealed partial class ShardActor
 
     private WrongShard? Redirect(int slice) => _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));
 
-    /// <summary>Has index and time be those of an aggregate. Returns the reply for one that is not served here.</summary>
+    /// <summary>Shifts the index and time to those of an aggregate's slice. Returns a redirect if the slice is not served here.</summary>
     private WrongShard? Enter(string id)
     {
         var slice = Slices.Of(id);

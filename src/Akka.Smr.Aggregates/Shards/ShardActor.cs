@@ -9,8 +9,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// The state machine that holds the aggregates of a shard. A command changes nothing until its reply has become bytes; so one that throws, wherever that is,
-/// has changed nothing, and nothing is rolled back.
+/// The state machine that hosts the aggregates of a shard. A command changes nothing until its reply is serialized, so a command that
+/// throws at any point needs no rollback.
 /// </summary>
 internal sealed partial class ShardActor : StateMachineBase
 {
@@ -23,7 +23,7 @@ internal sealed partial class ShardActor : StateMachineBase
     private readonly PendingAggregateUpdate _next;
     private long _notRested;
 
-    // The aggregate is made first: whoever is made an actor last is the one that hears messages.
+    // The aggregate is constructed first, because the actor that is constructed last receives the messages.
     public ShardActor(Props aggregate, ShardOptions options)
         : this(ShardMachine.Make(aggregate), options, new PendingAggregateUpdate())
     {
@@ -47,19 +47,19 @@ internal sealed partial class ShardActor : StateMachineBase
         DeclareState(codec, options);
     }
 
-    /// <summary>How many aggregates there are, and how many of them as objects.</summary>
+    /// <summary>The total number of aggregates and the number of active ones.</summary>
     public (int All, int Awake) Count => (_store.Count, _store.AwakeCount);
 
     /// <summary>See <see cref="Definitions.DefinitionChecks"/>.</summary>
     public IReadOnlyList<string> Pitfalls { get; }
 
-    /// <summary>Why the last aggregate that was to rest could not; null if all could.</summary>
+    /// <summary>The last passivation failure; null if there was none.</summary>
     public Exception? NotRested { get; private set; }
 
     /// <summary>The state of an aggregate.</summary>
     public object? StateOf(string id) => _store.Find(id) is { } life ? life.State : _definition.Initial;
 
-    /// <summary>Has events happen to an aggregate that nobody has decided here, and tells nobody of them.</summary>
+    /// <summary>For tests: applies events to an aggregate without a command and without publishing them.</summary>
     public void Give(string id, IEnumerable<object> events)
     {
         var life = _store.Find(id);
@@ -92,7 +92,10 @@ internal sealed partial class ShardActor : StateMachineBase
         _api.DeclareFeedCommands(_next.Clear);
     }
 
-    /// <summary>A command to the shard itself. What a failed command has left of an aggregate's next life must not be accepted with it.</summary>
+    /// <summary>
+    /// Declares a command for the shard itself. It discards any update staged by a failed command, which would otherwise be applied with
+    /// this one.
+    /// </summary>
     private void DeclareOwn<T>(Func<T, object?> run) => _api.Declare(new Handler<T>(
         command =>
         {
@@ -127,7 +130,7 @@ internal sealed partial class ShardActor : StateMachineBase
         if (Enter(id) is { } elsewhere)
             return elsewhere;
         _commands++;
-        if ((message is AdaptedHistory adapted ? adapted.History : message) is ImportEvents history)
+        if ((message is AdaptedImport adapted ? adapted.History : message) is ImportEvents history)
             return TakeHistory(id, history);
 
         var life = _store.Find(id);
@@ -198,7 +201,7 @@ internal sealed partial class ShardActor : StateMachineBase
         _aggregate.Turn.Begin(id, plans, isOfPast);
     }
 
-    /// <summary>That it has gone off is so whatever its command does.</summary>
+    /// <summary>Runs a timer's command. The timer counts as fired even if the command fails.</summary>
     private object? GoOff(AggregateTimer timer)
     {
         if (!timer.IsPeriodic && _store.Find(timer.Id) is { } life)
@@ -206,7 +209,10 @@ internal sealed partial class ShardActor : StateMachineBase
         return Run(timer.Id, timer.Message);
     }
 
-    /// <summary>That there is an answer is so whatever its command does. An aggregate that has ended hears none, nor does another one of the same id.</summary>
+    /// <summary>
+    /// Runs an effect's reply as a command. The effect counts as complete even if the command fails. The reply is discarded if the
+    /// aggregate has ended, even if a new one has the same id.
+    /// </summary>
     private object? TakeAnswer(string id, long born, object answer)
     {
         _next.Clear();
@@ -234,7 +240,7 @@ internal sealed partial class ShardActor : StateMachineBase
             _store.EndedImports.Add(ended);
     }
 
-    /// <summary>A state that can't be read back would be found out when it is too late.</summary>
+    /// <summary>Round-trips the initial state, so that a state that cannot be deserialized is detected at start-up.</summary>
     private object? FirstStateReadBack(AggregateRecordCodec codec)
     {
         try
@@ -251,6 +257,6 @@ internal sealed partial class ShardActor : StateMachineBase
     {
         NotRested = thrown;
         if (_notRested++ % LogEvery == 0)
-            Log.Warning("The aggregate {0} stays in memory as objects, and no snapshot can be taken, since its state can't become bytes: {1} ({2} times so far)", id, thrown.Message, _notRested);
+            Log.Warning("The aggregate {0} cannot be passivated, and no snapshot can be taken, because its state cannot be serialized: {1} ({2} times so far)", id, thrown.Message, _notRested);
     }
 }

@@ -2,18 +2,25 @@ using System.Collections.Concurrent;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>What a shard's state machine is told beside its aggregate.</summary>
+/// <summary>The options of a shard's state machine.</summary>
 internal sealed record ShardOptions
 {
-    /// <summary>How many aggregates are kept as objects, none at the least; all others cost their serialized bytes. Replicas may differ in it.</summary>
+    /// <summary>
+    /// The maximum number of active aggregates, which may be zero. All others are kept serialized. Replicas may use different values.
+    /// </summary>
     public int MostAwake { get; init; } = 1000;
 
-    /// <summary>The number of its group.</summary>
+    /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 
-    /// <summary>With how many shards its region was founded. That says which slices it begins with: none, if it came later.</summary>
+    /// <summary>
+    /// The region's initial shard count. It determines the shard's initial slices; a shard that was added later has none.
+    /// </summary>
     public int FirstShards { get; init; } = 1;
 
-    /// <summary>The <see cref="Definitions.DefinitionChecks"/> that were warned of. The shards of a region on one node share it, so that each is told once.</summary>
+    /// <summary>
+    /// The <see cref="Definitions.DefinitionChecks"/> warnings already logged. The shards of a region on one node share it, so that each is
+    /// logged once.
+    /// </summary>
     public ConcurrentDictionary<string, bool> WarnedOf { get; init; } = new(StringComparer.Ordinal);
 }

@@ -7,14 +7,14 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>The aggregates of a shard on their way into a snapshot, and into a digest.</summary>
+/// <summary>Writes the aggregates of a shard to a snapshot or a digest.</summary>
 internal static class ShardParts
 {
-    // The group waits while a part is made.
+    // Limits the size of a part, because the group is blocked while one is created.
     private const int MostAggregates = 64;
     private const int MostBytes = 32 * 1024;
 
-    /// <summary>Parts of a view, made one by one. It is looked at when the first one is asked for.</summary>
+    /// <summary>Splits a view into parts lazily. The view is not read until the first part is requested.</summary>
     public static IEnumerable<ShardPart> Of(KeyValuePair<string, object>[] view, AggregateRecordCodec codec)
     {
         List<(string, ReadOnlyMemory<byte>)> part = [];
@@ -37,7 +37,9 @@ internal static class ShardParts
     public static IEnumerable<ShardPart> Of(EndedImport[] tombstones) =>
         tombstones.Chunk(MostAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
-    /// <summary>Writes what is the same on every replica: all aggregates in the order of their ids, and their states if the user has said how.</summary>
+    /// <summary>
+    /// Writes the data that is equal on every replica: all aggregates in id order, with their states if the user has declared a digest.
+    /// </summary>
     public static void Digest(KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
     {
         Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
@@ -65,7 +67,7 @@ internal static class ShardParts
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
         {
-            throw new InvalidOperationException($"The aggregate {id} can't be upgraded: {thrown.Message} Mend Upgrade, and start the nodes again: nothing is lost.", thrown);
+            throw new InvalidOperationException($"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.", thrown);
         }
     }
 

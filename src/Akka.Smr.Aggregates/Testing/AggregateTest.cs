@@ -6,7 +6,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Testing;
 
 /// <summary>
-/// One aggregate in a test, without a cluster, and without anything to wait for:
+/// Tests one aggregate synchronously, without a cluster:
 /// <code>
 /// var order = AggregateTest.Of&lt;Order&gt;();
 /// order.Given(new Placed(lines));
@@ -14,8 +14,8 @@ namespace Akka.Smr.Aggregates.Testing;
 /// </code>
 /// </summary>
 /// <remarks>
-/// All that it is given, keeps and says goes through bytes on the way, as in a cluster: what does not survive that is found out. Time stands still unless the
-/// test has it pass. One thread at a time may use it.
+/// All commands, states, events and replies are serialized and deserialized as in a cluster, so serialization problems show up in the test.
+/// Time advances only when the test advances it. Not thread-safe.
 /// </remarks>
 public sealed class AggregateTest
 {
@@ -32,19 +32,21 @@ public sealed class AggregateTest
             throw new InvalidOperationException(first);
     }
 
-    /// <summary>What the aggregate has asked to be done outside and has no answer to, in order.</summary>
+    /// <summary>The aggregate's effects that have no reply yet, in order.</summary>
     public IReadOnlyList<object> Calls => [.. _shard.OpenCalls().Select(static call => call.Message)];
 
-    /// <summary>An aggregate that nobody has spoken to.</summary>
-    /// <typeparam name="TAggregate">Its class, whose constructor needs no arguments.</typeparam>
-    /// <param name="id">Its id.</param>
-    /// <param name="system">An actor system whose serializers are used; null for one without any of yours.</param>
-    /// <exception cref="InvalidOperationException">Its constructor throws, its state can't become bytes and be read again or loses a comparer by that, or its upgrade is from the wrong type.</exception>
+    /// <summary>Creates a test for a new aggregate.</summary>
+    /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="system">The actor system whose serializers are used; null for one without custom serializers.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The constructor throws, the state fails a serialization round trip or loses a comparer in it, or the upgrade is from the wrong type.
+    /// </exception>
     public static AggregateTest Of<TAggregate>(string id = "1", ActorSystem? system = null)
         where TAggregate : AggregateBase =>
         Of(Props.Create<TAggregate>(), id, system);
 
-    /// <summary>As the other one, for an aggregate whose constructor needs arguments.</summary>
+    /// <summary>Creates a test for a new aggregate whose constructor needs arguments.</summary>
     /// <inheritdoc cref="Of{TAggregate}(string, ActorSystem)" />
     public static AggregateTest Of(Props aggregate, string id = "1", ActorSystem? system = null)
     {
@@ -53,7 +55,7 @@ public sealed class AggregateTest
         return new AggregateTest(system ?? Shared.Value, aggregate, id);
     }
 
-    /// <summary>These events have happened to it before. Timers and calls that their handlers ask for are not started.</summary>
+    /// <summary>Applies past events to the aggregate. Timers and effects that their handlers request are not started.</summary>
     public AggregateTest Given(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
@@ -63,22 +65,22 @@ public sealed class AggregateTest
         return this;
     }
 
-    /// <summary>Gives it a command.</summary>
+    /// <summary>Runs a command.</summary>
     public AggregateOutcome When(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
         return Outcome(_shard.Run(new AggregateCommand(_id, command)));
     }
 
-    /// <summary>Asks it a query. A refusal is in the outcome; there are no events.</summary>
+    /// <summary>Runs a query. The outcome contains the reply or refusal, and no events.</summary>
     public AggregateOutcome Ask(object query)
     {
         ArgumentNullException.ThrowIfNull(query);
         return Outcome(_shard.Ask(new AggregateQuery(_id, query)));
     }
 
-    /// <summary>Time passes, and timers go off in their order.</summary>
-    /// <returns>What has come of each command that a timer has run.</returns>
+    /// <summary>Advances virtual time and fires the due timers in order.</summary>
+    /// <returns>The outcome of each command that a timer ran.</returns>
     public IReadOnlyList<AggregateOutcome> Pass(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
@@ -90,15 +92,17 @@ public sealed class AggregateTest
         return outcomes;
     }
 
-    /// <summary>Answers the first of its <see cref="Calls"/>. That nobody does is answered by <see cref="EffectGivenUp"/>, too.</summary>
-    /// <exception cref="InvalidOperationException">It has no call.</exception>
+    /// <summary>
+    /// Replies to the first of the <see cref="Calls"/>. Pass an <see cref="EffectGivenUp"/> to simulate an effect that gets no reply.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">There is no pending effect.</exception>
     public AggregateOutcome Answer(object answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
         return Outcome(_shard.Answer(call => new AggregateAnswer(call.Id, answer, call.Born)));
     }
 
-    /// <summary>Its state.</summary>
+    /// <summary>Returns the aggregate's state.</summary>
     public TState State<TState>() => (TState)_shard.Machine.StateOf(_id)!;
 
     private AggregateOutcome Outcome((object? Reply, string? WhyNot) said)
@@ -110,6 +114,6 @@ public sealed class AggregateTest
     private void Check()
     {
         if (_shard.Machine.NotRested is { } thrown)
-            throw new InvalidOperationException($"The state can't become bytes and be read again: {thrown.Message}", thrown);
+            throw new InvalidOperationException($"The state cannot be serialized and deserialized: {thrown.Message}", thrown);
     }
 }

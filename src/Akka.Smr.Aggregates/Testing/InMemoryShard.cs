@@ -12,7 +12,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Testing;
 
 /// <summary>
-/// A shard that nobody replicates, given one command after the other in the thread of whoever calls. It runs the same handlers with the same bytes as a replica.
+/// An unreplicated shard that runs commands sequentially on the caller's thread. It uses the same handlers and serialization as a replica.
 /// </summary>
 internal sealed class InMemoryShard
 {
@@ -28,8 +28,8 @@ internal sealed class InMemoryShard
         Runner = cradle.Ask<object>("make", Patience).GetAwaiter().GetResult() switch
         {
             UnreplicatedMachine made => made,
-            Exception thrown => throw new InvalidOperationException($"{aggregate.Type.Name} can't be made: {thrown.Message}", thrown),
-            var other => throw new InvalidOperationException($"{other} was made."),
+            Exception thrown => throw new InvalidOperationException($"{aggregate.Type.Name} cannot be created: {thrown.Message}", thrown),
+            var other => throw new InvalidOperationException($"Expected a state machine, but received {other}."),
         };
         Restore(Runner.NewestVersion);
     }
@@ -38,24 +38,24 @@ internal sealed class InMemoryShard
 
     public UnreplicatedMachine Runner { get; }
 
-    /// <summary>How many commands it has run.</summary>
+    /// <summary>The number of commands run so far.</summary>
     public long Index { get; set; }
 
-    /// <summary>How much time has passed in the group.</summary>
+    /// <summary>The elapsed cluster time.</summary>
     public TimeSpan ClusterTime { get; set; }
 
-    /// <summary>The wall clock at the beginning.</summary>
+    /// <summary>The wall clock time at the start.</summary>
     public DateTimeOffset Begin { get; init; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Goes on in another version.</summary>
+    /// <summary>Continues with another state machine version.</summary>
     public void Restore(int version) => Runner.Restore(version);
 
-    /// <summary>Goes on in a later version, with the state as it is.</summary>
+    /// <summary>Upgrades to a later version, keeping the state.</summary>
     public void SwitchTo(int version) => Runner.Upgrade(version);
 
     public byte[] Encode(object message) => UserPayload.Encode(_system.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
-    /// <summary>Runs a command, and gives the reply or why there is none.</summary>
+    /// <summary>Runs a command and returns its reply or failure.</summary>
     public (object? Reply, string? WhyNot) Run(object command) => Run(Encode(command));
 
     /// <inheritdoc cref="Run(object)" />
@@ -64,7 +64,7 @@ internal sealed class InMemoryShard
     public (object? Reply, string? WhyNot) Ask(object query) =>
         Runner.RunQuery(Encode(query), new EntryId(new LogIndex(Index), new Term(1)), ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks);
 
-    /// <summary>Does something to the machine as if a command did it.</summary>
+    /// <summary>Runs an action on the state machine in the context of a command.</summary>
     public void Do(Action<ShardActor> what)
     {
         var machine = Machine;
@@ -79,7 +79,9 @@ internal sealed class InMemoryShard
         }
     }
 
-    /// <summary>Runs what the first timer is set for that is due by then; null if none is. So much time has passed then.</summary>
+    /// <summary>
+    /// Advances the time to the first timer that is due by <paramref name="until"/> and runs its command; null if none is due.
+    /// </summary>
     public (object? Reply, string? WhyNot)? RunNextTimer(TimeSpan until)
     {
         if (Runner.NextTimerDue is not { } due || due > until.Ticks)
@@ -88,27 +90,29 @@ internal sealed class InMemoryShard
         return Run(Runner.FireTimer(ClusterTime.Ticks));
     }
 
-    /// <summary>What aggregates want to have done outside, in order.</summary>
+    /// <summary>Returns the aggregates' pending effects, in order.</summary>
     public IReadOnlyList<AggregateCall> OpenCalls() => [.. Runner.PendingEffects.Cast<AggregateCall>()];
 
-    /// <summary>Gives the first of these calls its answer.</summary>
+    /// <summary>Replies to the first pending effect.</summary>
     public (object? Reply, string? WhyNot) Answer(Func<AggregateCall, object> answer)
     {
-        var call = Runner.TakeEffect() ?? throw new InvalidOperationException("Nothing was asked for that could be answered.");
+        var call = Runner.TakeEffect() ?? throw new InvalidOperationException("There is no pending effect to answer.");
         return Run(answer((AggregateCall)call));
     }
 
-    /// <summary>An event as whoever reads it has it.</summary>
+    /// <summary>Returns an event as a reader would receive it, after serialization and upcasting.</summary>
     public object ThroughBytes(object happened) => EventCodec.Today(UserPayload.Decode(_system.Serialization, Encode(happened))!);
 
-    /// <summary>What was published since the last time.</summary>
+    /// <summary>Returns the events published since the last call.</summary>
     public List<AggregateEvent> TakeEvents() => [.. Runner.TakeEvents().Cast<AggregateEvent>()];
 
     private Entry NextEntry(ReadOnlyMemory<byte> payload) =>
         new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Checked,
             ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks, payload);
 
-    /// <summary>Only inside an actor can another be constructed. This one gives away what it makes, and ends.</summary>
+    /// <summary>
+    /// Constructs the state machine, because an actor can only be constructed inside another actor. It replies with the result and stops.
+    /// </summary>
     private sealed class Cradle(Props machine) : UntypedActor
     {
         protected override void OnReceive(object message)
@@ -120,7 +124,7 @@ internal sealed class InMemoryShard
             }
             catch (Exception thrown)
             {
-                // Props and reflection wrap what constructors throw.
+                // Props and reflection wrap the exceptions that constructors throw.
                 while (thrown is TypeLoadException or TargetInvocationException && thrown.InnerException is { } cause)
                     thrown = cause;
                 asker.Tell(thrown);

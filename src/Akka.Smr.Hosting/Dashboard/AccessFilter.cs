@@ -5,18 +5,20 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Smr.Hosting.Dashboard;
 
 /// <summary>
-/// Who is let in, and whose changes are taken. Authorization itself is the application's; here stands only that nobody comes in before it
-/// has said anything, and that no other site can send a change through an operator's browser.
+/// Guards the admin endpoints. Authorization itself is up to the application. This filter only rejects all requests until the application
+/// has configured authorization, and protects changes against cross-site request forgery.
 /// </summary>
-/// <param name="antiforgery">The application's, if it has one. Otherwise a header of our own serves: a page from elsewhere can't set it.</param>
-/// <param name="header">What carries the token.</param>
-/// <param name="call">The extension method that made the routes, for the sentence about it.</param>
+/// <param name="antiforgery">
+/// The application's antiforgery service, if any. Without one a custom header is required, which a page from another origin cannot set.
+/// </param>
+/// <param name="header">The name of the header that carries the token.</param>
+/// <param name="call">The name of the extension method that mapped the routes, for the error message.</param>
 internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, string call)
 {
-    /// <summary>The header where the application has no antiforgery.</summary>
+    /// <summary>The header name used if the application has no antiforgery service.</summary>
     public const string OwnHeader = "Smr-Change";
 
-    /// <summary>Why a request is turned away; null if it is not.</summary>
+    /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
     public async Task<IResult?> Refuse(HttpContext http)
     {
         var metadata = http.GetEndpoint()?.Metadata;
@@ -27,7 +29,7 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
             return Json.Failed(
                 StatusCodes.Status403Forbidden,
                 "closed",
-                $"Nobody has said yet who may use this. Write {call}(...).RequireAuthorization() in the application, or .AllowAnonymous() where everybody who reaches it may operate its groups."
+                $"No authorization is configured for this endpoint. Call {call}(...).RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may administer its groups."
                 + " AllowAnonymous on an outer route group does not count.");
         }
 
@@ -37,16 +39,16 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
             : Json.Failed(
                 StatusCodes.Status400BadRequest,
                 "token_missing",
-                "A change needs a token: GET token beside admin/ says which header to send, with which value. Send the cookie that it sets, too.");
+                "A change needs a token: GET token (a sibling route of admin/) returns the header name and value to send. Also send the cookie that it sets.");
     }
 
-    /// <summary>What a change must bring.</summary>
+    /// <summary>Issues the header name and token that a change request must send.</summary>
     public TokenView Issue(HttpContext http) =>
         new(header, antiforgery?.GetAndStoreTokens(http).RequestToken ?? "yes");
 
     private async Task<bool> HasToken(HttpContext http)
     {
-        // Without the header an antiforgery would look for the token in the body, which is not its to read.
+        // Without the header, the antiforgery service would consume the request body in search of the token.
         if (!http.Request.Headers.ContainsKey(header))
             return false;
         if (antiforgery is null)

@@ -4,13 +4,13 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Something has gone wrong.</summary>
+/// <summary>The body of an error response.</summary>
 internal sealed record Failure(string Error, string? Leader, string? Detail);
 
-/// <summary>Something asked for by an operator is done.</summary>
+/// <summary>The body of the response to a successful admin request.</summary>
 internal sealed record OperatorDone(bool Done = true);
 
-/// <summary>The header that every change must bring, with its value.</summary>
+/// <summary>The header name and value that every change request must send.</summary>
 internal sealed record TokenView(string Header, string Token);
 
 /// <summary>One replica's view of the group.</summary>
@@ -69,13 +69,13 @@ internal sealed record MemberView(string Name, string Address, string Kind, int 
         [.. members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => new MemberView(member.Name, NodeAddress.Shorten(member.Address), member.Kind, member.Priority))];
 }
 
-/// <summary>The terms of lease reads.</summary>
+/// <summary>The parameters of lease reads.</summary>
 internal sealed record LeaseView(long DurationMs, long MaxDriftMs)
 {
     public static LeaseView? Of(LeaseTerms? terms) => terms is null ? null : new((long)terms.Duration.TotalMilliseconds, (long)terms.MaxDrift.TotalMilliseconds);
 }
 
-/// <summary>The limits of sessions.</summary>
+/// <summary>The session limits.</summary>
 internal sealed record SessionsView(int MaxSessions, int WindowCommands, int MaxReplyBytes, long ExpireAfterMs, int MaxNameBytes, int MaxExpiredNames)
 {
     public static SessionsView? Of(SessionOptions? limits) => limits is null
@@ -83,37 +83,39 @@ internal sealed record SessionsView(int MaxSessions, int WindowCommands, int Max
         : new(limits.MaxSessions, limits.WindowCommands, limits.MaxReplyBytes, (long)limits.ExpireAfter.TotalMilliseconds, limits.MaxNameBytes, limits.MaxExpiredNames);
 }
 
-/// <summary>What names the whole replicated state at an index: equal on all replicas.</summary>
+/// <summary>The digest of the whole replicated state at an index. It is equal on all replicas.</summary>
 internal sealed record DigestView(long Applied, string Digest, string Chain, string Sessions, string? State);
 
 /// <summary>Entries that a replica still holds.</summary>
 internal sealed record LogView(IReadOnlyList<EntryView> Entries);
 
-/// <summary>An entry, described.</summary>
+/// <summary>The description of a log entry.</summary>
 internal sealed record EntryView(long Index, long Term, string Kind, string Checksum);
 
 /// <summary>The groups of a node.</summary>
 internal sealed record GroupsView(IReadOnlyList<GroupSummary> Groups);
 
-/// <summary>A group in one line, as this node knows it.</summary>
-/// <param name="Name">The group.</param>
-/// <param name="Role">What this node's replica does; null without a replica, or without an answer.</param>
-/// <param name="Leader">Who leads; null if nobody is known to.</param>
-/// <param name="Healthy">Whether somebody leads and this node takes part.</param>
+/// <summary>A summary of a group, as this node sees it.</summary>
+/// <param name="Name">The group's name.</param>
+/// <param name="Role">The role of this node's replica; null if there is none or it does not respond.</param>
+/// <param name="Leader">The leader's name; null if none is known.</param>
+/// <param name="Healthy">True if there is a leader and this node is healthy.</param>
 internal sealed record GroupSummary(string Name, string? Role, string? Leader, bool Healthy);
 
-/// <summary>A whole group, from all of its members.</summary>
-/// <param name="Group">Its name.</param>
-/// <param name="Node">The name of the node that tells it.</param>
-/// <param name="Leader">Who leads; null if nobody is known to.</param>
-/// <param name="Term">The highest term that a member has told.</param>
+/// <summary>The state of a whole group, combined from all its members.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Node">The name of the reporting node.</param>
+/// <param name="Leader">The leader's name; null if none is known.</param>
+/// <param name="Term">The highest term that a member has reported.</param>
 /// <param name="Commit">The highest index that a member knows to be committed.</param>
-/// <param name="MayFail">How many more of those who answer and vote may fail before the group stops to write; below zero: it has stopped.</param>
+/// <param name="MayFail">
+/// The number of additional responding voters that may fail before the group stops accepting writes; negative if it has stopped.
+/// </param>
 /// <param name="Members">The members, sorted by name.</param>
-/// <param name="Lease">The terms of lease reads; null for none.</param>
-/// <param name="Sessions">The limits of sessions; null if none are agreed on.</param>
-/// <param name="Traffic">What goes on.</param>
-/// <param name="Events">What this node's replica has told of lately, the latest first.</param>
+/// <param name="Lease">The parameters of lease reads; null if leases are off.</param>
+/// <param name="Sessions">The session limits; null if the group has no replicated limits.</param>
+/// <param name="Traffic">The throughput and latencies.</param>
+/// <param name="Events">The recent events of this node's replica, latest first.</param>
 internal sealed record GroupView(
     string Group,
     string Node,
@@ -127,20 +129,20 @@ internal sealed record GroupView(
     TrafficView Traffic,
     IReadOnlyList<EventView> Events);
 
-/// <summary>A member of a group, with what it says of itself.</summary>
+/// <summary>A member of a group, with its reported status.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Address">Host and port.</param>
 /// <param name="Kind">"voter", "learner", "witness", or in a joint configuration "incoming" or "outgoing".</param>
 /// <param name="Priority">From 0 to 3.</param>
-/// <param name="Becomes">The kind that it is on its way to, or "removed"; null while nothing about it changes.</param>
-/// <param name="Answers">Whether it answers now. Otherwise all that follows is what it said last.</param>
-/// <param name="SilentMs">How long ago it said it; null while it answers, and if it never has.</param>
-/// <param name="Behind">How many committed entries it has not applied; null if it has said nothing.</param>
-/// <param name="Said">What it said; null if nothing.</param>
+/// <param name="Becomes">The kind that the member is changing to, or "removed"; null if it is not changing.</param>
+/// <param name="Answers">True if the member currently responds. Otherwise the following values come from its last report.</param>
+/// <param name="SilentMs">The age of the last report; null while the member responds, or if it never has.</param>
+/// <param name="Behind">The number of committed entries that it has not applied; null if it has never reported.</param>
+/// <param name="Said">The last reported status; null if there is none.</param>
 internal sealed record MemberReport(
     string Name, string Address, string Kind, int Priority, string? Becomes, bool Answers, long? SilentMs, long? Behind, ReplicaView? Said);
 
-/// <summary>What a member says of its replica.</summary>
+/// <summary>The status that a member reports for its replica.</summary>
 internal sealed record ReplicaView(
     string Role, long Term, long Commit, long Applied, long LastLog, long LogEntries, long LogBytes, long SnapshotIndex, long SnapshotBytes, bool Healthy, string? Fault, string? SnapshotFault,
     long? MissingEvents)
@@ -160,22 +162,24 @@ internal sealed record ReplicaView(
         status.SnapshotFault,
         MissingOf(status));
 
-    /// <summary>Null while it is not known.</summary>
+    /// <summary>Returns the number of missing events; null while it is not known.</summary>
     public static long? MissingOf(GroupStatus status) => status.IsCountingEvents ? null : status.MissingEvents;
 }
 
-/// <summary>How much a group does.</summary>
-/// <param name="CommitsPerSecond">Entries committed in each of the last seconds, the latest last, as this node's replica saw it; empty without one.</param>
-/// <param name="Commands">The commands that came through this node in the last minute.</param>
-/// <param name="Queries">The same for queries.</param>
-/// <param name="Writes">The records that this node's journal made durable in the last minute.</param>
+/// <summary>The throughput and latencies of a group.</summary>
+/// <param name="CommitsPerSecond">
+/// The entries committed in each recent second, latest last, as seen by this node's replica; empty without a replica.
+/// </param>
+/// <param name="Commands">The latencies of the commands sent through this node in the last minute.</param>
+/// <param name="Queries">The latencies of the queries sent through this node in the last minute.</param>
+/// <param name="Writes">The latencies of this node's journal writes in the last minute.</param>
 internal sealed record TrafficView(IReadOnlyList<double> CommitsPerSecond, DurationsView? Commands, DurationsView? Queries, DurationsView? Writes);
 
-/// <summary>How long things took that were done in the last minute.</summary>
+/// <summary>The latency statistics of the operations completed in the last minute.</summary>
 internal sealed record DurationsView(long Count, double MedianMs, double P99Ms);
 
-/// <summary>Something that has happened.</summary>
-/// <param name="At">When, in UTC.</param>
-/// <param name="Weight">"good", "plain" or "bad".</param>
-/// <param name="Text">What, in a sentence.</param>
+/// <summary>An entry of the dashboard's event list.</summary>
+/// <param name="At">The time, in UTC.</param>
+/// <param name="Weight">The severity: "good", "plain" or "bad".</param>
+/// <param name="Text">The description.</param>
 internal sealed record EventView(DateTimeOffset At, string Weight, string Text);

@@ -11,7 +11,7 @@ using SessionOptions = Akka.Smr.Raft.Sessions.SessionOptions;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>One group in JSON: what operators look at and order.</summary>
+/// <summary>The JSON endpoints with which operators inspect and change one group.</summary>
 internal static class GroupRoutes
 {
     private const long MostEntries = 1000;
@@ -87,7 +87,10 @@ internal static class GroupRoutes
             : Json.Of(result);
     }
 
-    /// <summary>A member is added as a learner, to be promoted once it has caught up; a kind of "voter" asks for both at once, and so does "witness".</summary>
+    /// <summary>
+    /// Adds a member. By default it is a learner, to be promoted after it has caught up. The kinds "voter" and "witness" perform both
+    /// steps.
+    /// </summary>
     private static Task<SmrResult<bool>> Add(
         SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
     {
@@ -98,11 +101,11 @@ internal static class GroupRoutes
             null or "learner" => client.AddLearner(name, address, force, deadline),
             "voter" => client.AddMember(name, address, deadline),
             "witness" => client.AddWitness(name, address, deadline),
-            var kind => throw new BadRequestException($"kind is learner, voter or witness, not [{kind}]"),
+            var kind => throw new BadRequestException($"kind must be learner, voter or witness, but was [{kind}]"),
         };
     }
 
-    /// <summary>Without a duration the group gives its leases up.</summary>
+    /// <summary>Sets the lease parameters. A request without a duration disables leases.</summary>
     private static async Task<IResult> ChangeLease(SmrClient client, HttpContext http)
     {
         var asked = await Json.Read(http, PageJson.Default.LeaseRequest).ConfigureAwait(false);
@@ -110,7 +113,9 @@ internal static class GroupRoutes
         return Json.Of(await client.ChangeLease(terms, http.RequestAborted).ConfigureAwait(false));
     }
 
-    /// <summary>What is not named stays as it is; where nothing is in force yet, as the group's settings have it by default.</summary>
+    /// <summary>
+    /// Sets the session limits. Omitted limits keep their current values, or get the defaults if the group has no replicated limits yet.
+    /// </summary>
     private static async Task<IResult> ChangeSessions(SmrClient client, HttpContext http)
     {
         var asked = await Json.Read(http, PageJson.Default.SessionsRequest).ConfigureAwait(false);
@@ -131,7 +136,7 @@ internal static class GroupRoutes
 
     private static int? Count(long? number, string name) => (int?)Within(number, int.MaxValue, name);
 
-    /// <summary>At most a day.</summary>
+    /// <summary>Converts a duration of at most one day.</summary>
     private static TimeSpan? Time(long? milliseconds, string name) =>
         Within(milliseconds, 86_400_000, name) is { } time ? TimeSpan.FromMilliseconds(time) : null;
 

@@ -5,18 +5,18 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Reads bodies and writes answers.</summary>
+/// <summary>Reads JSON request bodies and writes JSON responses.</summary>
 internal static class Json
 {
     private const string NoObject = "the body must be a JSON object";
 
-    /// <summary>An answer with a body.</summary>
+    /// <summary>Creates a response with a body.</summary>
     public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, PageJson.Default, statusCode: status);
 
-    /// <summary>The answer to an operator.</summary>
+    /// <summary>Creates the response to an admin request.</summary>
     public static IResult Of(in SmrResult<bool> result) => result.IsDone ? Of(new OperatorDone()) : NotDone(result);
 
-    /// <summary>Why something was not done, or is not known to be.</summary>
+    /// <summary>Creates the error response for a request that was rejected, failed or has an unknown outcome.</summary>
     public static IResult NotDone<T>(in SmrResult<T> result) => result.Outcome switch
     {
         SmrOutcome.Rejected => Failed(
@@ -30,7 +30,7 @@ internal static class Json
 
     public static IResult Failed(int status, string error, string? detail = null, string? leader = null) => Of(new Failure(error, leader, detail), status);
 
-    /// <summary>The body of a request. Whatever it can't be is a <see cref="BadRequestException"/>.</summary>
+    /// <summary>Reads a request body. Throws <see cref="BadRequestException"/> if it is invalid.</summary>
     public static async Task<T> Read<T>(HttpContext http, JsonTypeInfo<T> type)
     {
         try
@@ -48,11 +48,14 @@ internal static class Json
         }
         catch (OperationCanceledException)
         {
-            throw new BadRequestException("the body did not come in time", StatusCodes.Status408RequestTimeout);
+            throw new BadRequestException("timed out while reading the body", StatusCodes.Status408RequestTimeout);
         }
     }
 
-    /// <summary>The serializer knows where something is wrong, and the converters what should be there; where none of them speaks, an object.</summary>
+    /// <summary>
+    /// Builds an error message from the serializer's path and the converter's expected type. Without a converter message, an object was
+    /// expected.
+    /// </summary>
     private static string Describe(JsonException mistake) => mistake switch
     {
         { InnerException: JsonException syntax } => $"the body is not JSON: {syntax.Message}",
@@ -61,7 +64,7 @@ internal static class Json
     };
 }
 
-/// <summary>How requests and answers look in JSON.</summary>
+/// <summary>The JSON serialization context for the dashboard's requests and responses.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
 [JsonSerializable(typeof(TransferRequest))]
 [JsonSerializable(typeof(MembersRequest))]

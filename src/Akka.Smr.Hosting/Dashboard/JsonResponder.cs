@@ -2,12 +2,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Answers requests: in JSON, whatever happens.</summary>
+/// <summary>Runs route handlers and converts their errors to JSON responses.</summary>
 internal sealed class JsonResponder(AccessFilter door, NodeWatch node)
 {
     public NodeWatch Node => node;
 
-    /// <summary>A route's work, for those who are let in.</summary>
+    /// <summary>Wraps a route's handler with the access check and error handling.</summary>
     public RequestDelegate Answer(Func<HttpContext, Task<IResult>> work) => async http =>
     {
         IResult answer;
@@ -28,10 +28,10 @@ internal sealed class JsonResponder(AccessFilter door, NodeWatch node)
         await answer.ExecuteAsync(http).ConfigureAwait(false);
     };
 
-    /// <summary>What a change must bring.</summary>
+    /// <summary>Returns the token that a change request must send.</summary>
     public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(door.Issue(http)));
 
-    /// <summary>All groups of this node, each as this node knows it.</summary>
+    /// <summary>Returns a summary of each group on this node.</summary>
     public async Task<IResult> Groups(HttpContext http) =>
         Json.Of(new GroupsView(await Task.WhenAll(node.Groups.Select(group => group.Summarize())).ConfigureAwait(false)));
 }

@@ -2,12 +2,14 @@ using Akka.Actor;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Where a node is: as Akka writes it, or in short as people do.</summary>
+/// <summary>Converts between Akka addresses and the short form host:port.</summary>
 internal static class NodeAddress
 {
     private const string Separator = "://";
 
-    /// <summary>The whole address for one that may be "host:port": a node is reached as this one is, and its actor system has the same name.</summary>
+    /// <summary>
+    /// Expands "host:port" to a full address with this node's protocol and actor system name. A full address is returned unchanged.
+    /// </summary>
     public static string Read(string text, ActorSystem system)
     {
         if (text.Contains(Separator, StringComparison.Ordinal))
@@ -16,9 +18,9 @@ internal static class NodeAddress
         var whole = $"{own.Protocol}{Separator}{own.System}@{text}";
         return Address.TryParse(whole, out var address) && address is { Host.Length: > 0, Port: > 0 and <= ushort.MaxValue }
             ? whole
-            : throw new BadRequestException($"[{text}] is no address; write host:port, as in 127.0.0.1:4051.");
+            : throw new BadRequestException($"[{text}] is not an address. Use host:port, for example 127.0.0.1:4051.");
     }
 
-    /// <summary>Host and port.</summary>
+    /// <summary>Returns the host and port of an address.</summary>
     public static string Shorten(string address) => address[(address.IndexOf('@', StringComparison.Ordinal) + 1)..];
 }

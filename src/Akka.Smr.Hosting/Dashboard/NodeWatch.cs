@@ -8,10 +8,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>The groups of the application's actor system, watched from its start to its end, so that whoever comes later sees what has been.</summary>
+/// <summary>
+/// Monitors the groups of the application's actor system for its whole lifetime, so that a dashboard that is opened later shows earlier
+/// events.
+/// </summary>
 internal sealed class NodeWatch
 {
-    // An application may map a page and groups beside it; one watch serves them all.
+    // An application may map both the dashboard and single groups. One monitor serves them all.
     private static readonly ConditionalWeakTable<IServiceProvider, NodeWatch> Watches = [];
 
     private readonly Lazy<(ActorSystem System, TrafficListener Traffic, EventLog Events)> _watched;
@@ -22,19 +25,19 @@ internal sealed class NodeWatch
         var lifetime = services.GetService<IHostApplicationLifetime>();
         _watched = new(() => Watch(services.GetRequiredService<ActorSystem>(), lifetime?.ApplicationStopped ?? CancellationToken.None));
 
-        // Whoever gets the actor system creates it; that is for the application to do, in its time.
+        // Resolving the actor system creates it, so wait until the application has started.
         lifetime?.ApplicationStarted.Register(() => _ = _watched.Value);
     }
 
     public ActorSystem System => _watched.Value.System;
 
-    /// <summary>All that were started so far.</summary>
+    /// <summary>The groups started so far.</summary>
     public IEnumerable<GroupWatch> Groups => Smr.Get(System).Groups.Select(Of);
 
-    /// <summary>The watch of an application.</summary>
+    /// <summary>Returns the monitor of an application.</summary>
     public static NodeWatch In(IServiceProvider services) => Watches.GetValue(services, static services => new NodeWatch(services));
 
-    /// <summary>The group of a name. Throws a <see cref="BadRequestException"/> for one that was not started here.</summary>
+    /// <summary>Returns a group by name. Throws <see cref="BadRequestException"/> if it was not started on this node.</summary>
     public GroupWatch Group(string name)
     {
         var groups = Smr.Get(System).Groups;

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>The page: one document that needs nothing else, and may load nothing from elsewhere.</summary>
+/// <summary>The dashboard: a self-contained HTML document that may load nothing from other origins.</summary>
 internal static class PageDocument
 {
     private const string Folder = "Akka.Smr.Hosting.Dashboard.Web.";
@@ -13,7 +13,7 @@ internal static class PageDocument
         .Replace("/*style*/", Text("page.css"), StringComparison.Ordinal)
         .Replace("/*script*/", string.Concat(new[] { "elements.js", "words.js", "group.js", "members.js", "changes.js", "page.js" }.Select(Text)), StringComparison.Ordinal);
 
-    /// <summary>The document for one request. Its styles and scripts carry a word that only they know.</summary>
+    /// <summary>Returns the document for one request. Its styles and scripts carry a fresh Content-Security-Policy nonce.</summary>
     public static IResult For(HttpContext http)
     {
         var nonce = Convert.ToBase64String(RandomNumberGenerator.GetBytes(18));

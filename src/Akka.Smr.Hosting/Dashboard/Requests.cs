@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Hand leadership over, to whoever suits best if nobody is named.</summary>
+/// <summary>Requests a leadership transfer, to the best candidate if no member is named.</summary>
 internal sealed record TransferRequest(string? To);
 
-/// <summary>One change of members; the first that is there counts.</summary>
+/// <summary>Requests one membership change. If several are present, the first is used.</summary>
 internal sealed record MembersRequest(
     AddedMember? Add,
     [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Promote,
@@ -33,7 +33,7 @@ internal sealed class NamedMemberConverter : JsonConverter<NamedMember>
     public override void Write(Utf8JsonWriter writer, NamedMember value, JsonSerializerOptions options) => writer.WriteStringValue(value.Name);
 }
 
-/// <summary>Reads texts. A number stands for its text: a member may well be called 4.</summary>
+/// <summary>Reads strings. A number is read as its text, because a member may be named 4.</summary>
 internal sealed class TextConverter : JsonConverter<string>
 {
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -45,7 +45,7 @@ internal sealed class TextConverter : JsonConverter<string>
         }
         catch (InvalidOperationException)
         {
-            // Half a surrogate pair is no text.
+            // The string contains an unpaired surrogate.
             throw new JsonException(Expected.Opening + "valid Unicode");
         }
 
@@ -79,7 +79,7 @@ internal sealed class SwitchConverter : JsonConverter<bool?>
         writer.WriteBooleanValue(value == true);
 }
 
-/// <summary>How converters begin to say what a field is to be; its name stands before it.</summary>
+/// <summary>The prefix of the converters' error messages. The field's name is inserted before it.</summary>
 internal static class Expected
 {
     public const string Opening = "must be ";

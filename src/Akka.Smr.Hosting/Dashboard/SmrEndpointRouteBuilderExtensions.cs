@@ -9,21 +9,25 @@ using Microsoft.Extensions.Options;
 
 namespace Akka.Smr.Hosting;
 
-/// <summary>Puts the operator's page, and the same as JSON, into an ASP.NET application.</summary>
+/// <summary>Adds the operator dashboard and its JSON API to an ASP.NET application.</summary>
 public static class SmrEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Serves a page that shows the groups of this node, each of them whole, and lets operators change them. Below it is the same as JSON:
-    /// <c>PATTERN/groups</c>, and <c>PATTERN/GROUP/…</c> as <see cref="MapSmrGroup"/> has it.
+    /// Serves a dashboard that shows this node's groups with all their members, and lets operators change them. The same data is available
+    /// as JSON at <c>PATTERN/groups</c>, and at <c>PATTERN/GROUP/…</c> as described for <see cref="MapSmrGroup"/>.
     /// <para>
-    /// Say who may use it, by <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on what is returned; until then every request is
-    /// answered with 403. <c>AllowAnonymous</c> on an outer route group has no effect on these routes.
+    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request gets status 403.
+    /// <c>AllowAnonymous</c> on an outer route group has no effect on these routes.
     /// </para>
     /// </summary>
-    /// <param name="endpoints">The application. Its services must have the <see cref="ActorSystem"/>, as with <c>AddAkka</c>.</param>
-    /// <param name="pattern">Where the page is.</param>
-    /// <returns>All of its routes, for what is to hold for each of them.</returns>
-    /// <exception cref="InvalidOperationException">The services have no <see cref="ActorSystem"/>, or an antiforgery without a header.</exception>
+    /// <param name="endpoints">
+    /// The application. Its services must contain the <see cref="ActorSystem"/>, for example through <c>AddAkka</c>.
+    /// </param>
+    /// <param name="pattern">The dashboard's route.</param>
+    /// <returns>A builder for conventions that apply to all the routes.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The services contain no <see cref="ActorSystem"/>, or antiforgery is configured without a header name.
+    /// </exception>
     public static IEndpointConventionBuilder MapSmr(this IEndpointRouteBuilder endpoints, string pattern = "/smr")
     {
         var (routes, desk) = Begin(endpoints, pattern, nameof(MapSmr));
@@ -34,15 +38,20 @@ public static class SmrEndpointRouteBuilderExtensions
     }
 
     /// <summary>
-    /// Serves one group as JSON, without a page: <c>status</c>, <c>members</c>, <c>digest</c>, <c>log</c>, <c>token</c>, and the changes
-    /// <c>admin/transfer</c>, <c>admin/snapshot</c>, <c>admin/members</c>, <c>admin/lease</c>, <c>admin/sessions</c>. What was said of
-    /// authorization at <see cref="MapSmr"/> holds here too; a change needs a token unless <c>DisableAntiforgery</c> is called on what is returned.
+    /// Serves one group as JSON, without the dashboard: <c>status</c>, <c>members</c>, <c>digest</c>, <c>log</c>, <c>token</c>, and the
+    /// changes <c>admin/transfer</c>, <c>admin/snapshot</c>, <c>admin/members</c>, <c>admin/lease</c> and <c>admin/sessions</c>.
+    /// Authorization must be configured as for <see cref="MapSmr"/>. A change needs an antiforgery token unless <c>DisableAntiforgery</c>
+    /// is called on the result.
     /// </summary>
-    /// <param name="endpoints">The application. Its services must have the <see cref="ActorSystem"/>, as with <c>AddAkka</c>.</param>
-    /// <param name="pattern">What the routes begin with.</param>
+    /// <param name="endpoints">
+    /// The application. Its services must contain the <see cref="ActorSystem"/>, for example through <c>AddAkka</c>.
+    /// </param>
+    /// <param name="pattern">The route prefix.</param>
     /// <param name="group">The group's name. It may be started later.</param>
-    /// <returns>All of the routes, for what is to hold for each of them.</returns>
-    /// <exception cref="InvalidOperationException">The services have no <see cref="ActorSystem"/>, or an antiforgery without a header.</exception>
+    /// <returns>A builder for conventions that apply to all the routes.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The services contain no <see cref="ActorSystem"/>, or antiforgery is configured without a header name.
+    /// </exception>
     public static IEndpointConventionBuilder MapSmrGroup(this IEndpointRouteBuilder endpoints, string pattern, string group)
     {
         ArgumentException.ThrowIfNullOrEmpty(group);
@@ -51,16 +60,16 @@ public static class SmrEndpointRouteBuilderExtensions
         return routes;
     }
 
-    internal static (RouteGroupBuilder Routes, JsonResponder Desk) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
+    internal static (RouteGroupBuilder Routes, JsonResponder Responder) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
         var services = endpoints.ServiceProvider;
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
-            throw new InvalidOperationException($"{call} finds no ActorSystem in the services: call AddAkka, or services.AddSingleton(system), before.");
+            throw new InvalidOperationException($"{call} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
         var antiforgery = services.GetService<IAntiforgery>();
         var header = antiforgery is null ? AccessFilter.OwnHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
-            ?? throw new InvalidOperationException($"{call} needs a header for the antiforgery token, and AntiforgeryOptions.HeaderName is null: give it a name.");
+            ?? throw new InvalidOperationException($"{call} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. Set it to a header name.");
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
         return (routes, new JsonResponder(new AccessFilter(antiforgery, header, call), NodeWatch.In(services)));

@@ -6,15 +6,15 @@ using Akka.Persistence.Log;
 namespace Akka.Smr.Hosting.Defaults;
 
 /// <summary>
-/// What Akka.NET itself should be told on nodes with replicated actors, as defaults that give way to whatever the application sets. Akka.Hosting's way
-/// to add defaults, <see cref="HoconAddMode.Append"/>, lets the first call win: what an application appends after this one would be lost, and it
-/// has no hook that comes last. So each value looks for a better one when it is read, which is when the actor system starts.
+/// Adds the Akka.NET settings for nodes with replicated actors, as defaults that the application can always override. With Akka.Hosting's
+/// <see cref="HoconAddMode.Append"/> the first call wins, so values that the application appends later would be lost, and there is no hook
+/// that runs last. Each value therefore looks for an override when it is read, which is when the actor system starts.
 /// </summary>
 internal static class FallbackConfig
 {
     private static readonly Config Values = SmrDefaults.Config.WithFallback(LogPersistence.DefaultConfig);
 
-    /// <summary>Lays the defaults under all that the builder has and will have.</summary>
+    /// <summary>Adds the defaults with a lower priority than all present and future configuration of the builder.</summary>
     public static void AddTo(AkkaConfigurationBuilder builder) =>
         builder.AddHocon(new Config(new HoconRoot(Yielding(builder, Values.Root, []))), HoconAddMode.Append);
 

@@ -3,14 +3,14 @@ using Akka.Hosting;
 
 namespace Akka.Smr.Hosting.Defaults;
 
-/// <summary>A value of the configuration that gives way to any other one under its path, also to one that was added after it.</summary>
+/// <summary>A configuration value that any other value at the same path overrides, even one that is added later.</summary>
 internal sealed class YieldingValue(AkkaConfigurationBuilder builder, string[] path, string own) : IHoconElement
 {
     public bool IsString() => true;
 
     public string GetString()
     {
-        // A configuration keeps what was appended to it as its fallbacks, one behind the other.
+        // A configuration stores appended layers as a chain of fallbacks.
         for (var layer = builder.Configuration.GetOrElse(null!); layer is not null; layer = layer.Fallback)
         {
             if (path.Aggregate(layer.Root, static (value, key) => value?.GetChildObject(key)!) is { } set && set.IsString() && !set.Values.Exists(IsYielding))

@@ -4,12 +4,12 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Akka.Smr.Hosting.Health;
 
 /// <summary>
-/// Whether the process should go on. It should not only where a new process would do better: the actor system has ended, or was shut out by
-/// another node. Whoever recovers, however long it takes, is alive, and so is a replica that is out for a fault that a restart can't mend.
+/// The liveness check. It fails only if restarting the process would help: the actor system has terminated or was quarantined by another
+/// node. A recovering replica is alive however long it takes, and so is one with a fault that a restart cannot fix.
 /// </summary>
 internal sealed class AliveCheck(string group) : IAkkaHealthCheck
 {
-    /// <summary>The check under its name.</summary>
+    /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string group) =>
         new($"akka.smr.{group}.live", new AliveCheck(group), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
 
@@ -18,11 +18,11 @@ internal sealed class AliveCheck(string group) : IAkkaHealthCheck
     {
         var system = context.ActorSystem;
         if (system.WhenTerminated.IsCompleted)
-            return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has ended: start the process again.");
+            return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
         if (!system.TryGetExtension<Smr>(out var smr) || !smr.HasReplica(group))
             return HealthCheckResult.Healthy($"No replica of {group} runs on this node.");
 
-        // A replica that is too busy to answer at once is alive.
+        // A replica that is too busy to reply at once is still alive.
         var status = await Replicas.Ask(system, group, system.OwnAddress(), cancellationToken).ConfigureAwait(false);
         return status switch
         {

@@ -5,16 +5,16 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Akka.Smr.Hosting.Health;
 
 /// <summary>
-/// Whether requests are answered through this node, and whether another one may be stopped now: there is a leader, and this replica has
-/// applied all that the leader had committed when it was asked. Until the first majority has come this can't be, so no member may wait for
-/// another one's readiness before it starts.
+/// The readiness check. It passes if this node can serve requests and another node may safely be stopped: there is a leader, and this
+/// replica has applied everything that the leader had committed when it was queried. It cannot pass before a majority is up, so no member's
+/// start may wait for another member's readiness.
 /// </summary>
 internal sealed class ReadyCheck(string group) : IAkkaHealthCheck
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The check under its name.</summary>
+    /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string group) =>
         new($"akka.smr.{group}.ready", new ReadyCheck(group), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
 
@@ -57,21 +57,21 @@ internal sealed class ReadyCheck(string group) : IAkkaHealthCheck
         }
         catch (Exception failed) when (failed is TimeoutException or SmrRejectedException)
         {
-            return $"No member of {group} answers. This node is none of them: look at akka.smr.groups.{group}.members.";
+            return $"No member of {group} answers. This node is not a member; check akka.smr.groups.{group}.members.";
         }
     }
 
     private async Task<string?> FindLag(ActorSystem system, GroupStatus status, CancellationToken cancellationToken)
     {
         if (status.Members.FirstOrDefault(member => member.Name == status.Leader) is not { } leader)
-            return $"{status.Node} does not know where {status.Leader} is, who leads {group}.";
+            return $"{status.Node} does not know the address of {status.Leader}, the leader of {group}.";
         var leaders = leader.Name == status.Node
             ? status
             : await Replicas.Ask(system, group, Address.Parse(leader.Address), cancellationToken).ConfigureAwait(false);
         if (leaders is null)
-            return $"{leader.Name}, who leads {group}, does not answer.";
+            return $"{leader.Name}, the leader of {group}, does not answer.";
 
-        // Under load a follower is always a little behind: what counts is that it gets to where the leader was.
+        // Under load a follower always lags slightly, so it only has to reach the commit index that the leader reported.
         using var timer = new PeriodicTimer(Interval);
         for (var tries = Patience / Interval; ; tries--)
         {
@@ -79,7 +79,7 @@ internal sealed class ReadyCheck(string group) : IAkkaHealthCheck
             if (reached >= leaders.CommitIndex)
                 return null;
             if (tries <= 0)
-                return $"{status.Node} is {leaders.CommitIndex - reached} entries behind {leader.Name}, who leads {group}.";
+                return $"{status.Node} is {leaders.CommitIndex - reached} entries behind {leader.Name}, the leader of {group}.";
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
             status = await Replicas.Ask(system, group, system.OwnAddress(), cancellationToken).ConfigureAwait(false) ?? status;
         }

@@ -4,13 +4,13 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Hosting.Health;
 
-/// <summary>How single replicas are, asked without their group's ref, which would ask others too.</summary>
+/// <summary>Queries the status of a single replica directly. The group's proxy would also query other replicas.</summary>
 internal static class Replicas
 {
     /// <summary>Shorter than the second that Kubernetes gives a probe by default.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The status of the replica on a node; null if it does not answer soon.</summary>
+    /// <summary>Returns the status of the replica on a node; null if it does not reply in time.</summary>
     public static async Task<GroupStatus?> Ask(ActorSystem system, string group, Address node, CancellationToken cancellationToken)
     {
         try

@@ -8,8 +8,8 @@ using static Akka.Discovery.ServiceDiscovery;
 namespace Akka.Smr.Hosting.Startup;
 
 /// <summary>
-/// Members whose addresses Akka.Discovery knows. It is asked for addresses alone: who belongs to the group is written down, for nodes that
-/// are told different members, each at another moment, could found two groups.
+/// Resolves member addresses with Akka.Discovery. The member names must be configured, because nodes that discover different members at
+/// different times could bootstrap two groups.
 /// </summary>
 internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group, ReplicatedActorProxyOptions options)
 {
@@ -21,11 +21,11 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         [.. string.Join(',', options.Members ?? []).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>
-    /// The members with their addresses. Whoever is not found in time stands at its name: it finds the others when it comes, for they are
-    /// there by then. Throws <see cref="ConfigurationException"/> with what to do.
+    /// Returns the members with their addresses. A member that is not found in time gets its name as its host; when it starts, it finds the
+    /// others, which are running by then. Throws a <see cref="ConfigurationException"/> that states the remedy.
     /// </summary>
-    /// <param name="nodeName">The name of this node; empty if it is told from its host.</param>
-    /// <param name="isMember">Whether this node may be one of them; a proxy needs only one address.</param>
+    /// <param name="nodeName">This node's name; empty to derive it from the host.</param>
+    /// <param name="isMember">True if this node may be a member. A proxy needs only one address.</param>
     public async Task<IReadOnlyList<MemberAddress>> Find(string nodeName, bool isMember)
     {
         if (isMember)
@@ -43,8 +43,8 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
             if (isLate)
             {
                 throw new ConfigurationException(
-                    $"The replicated actor \"{group}\": Akka.Discovery has found nobody under \"{options.ServiceName}\" within {_patience.TotalSeconds} s. " +
-                    "Look at akka.discovery.method and its settings, or list the addresses of the members.");
+                    $"The replicated actor \"{group}\": Akka.Discovery found no endpoints for \"{options.ServiceName}\" within {_patience.TotalSeconds} s. " +
+                    "Check akka.discovery.method and its settings, or list the addresses of the members.");
             }
 
             await Task.Delay(Interval).ConfigureAwait(false);
@@ -60,7 +60,7 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         }
         catch (Exception failed) when (failed is not ConfigurationException)
         {
-            system.Log.Warning(failed, "Akka.Discovery could not look up {0}, and is asked again.", options.ServiceName);
+            system.Log.Warning(failed, "Akka.Discovery could not look up {0}; retrying.", options.ServiceName);
             return [];
         }
     }
@@ -73,7 +73,7 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
             var isSelf = nodeName.Length > 0 ? name == nodeName : IsOf(name, _own);
             var address = isSelf ? _own : found.FirstOrDefault(address => IsOf(name, address));
             if (address is null)
-                system.Log.Info("The member {0} of the replicated actor {1} is not there yet.", name, group);
+                system.Log.Info("The member {0} of the replicated actor {1} has not been discovered yet.", name, group);
             lines.Add(new MemberAddress(name, (address ?? _own.WithHost(name)).ToString()));
         }
 
@@ -85,7 +85,7 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         if (_names.Length == 0 || _names.Any(name => name.Contains("://", StringComparison.Ordinal)))
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{group}\": with ServiceName = \"{options.ServiceName}\" the Members are names alone, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.");
+                $"The replicated actor \"{group}\": with ServiceName = \"{options.ServiceName}\" the Members must be names without addresses, as in [\"bank-0\", \"bank-1\", \"bank-2\"]. The service gives their addresses.");
         }
     }
 

@@ -7,15 +7,17 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Hosting.Startup;
 
 /// <summary>
-/// Starts a group when its actor system has: with a replica where the node is a member, without one elsewhere. It waits for no other node,
-/// for the host's own endpoints, its health checks among them, answer only once everything has started.
+/// Starts a group after its actor system has started: a replica on a member node, and a proxy elsewhere. It does not wait for other nodes,
+/// because the host's endpoints, including its health checks, respond only after start-up is complete.
 /// </summary>
 internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions options)
 {
-    /// <summary>The group's ref on this node. Throws <see cref="ConfigurationException"/> with what to do.</summary>
+    /// <summary>
+    /// Starts the group and returns its actor reference on this node. Throws a <see cref="ConfigurationException"/> that states the remedy.
+    /// </summary>
     /// <param name="actorSystem">The actor system.</param>
-    /// <param name="stateMachine">Makes the state machine; null for a proxy in any case.</param>
-    /// <param name="effects">Makes the actor that does outside what the state machine asks for, or null.</param>
+    /// <param name="stateMachine">Creates the state machine; null to start only a proxy.</param>
+    /// <param name="effects">Creates the actor that executes the state machine's effects; null for none.</param>
     public async Task<IActorRef> Start(ActorSystem actorSystem, Props? stateMachine, Props? effects = null)
     {
         var system = (ExtendedActorSystem)actorSystem;
@@ -39,7 +41,10 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         return smr.StartProxy(settings);
     }
 
-    /// <summary>Whether a replica belongs on this node. Who has a name, or waits to be added, is meant to be a member, and is told what is wrong if it can't be.</summary>
+    /// <summary>
+    /// Returns true if this node should run a replica. A node that has a name or is set to join counts as a member, so that it gets an
+    /// error if it cannot be one.
+    /// </summary>
     public static bool IsMember(ExtendedActorSystem system, GroupSettings settings)
     {
         if (settings.BootstrapExpect > 0)
@@ -49,19 +54,19 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
             || settings.Members.Any(member => NodeAddress.Spell(member.Address) == own);
     }
 
-    /// <summary>Why a node has no replica, and what to do if it should.</summary>
+    /// <summary>Explains why this node runs no replica, and what to change if it should.</summary>
     private string Elsewhere(ExtendedActorSystem system, GroupSettings settings) => settings.BootstrapExpect > 0
-        ? $"The replicated actor \"{group}\" runs elsewhere, and this node asks there: it has not the role {settings.Role}."
-        : $"The replicated actor \"{group}\" runs elsewhere, and this node asks there: its address, {system.Provider.DefaultAddress}, is not among the members, " +
+        ? $"The replicated actor \"{group}\" runs only as a proxy on this node: the node does not have the role {settings.Role}."
+        : $"The replicated actor \"{group}\" runs only as a proxy on this node: its address, {system.Provider.DefaultAddress}, is not among the members, " +
           $"{string.Join(", ", settings.Members.Select(member => member.Address))}. If it should be one of them, correct the list, or the host and port of this node.";
 
-    // Akka.Remote writes its own address under all that it sends. From 0.0.0.0 nobody can be answered.
+    // Akka.Remote sends its own address with every message, and other nodes cannot reply to 0.0.0.0.
     private void CheckOwnAddress(Address own)
     {
         if (own.Host is "0.0.0.0" or "::" or "[::]")
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{group}\": this node calls itself {own}, where no other node finds it. Name the host by which they do, as in WithRemoting(\"0.0.0.0\", {own.Port}, publicHostname: \"10.0.0.1\").");
+                $"The replicated actor \"{group}\": this node advertises the address {own}, which other nodes cannot reach. Set a reachable public host name, as in WithRemoting(\"0.0.0.0\", {own.Port}, publicHostname: \"10.0.0.1\").");
         }
     }
 }

@@ -2,12 +2,15 @@ using Akka.Actor;
 
 namespace Akka.Smr.Hosting.Startup;
 
-/// <summary><see cref="SharedStorage"/> for the group that keeps leases. That one starts with the actor system, as an extension: so this is an extension before it.</summary>
+/// <summary>
+/// Applies <see cref="SharedStorage"/> to the group that stores leases. That group is started by an extension together with the actor
+/// system, so this is an extension that is registered before it.
+/// </summary>
 internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtension
 {
     public override LeaseStorage CreateExtension(ExtendedActorSystem system)
     {
-        // It brings the defaults of groups.
+        // Loads the default group settings.
         _ = Smr.Get(system);
         var config = system.Settings.Config;
         var dataFolder = config.GetString($"akka.persistence.smr.{SmrLeaseExtensions.Group}.journal.folder");

@@ -4,13 +4,15 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Hosting.Startup;
 
-/// <summary>The port that Akka.Remote is going to take. Where another process has it, Akka says that an address is in use, and not which.</summary>
+/// <summary>Checks that Akka.Remote's port is free. Akka's own error says that an address is in use, but not which one.</summary>
 internal static class PortCheck
 {
     private const string Section = "akka.remote.dot-netty.tcp";
 
-    /// <summary>Throws <see cref="ConfigurationException"/> with what to do, if the port is taken. A host that only DNS knows is left to Akka.Remote.</summary>
-    /// <param name="config">What the application has set so far.</param>
+    /// <summary>
+    /// Throws a <see cref="ConfigurationException"/> that states the remedy if the port is in use. A DNS host name is not checked.
+    /// </summary>
+    /// <param name="config">The application's configuration so far.</param>
     public static void Check(Config config)
     {
         var port = config.GetInt($"{Section}.port");
@@ -24,7 +26,7 @@ internal static class PortCheck
         }
         catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            throw new ConfigurationException($"Another process listens on {address}:{port}: end it, or give this node another port, as in WithRemoting(\"{address}\", {port + 1}), and in the list of members.", refused);
+            throw new ConfigurationException($"Another process listens on {address}:{port}: stop it, or give this node another port, as in WithRemoting(\"{address}\", {port + 1}), and in the list of members.", refused);
         }
     }
 

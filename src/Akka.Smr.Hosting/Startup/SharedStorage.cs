@@ -6,20 +6,24 @@ using Akka.Smr.Storage.Journal;
 namespace Akka.Smr.Hosting.Startup;
 
 /// <summary>
-/// Brings a <c>DataFolder</c> to the journal and snapshot store that groups share by <c>storage-name</c>. Options can name it only for the instances that are called as
-/// their group: a storage's name may be set after them, and is known when the actor system is.
+/// Applies a <c>DataFolder</c> to the journal and snapshot store that groups share through <c>storage-name</c>. The options can only
+/// configure the plugin instances named after their group, because the storage name may be set later and is not known until the actor
+/// system exists.
 /// </summary>
 internal static class SharedStorage
 {
     private const string CommonFolder = "akka.persistence.log.folder";
 
-    /// <summary>Before the first replica starts. A storage that has another folder keeps it, and a warning says so.</summary>
+    /// <summary>
+    /// Sets the folder. Must be called before the first replica starts. A storage that already has another folder keeps it, and a warning
+    /// is logged.
+    /// </summary>
     public static void Place(ExtendedActorSystem system, GroupSettings settings, string? dataFolder)
     {
         if (dataFolder is null || settings.StorageName.Length == 0 || settings.StorageName == settings.Name)
             return;
 
-        // A plugin that is missing is complained of by the replica's start.
+        // A missing plugin is reported when the replica starts.
         string[] plugins = [settings.JournalPluginId, settings.SnapshotPluginId];
         if (!plugins.All(id => Has(id, "class")) || !plugins.Any(id => Has(id, "folder")))
             return;
@@ -27,7 +31,8 @@ internal static class SharedStorage
         string[] instances = [.. new[] { shared.JournalPluginId, shared.SnapshotPluginId }.Where(id => Has(id, "folder"))];
         foreach (var instance in instances)
         {
-            // Whichever of these is set has always had the data, and a node that has run so must find it again.
+            // A folder set by one of these keys has always held the data, so it takes precedence: an existing node must find its data
+            // again.
             var key = new[] { $"{instance}.folder", CommonFolder }.FirstOrDefault(key => !string.IsNullOrWhiteSpace(system.Settings.Config.GetString(key, "")));
             if (key is null)
             {
@@ -38,8 +43,8 @@ internal static class SharedStorage
             else if (system.Settings.Config.GetString(key) is var other && Spell(other) != Spell(dataFolder))
             {
                 system.Log.Warning(
-                    "The DataFolder of \"{0}\", {1}, is not used: its storage-name, {2}, is kept in {3}, by {4} or by the DataFolder of another one that shares it. "
-                    + "If its data is in the DataFolder, stop the node, and have {5}.folder name that.",
+                    "The DataFolder of \"{0}\", {1}, is not used: its storage-name, {2}, is kept in {3}, as set by {4} or by the DataFolder of another group that shares the storage. "
+                    + "If its data is in the DataFolder, stop the node and set {5}.folder to that folder.",
                     settings.Name, dataFolder, settings.StorageName, other, key, instance);
             }
         }

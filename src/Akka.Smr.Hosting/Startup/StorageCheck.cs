@@ -4,19 +4,21 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Hosting.Startup;
 
-/// <summary>What a replica needs to remember, looked at before it starts, while the host can still say what is missing.</summary>
+/// <summary>Checks a replica's storage before it starts, while the host can still report what is missing.</summary>
 internal static class StorageCheck
 {
     private const string Journal = "akka.persistence.journal.plugin";
 
-    /// <summary>Throws <see cref="ConfigurationException"/> with what to do, if there is no journal or the folder can't be used.</summary>
+    /// <summary>
+    /// Throws a <see cref="ConfigurationException"/> that states the remedy if there is no journal or the folder cannot be used.
+    /// </summary>
     public static void Check(ExtendedActorSystem system, GroupSettings settings, ReplicatedActorOptions options)
     {
         if (settings.JournalPluginId.Length == 0 && !settings.AllowVolatileJournal && system.Settings.Config.GetString(Journal, "") is null or "" or "akka.persistence.journal.inmem")
         {
             throw new ConfigurationException(
-                $"The replicated actor \"{settings.Name}\" has no place for what it must not forget: name a folder on this node's disk, as in options.DataFolder = \"data\", " +
-                $"or a journal, by {Journal} or options.JournalPluginId; in tests, options.InMemory = true will do.");
+                $"The replicated actor \"{settings.Name}\" has no persistent storage. Set a folder on this node's disk, as in options.DataFolder = \"data\", " +
+                $"or a journal, with {Journal} or options.JournalPluginId. In tests, set options.InMemory = true.");
         }
 
         if (options.DataFolder is { } folder)
@@ -41,7 +43,7 @@ internal static class StorageCheck
         {
             var cause = string.IsNullOrWhiteSpace(folder) ? "It is empty." : refused.Message;
             throw new ConfigurationException(
-                $"{owner} can't use its DataFolder, \"{folder}\": {cause} Name a folder that this process may write to.", refused);
+                $"{owner} can't use its DataFolder, \"{folder}\": {cause} Choose a folder that this process can write to.", refused);
         }
     }
 }

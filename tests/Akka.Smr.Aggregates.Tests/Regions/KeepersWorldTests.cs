@@ -154,7 +154,7 @@ public sealed class KeepersWorldTests
             region.Until(plan => plan.Groups[0].Members.Count == 2 && !plan.IsMoving, Long);
             world.RunFor(TimeSpan.FromSeconds(5));
 
-            Assert.Single(world.Trace.Lines, line => line.Contains("would found a second region", StringComparison.Ordinal));
+            Assert.Single(world.Trace.Lines, line => line.Contains("would bootstrap a second region", StringComparison.Ordinal));
         },
         keepsText: true);
 

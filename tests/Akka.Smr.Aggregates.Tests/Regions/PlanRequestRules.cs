@@ -47,7 +47,7 @@ public sealed class PlanRequestRules
 
     [Fact]
     public void A_plan_that_never_rests_is_given_up() =>
-        Assert.EndsWith("it changes faster than they are read.", Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail, StringComparison.Ordinal);
+        Assert.EndsWith("the plan changes faster than its pages can be read.", Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail, StringComparison.Ordinal);
 
     [Theory]
     [InlineData(6, true)]
@@ -61,7 +61,7 @@ public sealed class PlanRequestRules
         var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (answer.Outcome, answer.Unknown));
-        Assert.Equal("Too large. Nor could the plan be read in pages: a member of group 0 is of an older version, which has none.", answer.Detail);
+        Assert.Equal("Too large. Reading the plan in pages also failed: a member of group 0 runs an older version that does not support paging.", answer.Detail);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class SettingsTests
     [InlineData("shard = 7", "akka.smr.regions.orders.shard is no setting. Did you mean shards?")]
     [InlineData("growth.max-shard = 7", "akka.smr.regions.orders.growth.max-shard is no setting.")]
     [InlineData("group.rad = 7", "akka.smr.regions.orders.group.rad is no setting.")]
-    [InlineData("group.members = []", "akka.smr.regions.orders.group.members is no setting: a region knows by itself")]
+    [InlineData("group.members = []", "akka.smr.regions.orders.group.members is not a valid setting: a region configures the members")]
     [InlineData("shards = many", "akka.smr.regions.orders.shards = \"many\" is not a whole number")]
     [InlineData("group.request-timeout = soon", "akka.smr.regions.orders.group.request-timeout = \"soon\" is not a duration")]
     public void A_key_that_does_not_exist_or_a_value_of_the_wrong_form_is_refused(string line, string expected) =>

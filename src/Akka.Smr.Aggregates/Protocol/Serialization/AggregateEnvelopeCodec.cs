@@ -8,14 +8,14 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
 /// <summary>
-/// Carriers of all kinds as protocol buffers:
+/// Encodes all kinds of <see cref="AggregateEnvelope"/> as protocol buffers:
 /// <code>
-/// message Carrier {
+/// message AggregateEnvelope {
 ///   string id = 1;
-///   bytes message = 2;      // a UserPayload
-///   string key = 3;         // of a timer, and of a call that was first made by another shard
+///   bytes message = 2;            // a UserPayload
+///   string key = 3;               // of a timer, or of an effect that another shard started
 ///   bool is_periodic = 4;
-///   uint64 born = 5;        // of a call and its answer
+///   uint64 created_at_index = 5;  // of an effect and its result
 /// }
 /// </code>
 /// </summary>
@@ -23,7 +23,7 @@ internal readonly struct AggregateEnvelopeCodec
 {
     private const int ExpectedHead = 64;
 
-    /// <summary>Reads one.</summary>
+    /// <summary>Decodes an envelope.</summary>
     public AggregateEnvelopeCodec(byte[] bytes, Akka.Serialization.Serialization serialization)
     {
         var reader = new ProtoReader(bytes);
@@ -83,10 +83,13 @@ internal readonly struct AggregateEnvelopeCodec
         return writer.ToArray();
     }
 
-    /// <summary>The slice of the aggregate that a <see cref="UserPayload"/> is for, without reading what it carries; null if it is no carrier.</summary>
+    /// <summary>
+    /// Returns the slice of the aggregate that a <see cref="UserPayload"/> addresses, without deserializing the inner message; null if the
+    /// payload is not an envelope.
+    /// </summary>
     public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
 
-    /// <summary>The payload of a call with a key in it: the one that it has, or else this.</summary>
+    /// <summary>Returns an effect's payload with the given idempotency key added, unless it already has one.</summary>
     public static byte[] KeepKey(ReadOnlyMemory<byte> payload, string key)
     {
         var writer = new ProtoWriter(ExpectedHead);
@@ -110,7 +113,7 @@ internal readonly struct AggregateEnvelopeCodec
         }
         catch (SerializationException)
         {
-            // Whoever reads the whole says what is wrong with it.
+            // The error is reported when the whole payload is deserialized.
         }
 
         return default;

@@ -8,14 +8,14 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 namespace Akka.Smr.Aggregates.Serialization;
 
 /// <summary>
-/// What travels between regions, shards and those who follow events. What users send, keep and publish is in it with whatever serializer it has. It throws
-/// nothing but <see cref="SerializationException"/>: anything else would end the connection to another node.
+/// Serializes the messages exchanged by regions, shards and event readers. The user's messages, states and events inside them use their own
+/// serializers. Throws only <see cref="SerializationException"/>, because any other exception would close the connection to the other node.
 /// </summary>
 public sealed class AggregateSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     internal const int Id = 4110;
 
-    // They stand in logs, snapshots and feeds: none is ever used for anything else.
+    // Manifests are stored in logs, snapshots and feeds. Never reuse one.
     private const string Command = "c1";
     private const string Query = "q1";
     private const string Timer = "t1";
@@ -33,14 +33,15 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     public override int Identifier => Id;
 
     /// <summary>
-    /// Has an actor system use it. That is needed before aggregates are started or their events are read, whoever was started first; more often does no harm.
+    /// Registers the serializer with an actor system. This must happen before aggregates are started or their events are read, whichever
+    /// comes first. It is idempotent.
     /// </summary>
     /// <param name="system">The actor system.</param>
     public static void Bind(ActorSystem system)
     {
         ArgumentNullException.ThrowIfNull(system);
 
-        // The serializers are made anew with it, those that are bound already included.
+        // Injecting the fallback recreates all serializers, including those already bound.
         system.Settings.InjectTopLevelFallback(Binding);
     }
 
@@ -55,7 +56,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateEvent => Event,
         ShardPart => Part,
         ImportEvents => Past,
-        AdaptedHistory => AdaptedPast,
+        AdaptedImport => AdaptedPast,
         GetEndedImport => EndedImportQuery,
         _ => throw Unknown(o),
     };
@@ -71,7 +72,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 AggregateEvent happened => EventCodec.Write(happened, system.Serialization),
                 ShardPart part => PartCodec.Write(part),
                 ImportEvents history => ImportEventsCodec.Write(history, system.Serialization),
-                AdaptedHistory adapted => ImportEventsCodec.Write(adapted.History, system.Serialization),
+                AdaptedImport adapted => ImportEventsCodec.Write(adapted.History, system.Serialization),
                 GetEndedImport => [],
                 _ => throw Unknown(obj),
             };
@@ -93,7 +94,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
                 Past => ImportEventsCodec.Read(bytes, system.Serialization),
-                AdaptedPast => new AdaptedHistory(ImportEventsCodec.Read(bytes, system.Serialization)),
+                AdaptedPast => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
                 _ => throw new SerializationException($"No form of an aggregate's is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
             };

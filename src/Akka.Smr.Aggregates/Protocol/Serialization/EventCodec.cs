@@ -93,7 +93,7 @@ internal static class EventCodec
         };
     }
 
-    /// <summary>An event as what it is today.</summary>
+    /// <summary>Converts an event to its current type.</summary>
     public static object Today(object happened)
     {
         while (happened is IFormerEvent former)

@@ -4,19 +4,19 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
 /// <summary>
-/// Histories as protocol buffers:
+/// Encodes <see cref="ImportEvents"/> as protocol buffers:
 /// <code>
-/// message History {
+/// message ImportEvents {
 ///   uint64 after = 1;
-///   repeated PastEvent events = 2;
+///   repeated ImportedEvent events = 2;
 ///   bytes snapshot = 3;         // a UserPayload
-///   bool is_whole = 4;
-///   bool starts_no_plans = 5;
+///   bool is_complete = 4;
+///   bool starts_no_scheduled_work = 5;
 /// }
-/// message PastEvent {
+/// message ImportedEvent {
 ///   bytes event = 1;
 ///   fixed64 utc_ticks = 2;
-///   repeated bytes parts = 3;   // in place of event, if is_group; only in an AdaptedHistory
+///   repeated bytes parts = 3;   // in place of event, if is_group; only in an AdaptedImport
 ///   bool is_group = 4;
 /// }
 /// </code>

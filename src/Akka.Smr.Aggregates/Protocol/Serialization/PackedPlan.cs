@@ -9,11 +9,13 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
 /// <summary>
-/// A plan as bytes that are read in pages: the number of nodes and when each was heard, as 8 bytes each, little-endian, then the JSON of all else, deflated.
+/// Encodes a plan for reading in pages. The format is the node count and each node's last heartbeat time, as little-endian 8-byte values,
+/// followed by the deflated JSON of everything else.
 /// </summary>
 /// <remarks>
-/// The times change with every beacon, within one version. They stand apart and outside the stamp, or a reader would have to begin anew for each of them.
-/// Pages are multiples of 8 bytes, so each time is whole, though they may be of different moments.
+/// The times change with every heartbeat, within one plan version. They are stored separately and excluded from the stamp, so that a
+/// heartbeat does not force a reader to restart. Page sizes are multiples of 8 bytes, so no time is torn, although the times may come from
+/// different moments.
 /// </remarks>
 internal static class PackedPlan
 {
@@ -30,14 +32,14 @@ internal static class PackedPlan
         using (var deflated = new DeflateStream(packed, CompressionLevel.Optimal, leaveOpen: true))
             JsonSerializer.Serialize(deflated, plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] }, PlanSerializer.Form);
 
-        // Not the version: two replicas may deflate one plan differently, and both may be asked.
+        // The stamp is a hash and not the version, because two replicas may deflate one plan differently and both may be queried.
         var bytes = packed.ToArray();
         var stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(bytes.AsSpan(head)));
         var from = Math.Clamp(asked.Offset, 0, bytes.Length);
         return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(asked.MostBytes, 0, bytes.Length - from))]);
     }
 
-    /// <summary>The plan of all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>
+    /// <summary>Decodes a plan from all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>
     public static RegionPlan Read(byte[] bytes)
     {
         var nodes = bytes.Length < Word ? -1 : WordAt(0);

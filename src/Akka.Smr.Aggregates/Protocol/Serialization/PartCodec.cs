@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 /// <code>
 /// message ShardPart { repeated Aggregate aggregates = 1; repeated EndedImport ended_imports = 2; }
 /// message EndedImport { string id = 1; uint64 sequence = 2; }
-/// message Aggregate { string id = 1; bytes life = 2; }
+/// message Aggregate { string id = 1; bytes record = 2; }
 /// </code>
 /// </summary>
 internal static class PartCodec
@@ -66,7 +66,7 @@ internal static class PartCodec
         return id.Length > 0 ? new EndedImport(id, sequence) : throw ProtoReader.Malformed("an ended import has no id");
     }
 
-    private static (string Id, ReadOnlyMemory<byte> Life) ReadOne(ProtoReader reader)
+    private static (string Id, ReadOnlyMemory<byte> Record) ReadOne(ProtoReader reader)
     {
         var (id, life) = ("", ReadOnlyMemory<byte>.Empty);
         while (reader.Next())

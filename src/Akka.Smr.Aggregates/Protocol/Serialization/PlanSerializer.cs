@@ -11,12 +11,13 @@ using Akka.Smr.Aggregates.Plans;
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
 /// <summary>
-/// What the region's own group is told, keeps and answers, and what shards say about their slices: JSON of its members, under names that have nothing to do with
-/// those of classes. It is said seldom, and stands in logs and snapshots for good: a member may be added, and is never renamed.
+/// Serializes the messages and state of the coordinator group, and the handover messages of shards, as JSON. The manifests are independent
+/// of class names. These messages are infrequent and are stored permanently in logs and snapshots: a property may be added, but never
+/// renamed.
 /// </summary>
 internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    // None is ever used for anything else.
+    // Never reuse a manifest.
     private static readonly Dictionary<string, Type> Types = new(StringComparer.Ordinal)
     {
         ["bring-in-1"] = typeof(AddReplica),
@@ -64,7 +65,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
 
     /// <inheritdoc />
     public override string Manifest(object o) =>
-        o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw new SerializationException($"{o?.GetType().ToString() ?? "null"} is no message about a plan.");
+        o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw new SerializationException($"{o?.GetType().ToString() ?? "null"} is not a region message.");
 
     /// <inheritdoc />
     public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, Types[Manifest(obj)], Form);
@@ -73,14 +74,14 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!Types.TryGetValue(manifest, out var type))
-            throw new SerializationException($"No message about a plan is known by the manifest '{manifest}': a newer version, or another program, may have written it.");
+            throw new SerializationException($"Unknown region message manifest '{manifest}'. A newer version or another program may have written it.");
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, Form) ?? throw new SerializationException("A message about a plan says nothing.");
+            return JsonSerializer.Deserialize(bytes, type, Form) ?? throw new SerializationException("A region message is null.");
         }
         catch (JsonException malformed)
         {
-            throw new SerializationException($"A message about a plan could not be read: {malformed.Message}", malformed);
+            throw new SerializationException($"A region message could not be deserialized: {malformed.Message}", malformed);
         }
     }
 

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
 /// <summary>
-/// How long things took in the last minute: counted in buckets of which each is a fifth wider than the one before, so that a quantile is a
-/// tenth off at the most. Any thread may call.
+/// A thread-safe histogram of the durations in the last minute. Each bucket is about 20% wider than the previous one, so a quantile is off
+/// by at most 10%.
 /// </summary>
 internal sealed class DurationWindow(TimeProvider time)
 {
@@ -24,7 +24,7 @@ internal sealed class DurationWindow(TimeProvider time)
             _counts[Turn(), bucket]++;
     }
 
-    /// <summary>Null if nothing was done.</summary>
+    /// <summary>Returns the statistics; null if the window is empty.</summary>
     public DurationsView? Read()
     {
         var sums = new long[Buckets];
@@ -42,10 +42,10 @@ internal sealed class DurationWindow(TimeProvider time)
         return count == 0 ? null : new DurationsView(count, Quantile(sums, count, 0.5), Quantile(sums, count, 0.99));
     }
 
-    /// <summary>The present slot, emptied of what was in it a minute ago.</summary>
+    /// <summary>Returns the current slot, after clearing its counts from a minute ago.</summary>
     private int Turn()
     {
-        // From one, so that a slot that was never used is old.
+        // The offset makes a slot that was never used count as expired.
         var number = 1 + Slots + (long)(time.GetElapsedTime(0) / SlotLength);
         var slot = (int)(number % Slots);
         if (_slots[slot] != number)

@@ -3,14 +3,14 @@ using Akka.Smr.Observability;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
-/// <summary>Remembers, in sentences, what the replicas of a node told of lately.</summary>
+/// <summary>Keeps descriptions of the recent events of a node's replicas.</summary>
 internal sealed class EventLog(TimeProvider time)
 {
     private const int MostOfAGroup = 50;
 
     private readonly Dictionary<string, LinkedList<EventView>> _events = new(StringComparer.Ordinal);
 
-    /// <summary>Listens until the actor that is returned is stopped.</summary>
+    /// <summary>Subscribes to the event stream until the returned actor is stopped.</summary>
     public IActorRef Follow(ActorSystem system)
     {
         var listener = system.ActorOf(Props.Create(() => new Listener(this)));
@@ -18,7 +18,7 @@ internal sealed class EventLog(TimeProvider time)
         return listener;
     }
 
-    /// <summary>The latest first.</summary>
+    /// <summary>Returns a group's events, latest first.</summary>
     public IReadOnlyList<EventView> Of(string group)
     {
         lock (_events)
@@ -43,12 +43,12 @@ internal sealed class EventLog(TimeProvider time)
     private static (string Weight, string Text) Describe(SmrEvent happened) => happened switch
     {
         SmrRoleChanged { Leader: { } leader } role => ("good", $"{leader} leads in term {role.Term}."),
-        SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role => ("plain", $"Nobody leads. This node stands for election after term {role.Term}."),
+        SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role => ("plain", $"There is no leader. This node is campaigning after term {role.Term}."),
         SmrRoleChanged role => ("plain", $"No leader is known in term {role.Term}."),
         SmrReplicaFaulted fault => ("bad", fault.Detail),
-        SmrReplicaRecovered => ("good", "This node's replica takes part again."),
+        SmrReplicaRecovered => ("good", "This node's replica has recovered."),
         SmrSnapshotTaken taken => ("plain", string.Create(null, $"A snapshot covers the log up to {taken.Index:N0}, in {(taken.Bytes < 100_000 ? $"{taken.Bytes:N0} bytes" : $"{taken.Bytes / 1e6:N1} MB")}.")),
-        SmrSnapshotFailed failed => ("bad", $"No snapshot: {failed.Reason}"),
+        SmrSnapshotFailed failed => ("bad", $"The snapshot failed: {failed.Reason}"),
         SmrMembershipChanged change => ("plain", $"Members: {string.Join(", ", change.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(Describe))}."),
         SmrDiverged diverged => ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
         _ => ("plain", happened.ToString()),

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
-/// <summary>What one group does on one node: how long its requests and writes take, and how fast its log grows. Any thread may call.</summary>
+/// <summary>The request latencies, journal write latencies and commit rate of one group on one node. Thread-safe.</summary>
 internal sealed class GroupStatistics(TimeProvider time)
 {
     private const int MostRates = 120;
@@ -14,13 +14,13 @@ internal sealed class GroupStatistics(TimeProvider time)
 
     public DurationWindow Writes { get; } = new(time);
 
-    /// <summary>Called about once a second with what the replica knows to be committed.</summary>
+    /// <summary>Records the replica's commit index. Called about once a second.</summary>
     public void Committed(long index)
     {
         lock (_rates)
         {
             var now = time.GetTimestamp();
-            // A replica that begins anew knows of nothing committed at first: what it learns then was not done in this second.
+            // A restarted replica first reports a commit index of zero. The jump that follows was not committed in this second.
             if (_last is { Index: > 0 } last && index >= last.Index)
             {
                 if (_rates.Count == MostRates)

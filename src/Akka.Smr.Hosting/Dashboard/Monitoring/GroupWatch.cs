@@ -2,18 +2,18 @@ using System.Collections.Concurrent;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
-/// <summary>One group as a whole: what its members say of themselves, put together.</summary>
+/// <summary>Combines the status reports of a group's members into one view.</summary>
 internal sealed class GroupWatch(StartedGroup group, SmrClient client, GroupStatistics traffic, EventLog events, TimeProvider time)
 {
     private readonly StatusPoller _here = new(() => client.Status(), time);
     private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
 
-    // The members are those of whoever knew the most; a node that was shut out long ago would show others that are gone.
+    // The member list comes from the most up-to-date report. A node that was removed long ago would list members that are gone.
     private volatile GroupStatus? _wisest;
 
     public SmrClient Client => client;
 
-    /// <summary>The group in a line, without asking anybody elsewhere.</summary>
+    /// <summary>Summarizes the group from this node's status, without polling the other members.</summary>
     public async Task<GroupSummary> Summarize()
     {
         await _here.Ask().ConfigureAwait(false);
@@ -21,7 +21,7 @@ internal sealed class GroupWatch(StartedGroup group, SmrClient client, GroupStat
         return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
     }
 
-    /// <summary>Asks all members, and shows those who do not answer as they were.</summary>
+    /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
     public async Task<GroupView> Look()
     {
         if (_wisest is null)

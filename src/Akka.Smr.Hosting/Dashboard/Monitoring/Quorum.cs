@@ -1,9 +1,12 @@
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
-/// <summary>Counts who is needed.</summary>
+/// <summary>Computes a group's remaining fault tolerance.</summary>
 internal static class Quorum
 {
-    /// <summary>How many more of those who take part may fail before the group stops to write. While it changes, both halves must have a majority.</summary>
+    /// <summary>
+    /// Returns how many more healthy voters may fail before the group stops accepting writes. In a joint configuration, both halves need a
+    /// majority.
+    /// </summary>
     public static int MayFail(IReadOnlyList<MemberReport> members)
     {
         return Math.Min(Of("incoming"), Of("outgoing"));

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
 /// <summary>
-/// Somebody who is asked for a status whenever people look, and never waited for long: who does not answer in time is not waited for at all
-/// until an answer has come. One question is under way at a time, however many look.
+/// Polls one member's status on demand, with a short timeout. After a timeout, callers do not wait at all until a reply has arrived. Only
+/// one request is in flight, however many callers poll.
 /// </summary>
 internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
     private (GroupStatus Status, long At)? _last;
     private bool _isSilent;
 
-    /// <summary>What was said last; null if nothing was.</summary>
+    /// <summary>The last reported status; null if there is none.</summary>
     public GroupStatus? Said
     {
         get
@@ -23,7 +23,7 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
         }
     }
 
-    /// <summary>Whether the last question was answered in time.</summary>
+    /// <summary>True if the last request was answered in time.</summary>
     public bool Answers
     {
         get
@@ -33,7 +33,7 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
         }
     }
 
-    /// <summary>How long ago something was said last.</summary>
+    /// <summary>The age of the last report.</summary>
     public TimeSpan? SilentFor
     {
         get
@@ -43,7 +43,7 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
         }
     }
 
-    /// <summary>Asks, and waits as long as that is worth it.</summary>
+    /// <summary>Requests the status, and waits briefly unless the member is known to be unresponsive.</summary>
     public async Task Ask()
     {
         Task question;
@@ -69,7 +69,7 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
 
     private async Task Question()
     {
-        // Whoever asks holds the gate, and must not wait for what the question itself does.
+        // The caller holds the lock, so the request must not run synchronously.
         await Task.Yield();
         try
         {

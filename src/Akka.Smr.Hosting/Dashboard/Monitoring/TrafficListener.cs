@@ -4,7 +4,7 @@ using Akka.Smr.Observability;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
-/// <summary>Listens to the plugin's meter, and has the traffic of every group in this process.</summary>
+/// <summary>Listens to the plugin's meter and keeps the statistics of every group in this process.</summary>
 internal sealed class TrafficListener : IDisposable
 {
     private const string Requests = "smr.request.duration";
