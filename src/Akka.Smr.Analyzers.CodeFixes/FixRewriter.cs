@@ -6,10 +6,10 @@ using Microsoft.CodeAnalysis.Simplification;
 
 namespace Akka.Smr.Analyzers.CodeFixes;
 
-/// <summary>Changes a marked expression as its fix says.</summary>
+/// <summary>Applies a fix to a reported expression.</summary>
 internal static class FixRewriter
 {
-    /// <summary>What the fix is for. Of a call, the name alone is marked.</summary>
+    /// <summary>Returns the whole expression that the fix applies to. The diagnostic for a call covers only the method name.</summary>
     public static ExpressionSyntax WholeOf(ExpressionSyntax marked, Fix fix)
     {
         if (marked.Parent is ParenthesizedExpressionSyntax around && fix.Text[0] == '(')
@@ -21,7 +21,9 @@ internal static class FixRewriter
         return marked.Parent is InvocationExpressionSyntax call && call.Expression == marked ? call : marked;
     }
 
-    /// <summary>What takes the expression's place, or null if it is not of the form that the fix expects.</summary>
+    /// <summary>
+    /// Returns the replacement for an expression, or null if the expression does not have the syntax that the fix expects.
+    /// </summary>
     public static ExpressionSyntax? Of(ExpressionSyntax old, Fix fix)
     {
         var changed = fix.Kind switch
@@ -37,7 +39,9 @@ internal static class FixRewriter
         return changed?.WithTriviaFrom(old);
     }
 
-    /// <summary>Names are given in full, and become as short as the file allows.</summary>
+    /// <summary>
+    /// Parses code with fully qualified names, and annotates the names so that the editor shortens them as far as the file allows.
+    /// </summary>
     private static ExpressionSyntax Parse(string code)
     {
         var parsed = SyntaxFactory.ParseExpression(code);

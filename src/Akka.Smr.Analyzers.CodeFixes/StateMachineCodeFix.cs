@@ -8,7 +8,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Akka.Smr.Analyzers.CodeFixes;
 
-/// <summary>Mends what <see cref="StateMachineAnalyzer"/> marks, where it says how.</summary>
+/// <summary>Provides code fixes for the diagnostics of <see cref="StateMachineAnalyzer"/> that describe one.</summary>
 [ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(StateMachineCodeFix))]
 [Shared]
 public sealed class StateMachineCodeFix : CodeFixProvider

@@ -4,12 +4,12 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Akka.Smr.Analyzers.CodeFixes;
 
-/// <summary>Adds the one namespace that fixes need and few files have.</summary>
+/// <summary>Adds the using directive for <c>System.Globalization</c>, which some fixes need and few files have.</summary>
 internal static class Usings
 {
     public const string Globalization = "System.Globalization";
 
-    /// <summary>Puts it among the others of .NET, in the order of the alphabet.</summary>
+    /// <summary>Inserts the directive among the other <c>System</c> directives, in alphabetical order.</summary>
     public static SyntaxNode Add(SyntaxNode root)
     {
         if (root is not CompilationUnitSyntax file)
@@ -20,7 +20,7 @@ internal static class Usings
         if (place > 0 || file.Usings.Count == 0)
             return file.WithUsings(file.Usings.Insert(place, added));
 
-        // What stands above the first one, a licence say, stays above.
+        // Keep any text above the first directive, such as a licence header, at the top.
         var first = file.Usings[0];
         return file.WithUsings(file.Usings.Replace(first, first.WithoutLeadingTrivia()).Insert(0, added.WithLeadingTrivia(first.GetLeadingTrivia())));
     }

@@ -3,13 +3,13 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers;
 
-/// <summary>What is to be said of a project. It is found out once, when the first of its files is asked for.</summary>
+/// <summary>The diagnostics of a project. They are computed once, when the first file is analyzed.</summary>
 internal sealed class Findings(Compilation compilation, bool hasCultures)
 {
     private readonly object _gate = new();
     private ILookup<SyntaxTree, Diagnostic>? _all;
 
-    /// <summary>What is to be said of a file. Whoever is cancelled leaves the work to the next.</summary>
+    /// <summary>Returns the diagnostics of a file. If the call is cancelled, the next call repeats the analysis.</summary>
     public IEnumerable<Diagnostic> In(SyntaxTree file, CancellationToken cancellation)
     {
         lock (_gate)

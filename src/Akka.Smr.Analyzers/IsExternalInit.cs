@@ -1,4 +1,4 @@
 namespace System.Runtime.CompilerServices;
 
-/// <summary>What the compiler asks for where a property has <c>init</c>. This framework is older than that.</summary>
+/// <summary>Required by the compiler for <c>init</c> accessors. The target framework predates this type.</summary>
 internal static class IsExternalInit;

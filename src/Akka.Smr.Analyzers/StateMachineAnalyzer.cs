@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Akka.Smr.Analyzers;
 
 /// <summary>
-/// Marks what makes the replicas of a state machine differ: in its handlers, and in whatever they call in the same project.
+/// Reports code that makes the replicas of a state machine diverge, in its handlers and in everything that they call in the same project.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
@@ -35,7 +35,9 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         });
     }
 
-    /// <summary>The property is a program's: what a library says of it has no effect on the programs that use it.</summary>
+    /// <summary>
+    /// The property applies only to executables. Setting it in a library has no effect on the programs that use the library.
+    /// </summary>
     private static bool HasCultures(Compilation compilation, AnalyzerConfigOptions options) =>
         compilation.Options.OutputKind is OutputKind.DynamicallyLinkedLibrary or OutputKind.NetModule
         || !options.TryGetValue(InvariantGlobalization, out var isInvariant) || !string.Equals(isInvariant, "true", StringComparison.OrdinalIgnoreCase);

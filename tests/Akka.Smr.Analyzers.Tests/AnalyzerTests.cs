@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>What is said of a mark, and where the analyzer keeps silent.</summary>
+/// <summary>Tests the text of diagnostics, and the cases in which the analyzer reports nothing.</summary>
 public sealed class AnalyzerTests
 {
     private const string Machine = """
@@ -40,8 +40,8 @@ public sealed class AnalyzerTests
         var marks = await new UserProject(("Machine.cs", Machine), ("Till.cs", Till)).Compiles().Marks();
         Assert.Equal(
             [
-                "'Decimal.ToString()' depends on the culture of the node: pass CultureInfo.InvariantCulture (run by Command<Buy> -> Till.Take() -> Receipt.For())",
-                "'DateTime.UtcNow' is another time on each replica: use Apply.UtcNow, or Apply.ClusterTime to measure (run by Command<Buy> -> Till.Take() -> Receipt.For())",
+                "'Decimal.ToString()' depends on the culture of the node: pass CultureInfo.InvariantCulture (call path: Command<Buy> -> Till.Take() -> Receipt.For())",
+                "'DateTime.UtcNow' returns a different time on each replica: use Apply.UtcNow, or Apply.ClusterTime for durations (call path: Command<Buy> -> Till.Take() -> Receipt.For())",
             ],
             marks.Select(mark => mark.GetMessage(null)));
     }
@@ -50,7 +50,7 @@ public sealed class AnalyzerTests
     public async Task What_a_state_begins_with_has_nothing_replicated_to_draw_from()
     {
         var mark = Assert.Single(await new UserProject(("Machine.cs", Machine.Replace("public Shop", "private readonly Guid _id = Guid.NewGuid();\npublic Shop", StringComparison.Ordinal)), ("Till.cs", "public static class Till { public static object? Take(Buy buy) => null; }")).Compiles().Marks());
-        Assert.Equal("'Guid.NewGuid()' gives each replica another GUID: begin with a fixed value, and let a command set it", mark.GetMessage(null));
+        Assert.Equal("'Guid.NewGuid()' returns a different GUID on each replica: start with a fixed value, and set it in a command", mark.GetMessage(null));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class AnalyzerTests
             }
             """;
         var mark = Assert.Single(await new UserProject(("Till.cs", code)).Compiles().Marks());
-        Assert.Equal("'DateTime.UtcNow' is another time on each replica: make the new state of the old one alone, and leave the rest to a command", mark.GetMessage(null));
+        Assert.Equal("'DateTime.UtcNow' returns a different time on each replica: compute the new state from the old state only, and do the rest in a command", mark.GetMessage(null));
         Assert.Empty(mark.Properties);
     }
 

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>What code fixes make of a handler; the result compiles.</summary>
+/// <summary>Tests the code that the fixes produce, and that it compiles.</summary>
 public sealed class CodeFixTests
 {
     [Theory]
@@ -65,7 +65,9 @@ public sealed class CodeFixTests
         Assert.Equal(after.ReplaceLineEndings("\n"), await Mended.By(new UserProject(("Machine.cs", before)), "Machine.cs"));
     }
 
-    /// <summary>An aggregate that rests loses the comparers in its state, and does so at other times on each replica.</summary>
+    /// <summary>
+    /// A passivated aggregate loses the comparers in its state, and passivation happens at different times on each replica.
+    /// </summary>
     [Theory]
     [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet<string>.Empty")]
     [InlineData("IImmutableSet<string>", "ImmutableSortedSet.Create(\"a\")")]
@@ -94,7 +96,7 @@ public sealed class CodeFixTests
         Assert.Contains("new SortedSet<string>(StringComparer.Ordinal)", await Mended.By(project, "Machine.cs"), StringComparison.Ordinal);
     }
 
-    /// <summary>Outside of a command's handler there is no chance to draw from, and outside of the state machine no <c>Apply</c>.</summary>
+    /// <summary>Replicated random numbers exist only in command handlers, and <c>Apply</c> exists only in the state machine.</summary>
     [Fact]
     public async Task What_is_not_there_is_not_offered()
     {
@@ -126,7 +128,7 @@ public sealed class CodeFixTests
         Assert.Equal(project.Files[0].Text, await Mended.By(project, "Machine.cs"));
     }
 
-    /// <summary>An aggregate that begins with a value, and makes it again on an event.</summary>
+    /// <summary>Creates a project with an aggregate that uses the value as its initial state and again in an event handler.</summary>
     private static UserProject Club(string type, string value) => new UserProject(("Club.cs", $$"""
         using System.Collections.Immutable;
         using Akka.Smr.Aggregates;

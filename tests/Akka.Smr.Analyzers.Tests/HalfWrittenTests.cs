@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>Code as it is while somebody types it. The analyzer may say what it likes of it, and must not fail.</summary>
+/// <summary>Tests incomplete code, as an editor sees it during typing. The analyzer may report anything, but must not throw.</summary>
 public sealed class HalfWrittenTests
 {
     private const int Cuts = 12;
@@ -26,7 +26,7 @@ public sealed class HalfWrittenTests
     {
         foreach (var (name, text) in SampleTests.FilesOf(sample))
         {
-            // Every so often one, each time others.
+            // Removes every n-th token, with a different offset in each round.
             var words = CSharpSyntaxTree.ParseText(text).GetRoot().DescendantTokens().ToList();
             for (var first = 0; first < Cuts; first++)
             {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>Each rule, by what one would write in a handler.</summary>
+/// <summary>Tests each rule with statements that are typical of a handler.</summary>
 public sealed class RuleTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests;
 
-/// <summary>State machines as users of Akka.NET write them: exactly what their comments say is marked.</summary>
+/// <summary>Tests realistic state machines. The analyzer must report exactly the diagnostics that their comments list.</summary>
 public sealed class SampleTests
 {
     public static TheoryData<string> Samples => [.. Directory.GetFileSystemEntries(Folder()).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
@@ -13,7 +13,7 @@ public sealed class SampleTests
     [MemberData(nameof(Samples))]
     public Task Exactly_what_differs_is_marked(string sample) => new UserProject(FilesOf(sample)).IsMarkedAsItSays();
 
-    /// <summary>A sample's files: itself, or those in its folder.</summary>
+    /// <summary>Returns the files of a sample, which is a single file or a folder.</summary>
     public static (string Name, string Text)[] FilesOf(string sample)
     {
         var path = Path.Combine(Folder(), sample);

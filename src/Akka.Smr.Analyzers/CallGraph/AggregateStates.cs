@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.CallGraph;
 
 /// <summary>
-/// Knows the sets and dictionaries in the states of a project's aggregates, by their types. These lose their comparers whenever an aggregate rests, which
-/// it does at other times on each replica.
+/// Identifies, by type, the sets and dictionaries in the states of a project's aggregates. These collections lose their comparers whenever
+/// an aggregate is passivated, which happens at different times on each replica.
 /// </summary>
 internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
 {
@@ -14,7 +14,7 @@ internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
         types.Select(StateOf).OfType<ITypeSymbol>().SelectMany(SerializedMembers.TypesIn).Where(part => part.IsIn("System.Collections") && !Unordered.IsList(part)),
         SymbolEqualityComparer.Default);
 
-    /// <summary>Whether it makes such a collection, or is the comparer that one is given.</summary>
+    /// <summary>Returns true if the operation creates such a collection, or is the comparer passed to one.</summary>
     public bool Hold(IOperation value)
     {
         while (value.Parent is IConversionOperation && value.Type.Is("System.StringComparer"))

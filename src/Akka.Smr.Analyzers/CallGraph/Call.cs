@@ -4,16 +4,16 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>A place where a function runs another one of the project, or hands it on to be run.</summary>
-/// <param name="target">What is run.</param>
-/// <param name="at">Where.</param>
+/// <summary>A call site: a function calls another function of the project, or passes it on as a delegate.</summary>
+/// <param name="target">The called symbol.</param>
+/// <param name="at">The operation that makes the call.</param>
 internal sealed class Call(ISymbol target, IOperation at)
 {
     public ISymbol Target => target;
 
     public IOperation At => at;
 
-    /// <summary>What an operation runs, its children not included.</summary>
+    /// <summary>Returns the calls that an operation makes, excluding those of its children.</summary>
     public static IEnumerable<Call> In(IOperation operation)
     {
         foreach (var target in TargetsOf(operation))

@@ -5,12 +5,15 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.CallGraph;
 
 /// <summary>
-/// Goes from the constructors of all state machines of a project to the handlers that they declare, and from these to whatever they
-/// call in the project. Nothing else is bound, so the cost is that of the state machines, however large the project is.
+/// Walks from the constructors of a project's state machines to the handlers that they declare, and from there to everything that the
+/// handlers call in the project. No other code is bound, so the cost depends on the size of the state machines and not of the project.
 /// </summary>
 internal sealed class CallGraphWalker
 {
-    /// <summary>What several of them run is reported for the first. An upgrade must not be told to use <c>Apply</c>.</summary>
+    /// <summary>
+    /// Code that several kinds of handler reach is reported for the first kind in this list. Upgrades come first because they must not be
+    /// advised to use <c>Apply</c>.
+    /// </summary>
     private static readonly HandlerKinds[] HandlersInOrder = [HandlerKinds.Upgrade, HandlerKinds.Command, HandlerKinds.Query, HandlerKinds.Digest, HandlerKinds.Snapshot];
 
     private readonly Code _code;
@@ -27,7 +30,7 @@ internal sealed class CallGraphWalker
         _report = new Report(new AggregateStates(_implementations.Types));
     }
 
-    /// <summary>All that is to be said of a project, by file.</summary>
+    /// <summary>Returns all diagnostics of a project, by file.</summary>
     public static ILookup<SyntaxTree, Diagnostic> Through(Code code)
     {
         var walk = new CallGraphWalker(code);
@@ -72,12 +75,12 @@ internal sealed class CallGraphWalker
         return visited;
     }
 
-    /// <summary>Where a call leads, or null if that is for later, or not known.</summary>
+    /// <summary>Returns the step that a call leads to, or null if the target is unknown or is a handler, which is visited later.</summary>
     private Step? Next(Step step, Call call)
     {
         var target = call.Target is IMethodSymbol method ? _implementations.Of(method) : call.Target.OriginalDefinition;
 
-        // Hash codes are marked where they are asked for.
+        // Hash codes are reported at the call site.
         if (target is null or { Name: "GetHashCode" })
             return null;
         var lambda = call.At as IAnonymousFunctionOperation;
@@ -89,7 +92,7 @@ internal sealed class CallGraphWalker
             return null;
         }
 
-        // A static field is made once in each process, whoever asks for it first.
+        // A static field is initialized once per process, by whichever code first accesses it.
         var role = target is IMethodSymbol ? step.Role : HandlerKinds.Construction;
         return new Step(target, role, lambda is null ? step.Way.To(target.Spell()) : step.Way) { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.At) };
     }

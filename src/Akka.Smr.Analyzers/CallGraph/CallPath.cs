@@ -1,14 +1,14 @@
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>How a state machine comes to run a piece of code: from its handler on, a call a step.</summary>
+/// <summary>The chain of calls from a state machine's handler to a piece of code.</summary>
 internal sealed class CallPath(CallPath? before, string name)
 {
     private const int MostSteps = 6;
 
-    /// <summary>The next call.</summary>
+    /// <summary>Returns this path extended by one call.</summary>
     public CallPath To(string called) => new(this, called);
 
-    /// <summary>What a message says of it: nothing if it is the handler itself.</summary>
+    /// <summary>Formats the path for a diagnostic message. Empty if the code is in the handler itself.</summary>
     public override string ToString()
     {
         if (before is null)
@@ -22,7 +22,7 @@ internal sealed class CallPath(CallPath? before, string name)
             steps.Insert(2, "...");
         }
 
-        return $" (run by {string.Join(" -> ", steps)})";
+        return $" (call path: {string.Join(" -> ", steps)})";
     }
 
     private CallPath? Before => before;

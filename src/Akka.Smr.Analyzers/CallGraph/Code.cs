@@ -5,10 +5,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>The code of a project, of which only what is asked for is bound. It belongs to one thread.</summary>
+/// <summary>The source code of a project, bound on demand. Not thread-safe.</summary>
 /// <param name="compilation">The project.</param>
-/// <param name="hasCultures">Whether the project's program knows more than one culture.</param>
-/// <param name="cancellation">Ends the reading by an exception.</param>
+/// <param name="hasCultures">True if the program can run with different cultures.</param>
+/// <param name="cancellation">Cancels the analysis with an exception.</param>
 internal sealed class Code(Compilation compilation, bool hasCultures, CancellationToken cancellation)
 {
     private readonly Dictionary<SyntaxTree, SemanticModel> _models = [];
@@ -21,13 +21,13 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
 
     public CancellationToken Cancellation => cancellation;
 
-    /// <summary>Remembers what a handler takes.</summary>
+    /// <summary>Records a message type that a handler accepts.</summary>
     public void AddMessage(ITypeSymbol type) => _messages.Add(type);
 
-    /// <summary>Whether some handler takes this type, so that all replicas are given the same.</summary>
+    /// <summary>Returns true if a handler accepts this type, which means that all replicas receive the same value.</summary>
     public bool IsMessage(ITypeSymbol type) => _messages.Contains(type);
 
-    /// <summary>Whether a method of this project gives its callers a sequence in an order that is none.</summary>
+    /// <summary>Returns true if a method of this project returns a sequence in an undefined order.</summary>
     public bool ReturnsUnordered(ISymbol method)
     {
         method = method.OriginalDefinition;
@@ -36,14 +36,14 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
         if (_returnsUnordered.TryGetValue(method, out var known))
             return known;
 
-        // Whoever calls itself is looked into once.
+        // The provisional entry ensures that a recursive method is analyzed only once.
         _returnsUnordered.Add(method, false);
         return _returnsUnordered[method] = BodiesOf(method).SelectMany(body => body.DescendantsAndSelf()).Any(operation => OrderMarks.IsReturned(operation, this));
     }
 
     /// <summary>
-    /// What runs when a method is called, or a static field made: nothing for what is in other assemblies, or has no body. With a
-    /// constructor run the initializers of its type.
+    /// Returns the code that runs when a method is called or a static field is initialized. For a constructor, this includes the
+    /// initializers of its type. Empty for symbols from other assemblies and for symbols without a body.
     /// </summary>
     public IEnumerable<IOperation> BodiesOf(ISymbol symbol)
     {
@@ -81,7 +81,7 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
     {
         if (!_models.TryGetValue(tree, out var model))
         {
-            // The model that an analyzer is given is of one file, and handlers call into others. Only those are bound.
+            // An analyzer is given the semantic model of one file, but handlers call into other files. Only those files are bound.
 #pragma warning disable RS1030
             _models.Add(tree, model = compilation.GetSemanticModel(tree));
 #pragma warning restore RS1030

@@ -3,10 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>What the constructor of a state machine declares a function to be.</summary>
-/// <param name="role">For what it is run.</param>
-/// <param name="name">What messages call it.</param>
-/// <param name="message">What it takes, if it is a handler.</param>
+/// <summary>Describes a function that the constructor of a state machine declares as a handler.</summary>
+/// <param name="role">The kind of handler.</param>
+/// <param name="name">The name used in diagnostic messages.</param>
+/// <param name="message">The message type, for a command or query handler.</param>
 internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? message)
 {
     private static readonly Declaration Kept = new(HandlerKinds.Command, "a handler", null);
@@ -21,14 +21,14 @@ internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? m
     public bool ReturnsState { get; private init; }
 
     /// <summary>
-    /// The declaration that a lambda or a method's name stands in, or null. What is kept in a local or a field, returned, or given to
-    /// the base class may be declared there: it counts as a command's.
+    /// Returns the declaration that encloses a lambda or method group, or null. A delegate that is stored in a local or a field, returned,
+    /// or passed to the base class may be declared as a handler later, so it is treated as a command handler.
     /// </summary>
     public static Declaration? Around(IOperation function)
     {
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
-            // What makes the version before is a construction, with handlers of its own.
+            // The factory of the previous version is construction code, which declares its own handlers.
             if (at is IArgumentOperation { Parameter: { Ordinal: 0, ContainingSymbol: { Name: "Upgrade", ContainingType.Name: "Aggregate" } } })
                 return null;
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method } && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })

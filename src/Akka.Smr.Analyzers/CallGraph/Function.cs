@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>A method, a lambda or an initializer: what it would do wrong in a state machine, and what it runs.</summary>
+/// <summary>An analyzed method, lambda or initializer: its non-deterministic operations and the calls that it makes.</summary>
 internal sealed class Function
 {
     private Function(ISymbol symbol, IEnumerable<IOperation> bodies, Code code)
@@ -21,7 +21,7 @@ internal sealed class Function
             DetectorSet.Judge(operation, code, marks);
             calls.AddRange(Call.In(operation));
 
-            // Functions inside are functions of their own.
+            // Nested functions are analyzed separately.
             if (operation is IAnonymousFunctionOperation)
                 continue;
             foreach (var child in operation.ChildOperations)
@@ -41,10 +41,10 @@ internal sealed class Function
 
     public ImmutableArray<Call> Calls { get; }
 
-    /// <summary>A function that has a name.</summary>
+    /// <summary>Analyzes a named function.</summary>
     public static Function Of(ISymbol symbol, Code code) =>
         new(symbol, code.BodiesOf(symbol).SelectMany(body => body is ILocalFunctionOperation local ? local.ChildOperations.AsEnumerable() : [body]), code);
 
-    /// <summary>A lambda.</summary>
+    /// <summary>Analyzes a lambda.</summary>
     public static Function Of(IAnonymousFunctionOperation lambda, Code code) => new(lambda.Symbol, [lambda.Body], code);
 }

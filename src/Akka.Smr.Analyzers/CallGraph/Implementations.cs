@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>Finds the types of a project, and what a call through an interface or an abstract class arrives at.</summary>
+/// <summary>Finds the types of a project, and resolves calls through interfaces and abstract classes.</summary>
 internal sealed class Implementations(Code code)
 {
     private readonly Dictionary<ISymbol, ISymbol?> _known = new(SymbolEqualityComparer.Default);
@@ -13,12 +13,17 @@ internal sealed class Implementations(Code code)
     /// <summary>All classes, records and structs of the project.</summary>
     public IReadOnlyList<INamedTypeSymbol> Types => _types ??= [.. TypesIn(code.Compilation.Assembly.GlobalNamespace)];
 
-    /// <summary>The same by each interface and base class of the project, so that a call need not ask all of them.</summary>
+    /// <summary>
+    /// The same types, indexed by each of their interfaces and base classes in the project, so that resolving a call need not scan all
+    /// types.
+    /// </summary>
     private ILookup<ISymbol, INamedTypeSymbol> Heirs => _heirs ??= Types
         .SelectMany(type => AncestorsOf(type).Select(ancestor => (Ancestor: ancestor, Type: type)))
         .ToLookup(pair => pair.Ancestor, pair => pair.Type, SymbolEqualityComparer.Default);
 
-    /// <summary>The method that runs: the only implementation of an abstract one, the method itself if it has a body, or null.</summary>
+    /// <summary>
+    /// Returns the method that a call runs: the method itself if it has a body, the only implementation of an abstract method, or null.
+    /// </summary>
     public ISymbol? Of(IMethodSymbol method)
     {
         method = method.OriginalDefinition;
@@ -42,7 +47,7 @@ internal sealed class Implementations(Code code)
         if (method.ContainingType.TypeKind != TypeKind.Interface)
             return type.GetMembers(method.Name).OfType<IMethodSymbol>().FirstOrDefault(own => SymbolEqualityComparer.Default.Equals(own.OverriddenMethod?.OriginalDefinition, method));
 
-        // Of a generic interface the type implements a constructed one.
+        // For a generic interface, the type implements a constructed version.
         var declared = type.AllInterfaces.FirstOrDefault(one => SymbolEqualityComparer.Default.Equals(one.OriginalDefinition, method.ContainingType))
             ?.GetMembers(method.Name).FirstOrDefault(member => SymbolEqualityComparer.Default.Equals(member.OriginalDefinition, method));
         return declared is null ? null : type.FindImplementationForInterfaceMember(declared) as IMethodSymbol;

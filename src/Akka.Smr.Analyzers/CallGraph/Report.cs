@@ -7,18 +7,20 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>Decides which marks matter where they were found, and puts them into words, once for each place.</summary>
+/// <summary>
+/// Selects the findings that are relevant in their context and turns them into diagnostics, at most one per rule and location.
+/// </summary>
 internal sealed class Report(AggregateStates states)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
-    private const string NoComparer = "an aggregate's state loses its comparers, so keep a list that the handler sorts with StringComparer.Ordinal";
+    private const string NoComparer = "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
     private const int MostCharacters = 40;
 
     private readonly HashSet<(SyntaxNode, Rule)> _places = [];
     private readonly List<Diagnostic> _diagnostics = [];
 
-    /// <summary>Whether replicas run it: it is a state machine, or one of the aggregates that a state machine holds.</summary>
+    /// <summary>Returns true if replicas run this type: it is a state machine, or an aggregate, which a state machine hosts.</summary>
     public static bool IsReplicated(INamedTypeSymbol? type) => type.IsOrDerivesFrom(Machine) || type.IsOrDerivesFrom(Aggregate);
 
     public ILookup<SyntaxTree, Diagnostic> ByFile() => _diagnostics.ToLookup(diagnostic => diagnostic.Location.SourceTree!);
@@ -43,7 +45,9 @@ internal sealed class Report(AggregateStates states)
         return step.Role == HandlerKinds.Construction ? (ends & (ValueSinks.Stored | ValueSinks.Returned)) != 0 : ends != ValueSinks.Told;
     }
 
-    /// <summary><c>Apply</c> belongs to the state machine and speaks in its handlers alone; in a query it has no chance to give.</summary>
+    /// <summary>
+    /// <c>Apply</c> is a member of the state machine and is valid only in its handlers. In a query it provides no random numbers or GUIDs.
+    /// </summary>
     private static bool CanHave(Fix fix, Step step)
     {
         if (!fix.Text.StartsWith("Apply.", StringComparison.Ordinal))
@@ -60,7 +64,10 @@ internal sealed class Report(AggregateStates states)
         return IsReplicated(home as INamedTypeSymbol);
     }
 
-    /// <summary>Of a call the method's name, with its type if that is how it is called; of anything else all of it.</summary>
+    /// <summary>
+    /// For a call, returns the location of the method name, including the type name for a static call. Otherwise returns the whole
+    /// expression.
+    /// </summary>
     private static Location PlaceOf(IOperation operation) => operation.Syntax switch
     {
         AwaitExpressionSyntax wait => wait.AwaitKeyword.GetLocation(),

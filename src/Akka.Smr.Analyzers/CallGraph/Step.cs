@@ -3,10 +3,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
 
-/// <summary>A function that a state machine runs, and why.</summary>
+/// <summary>A function that a state machine runs, together with the context in which it runs.</summary>
 /// <param name="symbol">The function.</param>
-/// <param name="role">For what it is run.</param>
-/// <param name="way">How the state machine comes to it.</param>
+/// <param name="role">The kind of handler that reaches the function.</param>
+/// <param name="way">The call path from the handler to the function.</param>
 internal sealed class Step(ISymbol symbol, HandlerKinds role, CallPath way)
 {
     public ISymbol Symbol => symbol;
@@ -15,12 +15,12 @@ internal sealed class Step(ISymbol symbol, HandlerKinds role, CallPath way)
 
     public CallPath Way => way;
 
-    /// <summary>Its code, if it is a lambda.</summary>
+    /// <summary>The function's code, if it is a lambda.</summary>
     public IAnonymousFunctionOperation? Lambda { get; init; }
 
-    /// <summary>Whether it is what the state machine declares, so that what it returns is the answer.</summary>
+    /// <summary>True if the function is the declared handler itself, so that its return value is the reply.</summary>
     public bool IsHandler { get; init; }
 
-    /// <summary>Whether what it returns is the next state of an aggregate, which may hold any collection.</summary>
+    /// <summary>True if the function returns the next state of an aggregate, which may contain any collection.</summary>
     public bool ReturnsState { get; init; }
 }

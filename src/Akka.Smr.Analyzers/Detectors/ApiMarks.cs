@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Marks members of libraries that make replicas differ: clocks, tasks, files and their like.</summary>
+/// <summary>Detects library members that make replicas diverge, such as clocks, tasks and file access.</summary>
 internal static class ApiMarks
 {
     public static Finding? Of(IOperation operation) => operation switch
@@ -37,7 +37,9 @@ internal static class ApiMarks
         return new Finding(api.Rule, operation, api.Replacement is { } text ? new Fix(FixKind.Replace, text) : null) { IsDeed = isDeed };
     }
 
-    /// <summary>Whether a task is only waited for whose making is marked already: one mark is enough.</summary>
+    /// <summary>
+    /// Returns true if the task comes from a call that is already reported, so that waiting for it needs no second diagnostic.
+    /// </summary>
     private static bool IsAnswered(IOperation? task) =>
         task?.WithoutConversions() is IInvocationOperation call && IsTask(call.Type) && (OfCall(call) is not null || HasBody(call.TargetMethod));
 

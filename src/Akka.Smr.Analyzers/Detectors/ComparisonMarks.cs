@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Marks where texts are compared or sorted, and nobody says how: .NET then does it by the culture of the node.</summary>
+/// <summary>Detects string comparisons and sorts without an explicit comparer, for which .NET uses the node's culture.</summary>
 internal static class ComparisonMarks
 {
     private const string Comparison = "System.StringComparison";
@@ -38,7 +38,7 @@ internal static class ComparisonMarks
             return null;
         var isSort = home.Is("System.Linq.Enumerable") && LinqSorts.Contains(method.Name) && HoldsText(method.TypeArguments.LastOrDefault());
 
-        // These alone have no form that takes both a selector and a comparer.
+        // Only these methods have no overload that takes both a selector and a comparer.
         if (isSort && method.Name is ("Min" or "Max") && method.TypeArguments.Length > 1)
             return new Finding(Catalogue.Comparison, call);
         isSort |= method.Name == "Sort" && (home.Is("System.Collections.Generic.List`1") || home.SpecialType == SpecialType.System_Array)
@@ -73,7 +73,7 @@ internal static class ComparisonMarks
     private static bool IsSortedByText(ITypeSymbol? type) =>
         type is INamedTypeSymbol { TypeArguments: { Length: > 0 } keys } && HoldsText(keys[0]) && SortedTypes.Any(type.Is);
 
-    /// <summary>Whether it is a text, or a tuple with one in it.</summary>
+    /// <summary>Returns true for a string, or a tuple that contains a string.</summary>
     private static bool HoldsText(ITypeSymbol? type) =>
         type?.SpecialType == SpecialType.System_String || (type is INamedTypeSymbol { IsTupleType: true } tuple && tuple.TypeArguments.Any(HoldsText));
 }

@@ -4,10 +4,10 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Asks all who know something that makes replicas differ.</summary>
+/// <summary>Runs all detectors of non-determinism.</summary>
 internal static class DetectorSet
 {
-    /// <summary>Adds what is to be said of an operation, its children not included.</summary>
+    /// <summary>Adds the findings for an operation, excluding those of its children.</summary>
     public static void Judge(IOperation operation, Code code, ImmutableArray<Finding>.Builder marks)
     {
         if ((ApiMarks.Of(operation) ?? RandomDetector.Of(operation) ?? StaticMarks.Of(operation) ?? HashCodeMarks.Of(operation) ?? TimeZoneMarks.Of(operation)) is { } mark)

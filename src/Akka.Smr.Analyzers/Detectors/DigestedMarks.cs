@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
-/// Marks collections without an order of their own that go into the digest, by themselves or inside of something. Nobody enumerates them but the
-/// serializer, so this begins at the call and looks into what it is given.
+/// Detects unordered collections that enter the digest, directly or nested in another value. Only the serializer enumerates them, so this
+/// detector starts at the call and inspects its arguments.
 /// </summary>
 internal static class DigestedMarks
 {
@@ -18,7 +18,7 @@ internal static class DigestedMarks
     private static IEnumerable<IOperation> In(IOperation value, Code code) =>
         PartsOf(value, code) is { } parts ? parts.SelectMany(part => In(part, code)) : HasNoOrder(value, code) ? [value] : [];
 
-    /// <summary>What a value is put together of here; null if only its type says what is in it.</summary>
+    /// <summary>Returns the expressions from which a value is built here, or null if only its type shows what it contains.</summary>
     private static IEnumerable<IOperation>? PartsOf(IOperation value, Code code) => value switch
     {
         IDefaultValueOperation or IThrowOperation or ICollectionExpressionOperation { Elements.IsEmpty: true } or IMemberReferenceOperation { Instance: null, Member.Name: "Empty" } => [],
@@ -33,13 +33,13 @@ internal static class DigestedMarks
         IDelegateCreationOperation { Target: IMethodReferenceOperation named } when DigestSinks.IsReply(named) => code.BodiesOf(named.Method.OriginalDefinition).SelectMany(ReturnedBy),
         IObjectCreationOperation { Type: { } type } creation when !type.IsIn("System.Collections") => KeptBy(creation, type),
 
-        // A copy has the order of what it is made of.
+        // A copy has the order of its source.
         IObjectCreationOperation or IInvocationOperation when Unordered.Is(value.Type) && !OrderMarks.IsScattered(value.Type) =>
             value.ChildOperations.OfType<IArgumentOperation>().Select(argument => argument.Value.WithoutConversions()).Where(from => Unordered.Is(from.Type)),
         _ => null,
     };
 
-    /// <summary>A constructor may as well take the state only to count something in it.</summary>
+    /// <summary>Returns only what the new object stores: a constructor may take the state merely to count something in it.</summary>
     private static IEnumerable<IOperation> KeptBy(IObjectCreationOperation creation, ITypeSymbol type) => creation.Arguments
         .Where(argument => argument.Parameter is { } parameter && SerializedMembers.PartsOf(type).Contains(parameter.Type, SymbolEqualityComparer.Default))
         .Select(argument => argument.Value)
@@ -55,6 +55,6 @@ internal static class DigestedMarks
     private static bool HasNoOrder(IOperation value, Code code) => value.Type is { } type
         && SerializedMembers.TypesIn(type).Any(part => Unordered.Is(part) && (OrderMarks.IsScattered(part) || IsOfState(value, code)));
 
-    /// <summary>A <c>Dictionary</c> that the command has brought has one order on all replicas.</summary>
+    /// <summary>A <c>Dictionary</c> that arrives in the command has the same order on all replicas.</summary>
     private static bool IsOfState(IOperation value, Code code) => OrderMarks.IsOfState(value, code) && !OrderMarks.IsOfMessage(value, code);
 }

@@ -4,10 +4,10 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>A place in the code that would make replicas differ, if a state machine runs it.</summary>
-/// <param name="rule">Why.</param>
-/// <param name="value">What it is about.</param>
-/// <param name="fix">How to mend it, or null.</param>
+/// <summary>A location in the code that would make replicas diverge if a state machine ran it.</summary>
+/// <param name="rule">The violated rule.</param>
+/// <param name="value">The offending operation.</param>
+/// <param name="fix">The code fix, or null.</param>
 internal sealed class Finding(Rule rule, IOperation value, Fix? fix = null)
 {
     public Rule Rule => rule;
@@ -16,15 +16,17 @@ internal sealed class Finding(Rule rule, IOperation value, Fix? fix = null)
 
     public Fix? Fix => fix;
 
-    /// <summary>Whether it matters only where a handler itself answers, and not in what it calls.</summary>
+    /// <summary>True if the finding applies only where a handler itself returns the reply, and not in the methods that it calls.</summary>
     public bool IsOfReply { get; init; }
 
-    /// <summary>Whether it matters only if what is returned goes into the digest as it is.</summary>
+    /// <summary>True if the finding applies only when the returned value enters the digest unchanged.</summary>
     public bool IsOfBytes { get; init; }
 
-    /// <summary>Of the code in which its rule matters, that in which it does.</summary>
+    /// <summary>Restricts the finding to a subset of the handler kinds to which its rule applies.</summary>
     public HandlerKinds Only { get; init; } = HandlerKinds.All;
 
-    /// <summary>Whether it matters wherever its value goes: it does something, or its rule has looked already.</summary>
+    /// <summary>
+    /// True if the finding applies wherever its value flows: the operation has a side effect, or the detector has already checked the flow.
+    /// </summary>
     public bool IsDeed { get; init; }
 }

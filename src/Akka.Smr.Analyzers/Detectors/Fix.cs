@@ -2,26 +2,26 @@ using System.Collections.Immutable;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>How a marked place is mended. It goes from the analyzer to the code fix as properties of the diagnostic.</summary>
-/// <param name="kind">What is done with the text.</param>
-/// <param name="text">Code, with full names.</param>
-/// <param name="at">For <see cref="FixKind.Argument"/> the place among the arguments; -1 is the last.</param>
+/// <summary>Describes the fix for a diagnostic. The analyzer passes it to the code fix provider in the diagnostic's properties.</summary>
+/// <param name="kind">Specifies how the text is applied.</param>
+/// <param name="text">Source code, with fully qualified names.</param>
+/// <param name="at">For <see cref="FixKind.Argument"/>, the position in the argument list; -1 means last.</param>
 public sealed class Fix(FixKind kind, string text, int at = -1)
 {
     private const string KindKey = "fix";
     private const string TextKey = "text";
     private const string AtKey = "at";
 
-    /// <summary>What is done with the text.</summary>
+    /// <summary>Specifies how the text is applied.</summary>
     public FixKind Kind => kind;
 
-    /// <summary>Code, with full names.</summary>
+    /// <summary>Source code, with fully qualified names.</summary>
     public string Text => text;
 
-    /// <summary>The place among the arguments; -1 is the last.</summary>
+    /// <summary>The position in the argument list; -1 means last.</summary>
     public int At => at;
 
-    /// <summary>The fix that a diagnostic carries, or null.</summary>
+    /// <summary>Reads the fix from a diagnostic's properties, or returns null if there is none.</summary>
     public static Fix? From(ImmutableDictionary<string, string?> properties) =>
         properties.TryGetValue(KindKey, out var kind) && Enum.TryParse<FixKind>(kind, out var known)
         && properties.TryGetValue(TextKey, out var text) && text is not null
@@ -29,7 +29,7 @@ public sealed class Fix(FixKind kind, string text, int at = -1)
             ? new Fix(known, text, place)
             : null;
 
-    /// <summary>What a diagnostic carries of it.</summary>
+    /// <summary>Converts the fix to diagnostic properties.</summary>
     public ImmutableDictionary<string, string?> ToProperties() => ImmutableDictionary<string, string?>.Empty
         .Add(KindKey, kind.ToString())
         .Add(TextKey, text)

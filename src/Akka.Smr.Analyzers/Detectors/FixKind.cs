@@ -1,17 +1,17 @@
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>What a code fix does with its text.</summary>
+/// <summary>Specifies how a code fix applies its text.</summary>
 public enum FixKind
 {
-    /// <summary>The marked expression gives way to it. A call does so with its arguments.</summary>
+    /// <summary>The text replaces the reported expression. A call is replaced together with its arguments.</summary>
     Replace,
 
-    /// <summary>The marked call gets it as an argument.</summary>
+    /// <summary>The text is added as an argument to the reported call.</summary>
     Argument,
 
-    /// <summary>The marked call calls the method of this name instead.</summary>
+    /// <summary>The text replaces the method name of the reported call.</summary>
     Rename,
 
-    /// <summary>The marked expression becomes the last argument of this call.</summary>
+    /// <summary>The text is a call, and the reported expression becomes its last argument.</summary>
     Wrap,
 }

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Knows the calls that only tell somebody something. What they are told may differ from replica to replica.</summary>
+/// <summary>Identifies the calls that only output diagnostic information. Their arguments may differ between replicas.</summary>
 internal static class HarmlessSinks
 {
     private static readonly HashSet<string> Listeners = new(StringComparer.Ordinal)
@@ -13,7 +13,7 @@ internal static class HarmlessSinks
         "System.Diagnostics.Metrics.Counter`1", "System.Diagnostics.Metrics.Histogram`1", "System.Diagnostics.Metrics.UpDownCounter`1",
     };
 
-    /// <summary>Whether the arguments of this call end in a log, a measurement, or the reason of a refusal.</summary>
+    /// <summary>Returns true if the arguments of this method end up in a log, a metric or the reason for a refusal.</summary>
     public static bool By(IMethodSymbol method)
     {
         method = method.ReducedFrom ?? method;

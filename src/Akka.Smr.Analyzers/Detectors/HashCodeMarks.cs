@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Marks calls of <c>GetHashCode</c>, but on types whose hash code is made of their bits alone.</summary>
+/// <summary>Detects calls to <c>GetHashCode</c>, except on types whose hash code depends only on their bits.</summary>
 internal static class HashCodeMarks
 {
     private static readonly string[] Plain = ["System.Guid", "System.TimeSpan", "System.DateTimeOffset", "System.DateOnly", "System.TimeOnly"];

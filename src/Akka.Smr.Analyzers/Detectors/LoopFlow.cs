@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Looks into a loop over a sequence without an order of its own, for what would come out otherwise in another order.</summary>
+/// <summary>Checks a loop over an unordered sequence for results that depend on the iteration order.</summary>
 internal static class LoopFlow
 {
     private static readonly HashSet<string> Additions = new(StringComparer.Ordinal)
@@ -11,9 +11,9 @@ internal static class LoopFlow
         "Add", "AddFirst", "AddLast", "AddRange", "Append", "AppendFormat", "AppendLine", "Enqueue", "Insert", "Push",
     };
 
-    /// <summary>Whether the order is seen after the loop.</summary>
+    /// <summary>Determines whether the iteration order is observable after the loop.</summary>
     /// <param name="loop">The loop.</param>
-    /// <param name="ofList">Says what becomes of a local list that the loop fills.</param>
+    /// <param name="ofList">Returns the sinks of a local list that the loop fills.</param>
     public static ValueSinks Of(IForEachLoopOperation loop, Func<ILocalSymbol, ValueSinks> ofList)
     {
         var ends = ValueSinks.None;
@@ -35,11 +35,11 @@ internal static class LoopFlow
         return ends;
     }
 
-    /// <summary>Whether two things are asked to be equal.</summary>
+    /// <summary>Returns true if the operation is an equality test.</summary>
     public static bool IsEquality(IOperation operation) =>
         operation is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals } or IInvocationOperation { TargetMethod.Name: "Equals" } or IIsPatternOperation { Pattern: IConstantPatternOperation };
 
-    /// <summary>An immutable list is not changed by an addition: what counts is where the new one goes.</summary>
+    /// <summary>Adding to an immutable list does not change it, so the new list is followed instead.</summary>
     private static ValueSinks OfReceiver(IForEachLoopOperation loop, IInvocationOperation call, IOperation list, Func<ILocalSymbol, ValueSinks> ofList)
     {
         // `text.Append(a).Append(b)` adds to `text`.
@@ -64,12 +64,16 @@ internal static class LoopFlow
         };
     }
 
-    /// <summary>Whether it is a local that each round of the loop has for itself.</summary>
+    /// <summary>
+    /// Returns true if the operation refers to a local that is declared inside the loop, and so belongs to one iteration.
+    /// </summary>
     private static bool IsOf(IForEachLoopOperation loop, IOperation part) =>
         part is ILocalReferenceOperation { Local: { } local }
         && local.DeclaringSyntaxReferences.Any(place => place.SyntaxTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.Span));
 
-    /// <summary>Whether the loop is left with the one that equals something. As a rule there is one at most.</summary>
+    /// <summary>
+    /// Returns true if the loop exits on an equality test. Usually at most one element matches, so the order does not matter.
+    /// </summary>
     private static bool IsLookUp(IForEachLoopOperation loop, IOperation step)
     {
         for (var at = step.Parent; at is not null && at != loop; at = at.Parent)

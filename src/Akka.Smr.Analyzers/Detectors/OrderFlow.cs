@@ -3,18 +3,18 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Follows a sequence without an order of its own, to see whether its order comes to light.</summary>
+/// <summary>Tracks an unordered sequence to determine whether its order becomes observable.</summary>
 internal static class OrderFlow
 {
     /// <summary>
-    /// <see cref="ValueSinks.Used"/> if the order is seen in the state, in a text or in a choice; <see cref="ValueSinks.Returned"/> if the method
-    /// gives a sequence in this order to its caller.
+    /// Returns <see cref="ValueSinks.Used"/> if the order affects the state, a string or a decision, and <see cref="ValueSinks.Returned"/>
+    /// if the method returns a sequence in this order.
     /// </summary>
     public static ValueSinks Of(IOperation sequence) => Of(sequence, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
 
     private static ValueSinks Of(IOperation sequence, HashSet<ISymbol> seen)
     {
-        // The collection itself has not been enumerated yet, and may be handed on as what it is.
+        // The collection has not been enumerated yet, and passing it on unchanged is harmless.
         var isEnumerated = false;
         for (var at = sequence; at.Parent is { } parent; at = parent)
         {
@@ -44,7 +44,7 @@ internal static class OrderFlow
                     parent = call;
                     continue;
 
-                // A list's own methods: only those that hand out another sequence, or a text, go on.
+                // Of a list's instance methods, only those that return another sequence or a string propagate the order.
                 case IInvocationOperation call when call.Instance == at:
                     if (call.TargetMethod.Name == "ToString")
                         return SeenUnlessTold(call);
@@ -74,12 +74,14 @@ internal static class OrderFlow
         return ValueSinks.None;
     }
 
-    /// <summary>What becomes of the order in a call that is given the sequence; null if the call's result has it still.</summary>
+    /// <summary>
+    /// Returns the sinks of the order when the sequence is passed to a call, or null if the call's result still has that order.
+    /// </summary>
     private static ValueSinks? Through(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
     {
         switch (call)
         {
-            // The collection itself is for DigestedMarks.
+            // DigestedCollectionDetector handles the collection itself.
             case IInvocationOperation digested when DigestSinks.By(digested.TargetMethod):
                 return Unordered.Is(argument.Value.WithoutConversions().Type) ? ValueSinks.None : ValueSinks.Used;
 
@@ -95,7 +97,7 @@ internal static class OrderFlow
                 if (home.SpecialType == SpecialType.System_String)
                     return SeenUnlessTold(invocation);
 
-                // Lists that take the sequence in.
+                // Methods that add the whole sequence to a list.
                 if (invocation.Instance is not { } list || !Unordered.IsList(list.Type) || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
                     return ValueSinks.None;
                 return !method.ReturnsVoid && !list.Type.Is("System.Text.StringBuilder") ? null
@@ -113,7 +115,7 @@ internal static class OrderFlow
         }
     }
 
-    /// <summary>What becomes of a list that was filled in an order that is none.</summary>
+    /// <summary>Returns the sinks of a local list that was filled in an undefined order.</summary>
     private static ValueSinks OfLocal(ILocalSymbol list, IOperation inside, HashSet<ISymbol> seen)
     {
         if (!seen.Add(list))
@@ -131,7 +133,7 @@ internal static class OrderFlow
         _ => false,
     };
 
-    /// <summary>Whether it is asked for the one at a fixed place.</summary>
+    /// <summary>Returns true if the use reads the element at a constant index.</summary>
     private static bool IsPicked(IOperation use) => use.Parent switch
     {
         IPropertyReferenceOperation { Property.IsIndexer: true, Arguments: var at } => at.All(index => index.Value.ConstantValue.HasValue),
@@ -139,13 +141,15 @@ internal static class OrderFlow
         _ => false,
     };
 
-    /// <summary>Whether the first one is asked for that equals something. As a rule there is one at most.</summary>
+    /// <summary>
+    /// Returns true if the call selects the first or last element that passes an equality test. Usually at most one element matches.
+    /// </summary>
     private static bool LooksOneUp(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
         && call.Arguments.Skip(1).Any(argument => argument.Descendants().Any(LoopFlow.IsEquality));
 
     private static ValueSinks SeenUnlessTold(IOperation value) => ValueFlow.Of(value) == ValueSinks.Told ? ValueSinks.None : ValueSinks.Used;
 
-    /// <summary>The LINQ method to which a lambda returns its sequence.</summary>
+    /// <summary>Returns the LINQ call to which a lambda returns its sequence, or null.</summary>
     private static IOperation? LinqCallAround(IOperation back)
     {
         while (back is not null and not IAnonymousFunctionOperation and not ILocalFunctionOperation)

@@ -6,9 +6,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
-/// Marks collections without an order of their own where their order comes to light. A <c>Dictionary</c> or <c>HashSet</c> that the
-/// same command has made, or brought, has one order on all replicas. One of the state has not: it depends on what was removed, and on
-/// whether it went through a snapshot.
+/// Detects unordered collections whose order becomes observable. A <c>Dictionary</c> or <c>HashSet</c> that the current command created or
+/// carried has the same order on all replicas. One that is part of the state does not: its order depends on earlier removals, and on
+/// whether it was restored from a snapshot.
 /// </summary>
 internal static class OrderMarks
 {
@@ -25,7 +25,7 @@ internal static class OrderMarks
         return isOrigin && IsInReply(operation) ? new Finding(Catalogue.Order, operation) { IsDeed = true, IsOfReply = true, IsOfBytes = true, Only = HandlerKinds.Command } : null;
     }
 
-    /// <summary>Whether a method with this operation gives its caller a sequence in an order that is none.</summary>
+    /// <summary>Returns true if this operation makes its method return a sequence in an undefined order.</summary>
     public static bool IsReturned(IOperation operation, Code code) => IsOrigin(operation, code) && (OrderFlow.Of(operation) & ValueSinks.Returned) != 0;
 
     private static bool IsReturnedAsItIs(IOperation collection) =>
@@ -48,7 +48,7 @@ internal static class OrderMarks
         Unordered.Is(operation.Type)
         || (operation is IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } && Unordered.Is(dictionary.Type));
 
-    /// <summary>Whether a collection may have come to be in another way on each replica.</summary>
+    /// <summary>Returns true if the collection may have been built differently on each replica.</summary>
     public static bool IsOfState(IOperation operation, Code code) => operation switch
     {
         IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } dictionary } when Unordered.Is(dictionary.Type) => IsOfState(dictionary, code),
@@ -59,11 +59,11 @@ internal static class OrderMarks
         _ => false,
     };
 
-    /// <summary>Whether its order follows from hash codes, which are others in each process.</summary>
+    /// <summary>Returns true if the type's order depends on hash codes, which differ between processes.</summary>
     public static bool IsScattered(ITypeSymbol? type) =>
         type.IsIn("System.Collections.Immutable") || type.IsIn("System.Collections.Concurrent") || type.IsIn("System.Collections.Frozen");
 
-    /// <summary>Whether it is the message that a handler was given, or a part of it.</summary>
+    /// <summary>Returns true if the operation is the message that a handler received, or a part of it.</summary>
     public static bool IsOfMessage(IOperation? owner, Code code)
     {
         for (; owner is not null; owner = (owner as IMemberReferenceOperation)?.Instance)
@@ -76,7 +76,8 @@ internal static class OrderMarks
     }
 
     /// <summary>
-    /// Whether the collection itself goes into what the method returns. Of a pair, the first is the next state, which may hold it.
+    /// Returns true if the collection itself is part of the return value. The first element of a tuple is exempt: it is the next state,
+    /// which may contain the collection.
     /// </summary>
     private static bool IsInReply(IOperation collection)
     {

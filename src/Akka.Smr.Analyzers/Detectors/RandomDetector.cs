@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
-/// Marks sources of random numbers. One that was seeded in the same command is none: it gives the same numbers everywhere. One that is
-/// kept in a field is, whatever its seed: it is in no snapshot.
+/// Detects sources of random numbers. A generator that is seeded in the same command is allowed, because it yields the same numbers on
+/// every replica. A generator in a field is reported whatever its seed, because snapshots do not include it.
 /// </summary>
 internal static class RandomDetector
 {
@@ -25,7 +25,7 @@ internal static class RandomDetector
         return isSource && !IsOnlyKept(operation) ? new Finding(Catalogue.Chance, operation, FixOf(operation)) : null;
     }
 
-    /// <summary>What is put into a field does no harm there. Where it is drawn from, it is marked.</summary>
+    /// <summary>Storing a generator in a field is harmless. It is reported where numbers are drawn from it.</summary>
     private static bool IsOnlyKept(IOperation source) => source.Parent switch
     {
         IFieldInitializerOperation or IPropertyInitializerOperation => true,
@@ -34,7 +34,7 @@ internal static class RandomDetector
         _ => false,
     };
 
-    /// <summary>The replicated source has the methods that are used most.</summary>
+    /// <summary>Offers a fix for the most common methods, which the replicated generator also has.</summary>
     private static Fix? FixOf(IOperation source) => source.Parent is IInvocationOperation call && call.Instance == source && (call.TargetMethod.Name, call.Arguments.Length) is
         ("Next", 1) or ("Next", 2) or ("NextInt64", 1) or ("NextDouble", 0) or ("NextBytes", 1)
             ? new Fix(FixKind.Replace, "Apply.Random")

@@ -2,13 +2,13 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Knows what goes into the JSON of a value, as far as its type says.</summary>
+/// <summary>Determines which types the JSON of a value contains, as far as its static type shows.</summary>
 internal static class SerializedMembers
 {
-    /// <summary>A generic type may hold ever larger ones of its kind.</summary>
+    /// <summary>Bounds the search, because a generic type can contain ever larger instantiations of itself.</summary>
     private const int MostTypes = 200;
 
-    /// <summary>The type itself, those of its parts, and those of theirs.</summary>
+    /// <summary>Returns the type itself and, recursively, the types of its parts.</summary>
     public static IEnumerable<ITypeSymbol> TypesIn(ITypeSymbol whole)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default) { whole };
@@ -24,13 +24,13 @@ internal static class SerializedMembers
         }
     }
 
-    /// <summary>The types of what is written with it: of its members, or of its elements.</summary>
+    /// <summary>Returns the types of the members or elements that are serialized with a type.</summary>
     public static IEnumerable<ITypeSymbol> PartsOf(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => [array.ElementType],
         not INamedTypeSymbol or { TypeKind: TypeKind.Delegate or TypeKind.Enum } => [],
 
-        // A ref goes as its path.
+        // An actor ref is serialized as its path.
         _ when type.IsIn("Akka.Actor") => [],
         INamedTypeSymbol named when named.IsIn("System") => named.TypeArguments,
         _ => type.GetMembers().Select(TypeOf).OfType<ITypeSymbol>().Concat(type.BaseType is { } inherited ? PartsOf(inherited) : []),
@@ -45,7 +45,7 @@ internal static class SerializedMembers
         _ => null,
     };
 
-    /// <summary>What is only computed can't be read back, and is left out.</summary>
+    /// <summary>A computed property cannot be deserialized, so it is not serialized.</summary>
     private static bool IsKept(IPropertySymbol property) =>
         property.SetMethod is not null
         || property.ContainingType.GetMembers().Any(member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property))

@@ -4,10 +4,12 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Marks static fields and properties that change, and changes of static collections. Tables that are only read are fine.</summary>
+/// <summary>
+/// Detects mutable static fields and properties, and modifications of static collections. Static tables that are only read are allowed.
+/// </summary>
 internal static class StaticMarks
 {
-    /// <summary>Without <c>GetOrAdd</c>: what is kept by it can be had again, as in a cache.</summary>
+    /// <summary>Excludes <c>GetOrAdd</c>: it implements a cache, whose values can be recomputed.</summary>
     private static readonly HashSet<string> Changes = new(StringComparer.Ordinal)
     {
         "Add", "AddFirst", "AddLast", "AddOrUpdate", "AddRange", "Clear", "Dequeue", "Enqueue", "ExceptWith", "Insert", "InsertRange", "IntersectWith", "Pop", "Push",

@@ -5,8 +5,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
-/// Marks where numbers and dates become text, or text becomes these, by the culture of the node. Whole numbers without a format are
-/// left alone: all cultures write the same digits, and differ in no more than the minus sign.
+/// Detects numbers and dates that are formatted or parsed with the node's culture. Integers without a format string are allowed: all
+/// cultures write the same digits and differ only in the minus sign.
 /// </summary>
 internal static class TextMarks
 {
@@ -49,7 +49,7 @@ internal static class TextMarks
                 ? new Finding(Catalogue.Text, text, new Fix(FixKind.Wrap, $"string.Create({Invariant})"))
                 : null;
 
-        // Whoever takes the pieces knows whether it is told a culture.
+        // The method that receives the interpolation handler determines whether a culture is passed.
         IOperation? taker = handler;
         while (taker is IInterpolatedStringHandlerCreationOperation or IConversionOperation or IArgumentOperation)
             taker = taker.Parent;
@@ -81,7 +81,7 @@ internal static class TextMarks
     private static bool IsConverted(IInvocationOperation call) =>
         call.Arguments.Length == 1 && call.Arguments[0].Value is var value && (value.Type?.SpecialType == SpecialType.System_String ? call.TargetMethod.Name != "ToString" : IsBound(value.Type, null));
 
-    /// <summary>Whether the text of such a value depends on a culture.</summary>
+    /// <summary>Returns true if the string form of such a value depends on the culture.</summary>
     private static bool IsBound(ITypeSymbol? type, IOperation? format)
     {
         type = type.WithoutNullable();

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Marks the making of local times. To ask whether a time is local is fine.</summary>
+/// <summary>Detects the creation of local times. Checking whether a time is local is allowed.</summary>
 internal static class TimeZoneMarks
 {
     public static Finding? Of(IOperation operation) =>

@@ -5,8 +5,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
-/// Marks what an aggregate has only while it is its turn. An upgrade has no turn of its own: it runs in whichever command or query wakes the aggregate, or
-/// in a snapshot. Even a log may not be told of it, for there it can throw.
+/// Detects the members of an aggregate that are valid only while it handles a request. An upgrade has no such context of its own: it runs
+/// in whichever command or query activates the aggregate, or in a snapshot. The members are reported even if they are only logged, because
+/// they can throw in a snapshot.
 /// </summary>
 internal static class TurnMarks
 {

@@ -4,22 +4,22 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>What the judges ask of types and operations.</summary>
+/// <summary>Extension methods on symbols and operations for the detectors.</summary>
 internal static class Types
 {
-    /// <summary>Whether a type has this full name in metadata.</summary>
+    /// <summary>Returns true if a type has this full metadata name.</summary>
     public static bool Is(this ITypeSymbol? type, string fullName) =>
         type is INamedTypeSymbol named && fullName.EndsWith(named.MetadataName, StringComparison.Ordinal) && ApiTable.FullNameOf(named.OriginalDefinition) == fullName;
 
-    /// <summary>Whether a type belongs to this namespace, or to one below.</summary>
+    /// <summary>Returns true if a type is in this namespace or in a nested one.</summary>
     public static bool IsIn(this ITypeSymbol? type, string space) =>
         type?.ContainingNamespace?.ToDisplayString() is { } own && own.StartsWith(space, StringComparison.Ordinal) && (own.Length == space.Length || own[space.Length] == '.');
 
-    /// <summary>The type itself, or what a nullable one holds.</summary>
+    /// <summary>Returns the underlying type of a nullable value type, and otherwise the type itself.</summary>
     public static ITypeSymbol? WithoutNullable(this ITypeSymbol? type) =>
         type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable ? nullable.TypeArguments[0] : type;
 
-    /// <summary>The operation under implicit and explicit conversions.</summary>
+    /// <summary>Strips implicit and explicit conversions from an operation.</summary>
     public static IOperation WithoutConversions(this IOperation operation)
     {
         while (operation is IConversionOperation conversion)
@@ -27,13 +27,13 @@ internal static class Types
         return operation;
     }
 
-    /// <summary>Whether a method takes a parameter of this type.</summary>
+    /// <summary>Returns true if a method has a parameter of this type.</summary>
     public static bool Takes(this IMethodSymbol method, string fullName) => method.Parameters.Any(parameter => parameter.Type.Is(fullName));
 
-    /// <summary>Whether there is source to look into.</summary>
+    /// <summary>Returns true if the symbol is declared in source code.</summary>
     public static bool IsInSource(this ISymbol symbol) => symbol.DeclaringSyntaxReferences.Length > 0;
 
-    /// <summary>A member as one would call it: <c>Guid.NewGuid()</c>.</summary>
+    /// <summary>Formats a member as it appears in a call, for example <c>Guid.NewGuid()</c>.</summary>
     public static string Spell(this ISymbol member) => member switch
     {
         IMethodSymbol { MethodKind: MethodKind.Constructor } constructor => $"new {constructor.ContainingType.Name}()",

@@ -2,7 +2,9 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Knows which collections have an order of their own, and what LINQ and collections do with the order of what they are given.</summary>
+/// <summary>
+/// Classifies collection types as ordered or unordered, and LINQ methods by whether they depend on the order of their input.
+/// </summary>
 internal static class Unordered
 {
     private static readonly string[] Kinds =
@@ -39,19 +41,19 @@ internal static class Unordered
         "SkipWhile", "Take", "TakeLast", "TakeWhile", "Zip",
     };
 
-    /// <summary>Whether a collection of this type has no order of its own.</summary>
+    /// <summary>Returns true if a collection of this type has no defined order.</summary>
     public static bool Is(ITypeSymbol? type) => type is INamedTypeSymbol && (Kinds.Any(type.Is) || IsSideOf(type));
 
-    /// <summary>Whether a collection of this type keeps the order in which it was filled.</summary>
+    /// <summary>Returns true if a collection of this type preserves insertion order.</summary>
     public static bool IsList(ITypeSymbol? type) =>
         type is IArrayTypeSymbol || Lists.Any(type.Is) || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } home } && Lists.Any(home.Is));
 
-    /// <summary>Whether this LINQ method gives the same whatever order it is given.</summary>
+    /// <summary>Returns true if the result of this LINQ method does not depend on the input order.</summary>
     public static bool IsFree(string linq) => Free.Contains(linq);
 
-    /// <summary>Whether this LINQ method chooses by the order that it is given.</summary>
+    /// <summary>Returns true if this LINQ method selects elements by their position.</summary>
     public static bool IsPick(string linq) => Picks.Contains(linq);
 
-    /// <summary>The keys or the values of a dictionary.</summary>
+    /// <summary>Returns true for the key or value collection of a dictionary.</summary>
     private static bool IsSideOf(ITypeSymbol type) => type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
 }

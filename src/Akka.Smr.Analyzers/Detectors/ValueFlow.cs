@@ -3,17 +3,17 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Follows a value through the expressions and locals of its method, to see what becomes of it.</summary>
+/// <summary>Tracks a value through the expressions and locals of its method to find where it ends up.</summary>
 internal static class ValueFlow
 {
-    /// <summary>Where the value goes.</summary>
+    /// <summary>Returns the sinks that the value reaches.</summary>
     public static ValueSinks Of(IOperation value) => Of(value, new HashSet<ISymbol>(SymbolEqualityComparer.Default));
 
     /// <summary>All uses of a local in its method.</summary>
     public static IEnumerable<IOperation> UsesOf(ILocalSymbol local, IOperation inside) =>
         MethodAround(inside).Descendants().Where(use => use is ILocalReferenceOperation reference && SymbolEqualityComparer.Default.Equals(reference.Local, local));
 
-    /// <summary>What a local is declared with, or null.</summary>
+    /// <summary>Returns the initializer of a local, or null.</summary>
     public static IOperation? InitializerOf(ILocalSymbol local, IOperation inside) => MethodAround(inside).Descendants()
         .OfType<IVariableDeclaratorOperation>()
         .FirstOrDefault(declarator => SymbolEqualityComparer.Default.Equals(declarator.Symbol, local))?.GetVariableInitializer()?.Value;
@@ -48,7 +48,7 @@ internal static class ValueFlow
                         return ends | ValueSinks.Used;
                     parent = call;
 
-                    // The arguments of `: base(...)` are what the state begins with.
+                    // The arguments of `: base(...)` are the initial state.
                     if (call is IInvocationOperation && method.MethodKind == MethodKind.Constructor)
                         return ends | ValueSinks.Stored;
                     continue;

@@ -1,20 +1,20 @@
 namespace Akka.Smr.Analyzers.Detectors;
 
-/// <summary>Where a value goes.</summary>
+/// <summary>The destinations that a value can reach.</summary>
 [Flags]
 internal enum ValueSinks
 {
     None = 0,
 
-    /// <summary>Into a log, or into the words of a refusal: replicas may say different things.</summary>
+    /// <summary>A log or the text of a refusal, which may differ between replicas.</summary>
     Told = 1,
 
-    /// <summary>Into a field or a collection.</summary>
+    /// <summary>A field or a collection.</summary>
     Stored = 2,
 
-    /// <summary>To the caller.</summary>
+    /// <summary>The caller.</summary>
     Returned = 4,
 
-    /// <summary>Into a decision, or where it can't be followed.</summary>
+    /// <summary>A decision, or code that the analysis cannot follow.</summary>
     Used = 8,
 }

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Analyzers.Rules;
 
-/// <summary>A member of a library that makes replicas differ.</summary>
-/// <param name="rule">Why.</param>
-/// <param name="replacement">What a handler can have in its place, as code, or null.</param>
+/// <summary>A library member that makes replicas diverge.</summary>
+/// <param name="rule">The violated rule.</param>
+/// <param name="replacement">The code that a handler can use instead, or null.</param>
 internal sealed class Api(Rule rule, string? replacement)
 {
     public Rule Rule => rule;

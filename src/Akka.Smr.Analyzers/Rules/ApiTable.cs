@@ -2,17 +2,17 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Rules;
 
-/// <summary>The members of .NET, Akka.NET and common libraries that make replicas differ, whatever is done with them.</summary>
+/// <summary>The members of .NET, Akka.NET and common libraries that make replicas diverge, however they are used.</summary>
 internal static class ApiTable
 {
     private const string All = "*";
     private const string UtcNow = "Apply.UtcNow";
     private const string UtcDateTime = "Apply.UtcNow.UtcDateTime";
 
-    /// <summary>By the type's full name in metadata, and the member's name.</summary>
+    /// <summary>Indexed by the type's full metadata name, and then by member name.</summary>
     private static readonly Dictionary<string, Dictionary<string, Api>> Types = new(StringComparer.Ordinal);
 
-    /// <summary>The names without their namespaces: most types are none of these, and need not be spelled out to know it.</summary>
+    /// <summary>The type names without namespaces. Most types match none of them, so their full name need not be built.</summary>
     private static readonly HashSet<string> ShortNames = new(StringComparer.Ordinal);
 
     private static readonly Dictionary<string, Api> Namespaces = new(StringComparer.Ordinal)
@@ -32,7 +32,7 @@ internal static class ApiTable
         AddNode();
     }
 
-    /// <summary>What is known of a member, or of the one that it overrides.</summary>
+    /// <summary>Returns the entry for a member or for the member that it overrides, or null.</summary>
     public static Api? Find(ISymbol member)
     {
         for (var type = member.ContainingType?.OriginalDefinition; type is not null; type = type.BaseType?.OriginalDefinition)
@@ -41,7 +41,7 @@ internal static class ApiTable
                 return members.TryGetValue(member.Name, out var api) || members.TryGetValue(All, out api) ? api : null;
         }
 
-        // Their enumerations and exceptions do nothing.
+        // The enums and exceptions in these namespaces are harmless.
         return member is IMethodSymbol && member.ContainingType is { TypeKind: TypeKind.Class } home && home.ContainingNamespace is { } space
             && Namespaces.TryGetValue(space.ToDisplayString(), out var any) && !home.IsOrDerivesFrom("System.Exception")
             ? any
@@ -51,7 +51,7 @@ internal static class ApiTable
     public static string FullNameOf(INamedTypeSymbol type) =>
         type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() + "." + type.MetadataName : type.MetadataName;
 
-    /// <summary>Whether a class is the one of this full name, or derives from it.</summary>
+    /// <summary>Returns true if a class has this full name or derives from a class that has.</summary>
     public static bool IsOrDerivesFrom(this ITypeSymbol? type, string fullName)
     {
         for (; type is not null; type = type.BaseType)

@@ -3,21 +3,26 @@ using Microsoft.CodeAnalysis;
 
 namespace Akka.Smr.Analyzers.Rules;
 
-/// <summary>A kind of thing that makes replicas differ, and where it does.</summary>
-/// <param name="descriptor">Its message takes what is marked, what to do instead, and the way on which a handler reaches it.</param>
-/// <param name="advice">What a handler does instead.</param>
-/// <param name="roles">The code in which it matters.</param>
+/// <summary>A cause of divergence between replicas, and the handler kinds to which it applies.</summary>
+/// <param name="descriptor">
+/// The diagnostic. Its message has three arguments: the reported code, the advice, and the call path from the handler.
+/// </param>
+/// <param name="advice">The alternative that a handler should use.</param>
+/// <param name="roles">The handler kinds to which the rule applies.</param>
 internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, HandlerKinds roles)
 {
-    public const string InUpgrade = "make the new state of the old one alone, and leave the rest to a command";
-    private const string Begin = "begin with a fixed value, and let a command set it";
+    public const string InUpgrade = "compute the new state from the old state only, and do the rest in a command";
+    private const string Begin = "start with a fixed value, and set it in a command";
 
     public DiagnosticDescriptor Descriptor => descriptor;
 
-    /// <summary>Whether it matters in code of this role.</summary>
+    /// <summary>Returns true if the rule applies to this kind of handler.</summary>
     public bool MattersIn(HandlerKinds role) => (roles & role) != 0;
 
-    /// <summary>What to do instead. Before the first command there is nothing replicated to draw from, and neither is there in an upgrade.</summary>
+    /// <summary>
+    /// Returns the advice for a kind of handler. Replicated time, random numbers and effects are not available during construction or in an
+    /// upgrade.
+    /// </summary>
     public string AdviceFor(HandlerKinds role) => role switch
     {
         HandlerKinds.Construction when this != Catalogue.Comparison => Begin,

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Analyzers.Tests.Support;
 
-/// <summary>A state machine around a few statements.</summary>
+/// <summary>Wraps a few statements in a state machine.</summary>
 internal static class Handler
 {
     private const string Machine = """
@@ -45,7 +45,7 @@ internal static class Handler
         }
         """;
 
-    /// <summary>A command's handler with these statements.</summary>
+    /// <summary>Creates a project with a command handler that contains these statements.</summary>
     public static UserProject Of(string statements) =>
         new(("Machine.cs", Machine.Replace("BODY", statements.Contains("return", StringComparison.Ordinal) ? statements : statements + "\nreturn null;", StringComparison.Ordinal)));
 }

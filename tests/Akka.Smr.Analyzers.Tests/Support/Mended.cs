@@ -7,12 +7,14 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests.Support;
 
-/// <summary>A project as an editor has it, and what its code fixes make of it.</summary>
+/// <summary>Loads a project into a workspace, as an editor does, and applies its code fixes.</summary>
 internal static class Mended
 {
     private const int MostFixes = 50;
 
-    /// <summary>Takes every fix that is offered, one after the other, and returns a file as it is then. The project must still compile.</summary>
+    /// <summary>
+    /// Applies every offered fix in turn, and returns the resulting text of a file. Asserts that the project still compiles.
+    /// </summary>
     public static async Task<string> By(UserProject project, string file)
     {
         using var workspace = new AdhocWorkspace();
@@ -26,7 +28,7 @@ internal static class Mended
 
         for (var taken = 0; await Next(solution.GetProject(id)!) is { } action; taken++)
         {
-            Assert.True(taken < MostFixes, "A fix does not mend what it is offered for.");
+            Assert.True(taken < MostFixes, "A code fix does not remove the diagnostic that it is offered for.");
             solution = (await action.GetOperationsAsync(CancellationToken.None)).OfType<ApplyChangesOperation>().Single().ChangedSolution;
         }
 

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Analyzers.Tests.Support;
 
-/// <summary>A small project in memory, which has Akka.NET and Akka.Smr as the tests have them.</summary>
+/// <summary>A small in-memory project that references the same Akka.NET and Akka.Smr assemblies as the tests.</summary>
 internal sealed class UserProject
 {
     private const string Usings = """
@@ -22,7 +22,7 @@ internal sealed class UserProject
 
     private static readonly CSharpParseOptions Latest = new(LanguageVersion.Latest);
 
-    /// <summary>What projects are made from, so that all of them share what is known of the assemblies.</summary>
+    /// <summary>The base compilation of all projects, so that they share the loaded assembly metadata.</summary>
     private static readonly CSharpCompilation Empty = CSharpCompilation.Create(
         "Sample",
         [CSharpSyntaxTree.ParseText(Usings, Latest, "Usings.cs")],
@@ -47,7 +47,7 @@ internal sealed class UserProject
 
     public CSharpCompilation Compilation { get; }
 
-    /// <summary>Sets a property as the build hands it on.</summary>
+    /// <summary>Sets an MSBuild property, in the way that the build passes it to analyzers.</summary>
     public UserProject With(string property, string value)
     {
         _options["build_property." + property] = value;
@@ -61,7 +61,7 @@ internal sealed class UserProject
         return this;
     }
 
-    /// <summary>What the analyzer marks, by file and place. It must not fail at anything.</summary>
+    /// <summary>Returns the analyzer's diagnostics, sorted by file and position. Asserts that the analyzer does not throw.</summary>
     public Task<ImmutableArray<Diagnostic>> Marks() => MarksOf(Compilation, _options);
 
     /// <inheritdoc cref="Marks" />
@@ -75,7 +75,7 @@ internal sealed class UserProject
         return [.. marks.OrderBy(mark => mark.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(mark => mark.Location.SourceSpan.Start)];
     }
 
-    /// <summary>Compares what is marked with the comments at the ends of lines: <c>// SMR0001 SMR0003</c>.</summary>
+    /// <summary>Compares the diagnostics with the end-of-line comments, such as <c>// SMR0001 SMR0003</c>.</summary>
     public async Task IsMarkedAsItSays()
     {
         Compiles();
@@ -87,7 +87,7 @@ internal sealed class UserProject
                 surplus.Add(mark.ToString());
         }
 
-        Assert.True(expected.Count + surplus.Count == 0, $"Not marked:\n{string.Join("\n", expected)}\nMarked, and should not be:\n{string.Join("\n", surplus)}");
+        Assert.True(expected.Count + surplus.Count == 0, $"Missing diagnostics:\n{string.Join("\n", expected)}\nUnexpected diagnostics:\n{string.Join("\n", surplus)}");
     }
 
     private static string[] Said(string line) =>
