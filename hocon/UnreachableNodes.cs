@@ -4,9 +4,9 @@ using Akka.Event;
 namespace Akka.Smr.Deployment;
 
 /// <summary>
-/// Has Akka.Remote say once a minute that a node can't be reached. By itself it says so at each attempt, twice a second for each node that is
-/// down, and no HOCON changes that. Copy this file into your project, and add it to the actor system's setup:
-/// <c>DurableSqlite.Setup(config).And(UnreachableNodes.Setup())</c>.
+/// A log filter that limits Akka.Remote's messages about an unreachable node to one per minute. Without it, Akka.Remote logs every
+/// connection attempt, twice a second for each node that is down, and no HOCON setting changes that. Copy this file into your project, and
+/// add it to the actor system's setup: <c>DurableSqlite.Setup(config).And(UnreachableNodes.Setup())</c>.
 /// </summary>
 internal sealed partial class UnreachableNodes : LogFilterBase
 {
@@ -17,7 +17,7 @@ internal sealed partial class UnreachableNodes : LogFilterBase
     /// <inheritdoc />
     public override LogFilterType FilterType => LogFilterType.Content;
 
-    /// <summary>One filter for one actor system.</summary>
+    /// <summary>Creates the filter for one actor system.</summary>
     public static LogFilterSetup Setup() => new([new UnreachableNodes()]);
 
     /// <inheritdoc />
@@ -28,7 +28,7 @@ internal sealed partial class UnreachableNodes : LogFilterBase
         var node = attempt.Groups["node"].Value.TrimEnd('.', ':', ']');
         lock (_told)
         {
-            // Each logger asks about the same event, and gets the same answer.
+            // Each logger calls the filter for the same event, and must get the same decision.
             if (_told.TryGetValue(node, out var last) && content.Timestamp != last && content.Timestamp - last < Interval)
                 return LogFilterDecision.Drop;
             _told[node] = content.Timestamp;

@@ -5,10 +5,12 @@ using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 
 namespace Accounts;
 
-/// <summary>The application: one node of the bank, with its HTTP interface.</summary>
+/// <summary>One node of the bank, with its HTTP API.</summary>
 public static class BankApplication
 {
-    /// <summary>Puts it together. <c>Akka:Port</c>, <c>Members</c> and <c>DataFolder</c> come from the configuration, as does everything of ASP.NET.</summary>
+    /// <summary>
+    /// Builds the application. <c>Akka:Port</c>, <c>Members</c>, <c>DataFolder</c> and all ASP.NET settings come from the configuration.
+    /// </summary>
     public static WebApplication Build(string[] args)
     {
         var builder = WebApplication.CreateBuilder(args);
@@ -36,6 +38,6 @@ public static class BankApplication
         return app;
     }
 
-    /// <summary>The body of a deposit or a withdrawal.</summary>
+    /// <summary>The request body of a deposit or a withdrawal.</summary>
     internal sealed record Sum(decimal Amount);
 }

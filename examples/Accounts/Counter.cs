@@ -4,14 +4,15 @@ using Akka.Smr;
 
 namespace Accounts;
 
-/// <summary>Where HTTP meets the ledger: each answer says what is known of the command.</summary>
+/// <summary>Forwards HTTP requests to the ledger, and maps each outcome to an HTTP response.</summary>
 internal sealed class Counter(IRequiredActor<Ledger> ledger)
 {
-    // Longer than the ledger's own request-timeout, so that it is always the ledger that answers.
+    // Longer than the ledger's request-timeout, so that the ledger always replies before the Ask times out.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Asks the ledger. With the header <c>Idempotency-Key</c> a command is done once, however often and through whichever node it is sent.
+    /// Sends a message to the ledger. With an <c>Idempotency-Key</c> header, a command is applied once, however often and through whichever
+    /// node it is retried.
     /// </summary>
     public async Task<IResult> Do(object message, HttpRequest request)
     {
@@ -28,12 +29,12 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
         }
         catch (SmrRejectedException notDone)
         {
-            return Results.Problem($"It was not done, and may be sent again. {notDone.Message}", statusCode: StatusCodes.Status503ServiceUnavailable);
+            return Results.Problem($"The request was not applied, and can be retried. {notDone.Message}", statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         catch (Exception unknown) when (unknown is SmrUnknownOutcomeException or AskTimeoutException)
         {
             return Results.Problem(
-                $"Nobody here knows whether it was done: send it again with the same Idempotency-Key. {unknown.Message}", statusCode: StatusCodes.Status504GatewayTimeout);
+                $"The outcome of the request is unknown. Retry it with the same Idempotency-Key. {unknown.Message}", statusCode: StatusCodes.Status504GatewayTimeout);
         }
     }
 }

@@ -4,7 +4,8 @@ using Akka.Smr.StateMachines;
 namespace Accounts;
 
 /// <summary>
-/// All accounts of the bank, a copy on each node. A handler returns the next state and the answer, or refuses, and nothing has changed.
+/// All accounts of the bank, replicated on each node. A handler returns the next state and the reply, or refuses the command and leaves the
+/// state unchanged.
 /// </summary>
 public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string, decimal>>
 {
@@ -12,7 +13,9 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
 
     private readonly Terms _terms;
 
-    /// <summary>The terms come from the service provider. They must be the same on every node, for each decides by its own.</summary>
+    /// <summary>
+    /// The terms are injected by the service provider. They must be the same on every node, because each replica uses its own copy.
+    /// </summary>
     public Ledger(Terms terms)
         : base(Nothing)
     {
@@ -51,6 +54,6 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
     private static string Missing(string account) => $"There is no account {account}.";
 }
 
-/// <summary>What the bank grants.</summary>
-/// <param name="Overdraft">How much an account may owe.</param>
+/// <summary>The bank's account conditions.</summary>
+/// <param name="Overdraft">The maximum amount by which an account may be overdrawn.</param>
 public sealed record Terms(decimal Overdraft);

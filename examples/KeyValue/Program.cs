@@ -4,7 +4,9 @@ using KeyValue.Options;
 
 namespace KeyValue;
 
-/// <summary>Starts one node where --node names it, fetches a backup where that is the first word, and else starts three nodes.</summary>
+/// <summary>
+/// Starts one node if --node is given, downloads a backup if the first argument is "backup", and otherwise starts three nodes.
+/// </summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] words)

@@ -1,13 +1,13 @@
 namespace KeyValue;
 
-/// <summary>Files that are part of the program.</summary>
+/// <summary>Reads the program's embedded resources.</summary>
 internal static class Resource
 {
-    /// <summary>The text of a file.</summary>
+    /// <summary>Returns the text of a resource.</summary>
     public static string Text(string name)
     {
         using var stream = typeof(Resource).Assembly.GetManifestResourceStream("KeyValue." + name)
-            ?? throw new InvalidOperationException($"The program lacks its own file {name}.");
+            ?? throw new InvalidOperationException($"The embedded resource {name} is missing.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

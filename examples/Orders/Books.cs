@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 namespace Orders;
 
 /// <summary>
-/// The books: a projection in SQLite, of what the orders have done. How far it has come in each shard stands beside the sums, and changes in the same
-/// transaction: so each event counts once, whenever this process is killed.
+/// The accounting records: a projection of the orders' events into SQLite. The offset of each shard is stored in the same transaction as
+/// the totals, so each event is counted exactly once, even if this process is killed.
 /// </summary>
 internal sealed class Books : IDisposable
 {
@@ -21,7 +21,7 @@ internal sealed class Books : IDisposable
         Execute(null, "CREATE TABLE IF NOT EXISTS places (shard INTEGER PRIMARY KEY, place INTEGER)");
     }
 
-    /// <summary>The last event of each shard that is in them.</summary>
+    /// <summary>The offset of the last processed event of each shard.</summary>
     public IReadOnlyDictionary<int, long> Places
     {
         get
@@ -36,7 +36,7 @@ internal sealed class Books : IDisposable
         }
     }
 
-    /// <summary>How many orders stand, and what they come to.</summary>
+    /// <summary>The number of orders that are not cancelled, and their total amount.</summary>
     public (long Orders, long Cents) Sums
     {
         get
@@ -49,7 +49,7 @@ internal sealed class Books : IDisposable
         }
     }
 
-    /// <summary>Takes events in, all of them or none.</summary>
+    /// <summary>Applies a batch of events in one transaction.</summary>
     public void Take(IEnumerable<RegionEvent> events)
     {
         var (orders, cents) = (0L, 0L);

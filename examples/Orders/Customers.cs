@@ -5,7 +5,10 @@ using Akka.Smr;
 
 namespace Orders;
 
-/// <summary>Customers who order all the time, many at once, and cancel every tenth order. What they were told is what the books must say.</summary>
+/// <summary>
+/// Simulates many concurrent customers that place orders continuously and cancel every tenth order. The books must match the replies that
+/// the customers received.
+/// </summary>
 internal sealed class Customers(IActorRef orders)
 {
     private const int AtOnce = 64;
@@ -14,16 +17,16 @@ internal sealed class Customers(IActorRef orders)
     private long _lastAnswer = Stopwatch.GetTimestamp();
     private int _ordered;
 
-    /// <summary>How many orders stand, by what was answered.</summary>
+    /// <summary>The number of orders that are not cancelled, according to the replies.</summary>
     public long Count { get; private set; }
 
-    /// <summary>What they come to.</summary>
+    /// <summary>The total amount of those orders.</summary>
     public long Cents { get; private set; }
 
-    /// <summary>The longest time in which nobody got an answer.</summary>
+    /// <summary>The longest interval in which no customer received a reply.</summary>
     public TimeSpan LongestSilence { get; private set; }
 
-    /// <summary>Orders until there are so many orders, those that were cancelled included.</summary>
+    /// <summary>Places orders until the given number is reached, including cancelled orders.</summary>
     public async Task OrderUntil(int number)
     {
         (_lastAnswer, LongestSilence) = (Stopwatch.GetTimestamp(), TimeSpan.Zero);
@@ -44,7 +47,9 @@ internal sealed class Customers(IActorRef orders)
             Note(-1, -await Ask(id, new Cancel()));
     }
 
-    /// <summary>Asks until it is answered. Nobody knows what became of a request that was not, and an order doesn't mind hearing it twice.</summary>
+    /// <summary>
+    /// Retries until a reply arrives. A request without a reply may have been applied, but the order's commands are idempotent.
+    /// </summary>
     private async Task<long> Ask(string id, object message)
     {
         while (true)

@@ -6,20 +6,22 @@ using Akka.Smr.Aggregates;
 
 namespace Orders;
 
-/// <summary>The nodes of the example, on this machine: n1, n2 and n3 found the region, n4 comes later, and the shop has none of the orders.</summary>
+/// <summary>
+/// Starts the nodes of the example on this machine. n1, n2 and n3 bootstrap the region, n4 joins later, and the shop hosts no orders.
+/// </summary>
 internal static class Node
 {
     public const string Region = "orders";
 
-    /// <summary>Few, for four nodes on one machine.</summary>
+    /// <summary>A small number, because all four nodes share one machine.</summary>
     public const int Shards = 8;
 
     private const int Founders = 3;
 
-    /// <summary>Starts a node that has its share of the orders, with its data in a folder.</summary>
-    /// <param name="name">n1 to n4.</param>
-    /// <param name="ports">Theirs.</param>
-    /// <param name="folder">Of all nodes.</param>
+    /// <summary>Starts a node that hosts a share of the orders.</summary>
+    /// <param name="name">The node's name, n1 to n4.</param>
+    /// <param name="ports">The ports of n1 to n4.</param>
+    /// <param name="folder">The parent of all nodes' data folders.</param>
     public static ActorSystem Start(string name, IReadOnlyList<int> ports, string folder)
     {
         var system = Start(ports[name[^1] - '1'], ports, $$"""
@@ -34,7 +36,7 @@ internal static class Node
         return system;
     }
 
-    /// <summary>Starts the shop: it asks and reads.</summary>
+    /// <summary>Starts the shop, a proxy-only node that sends commands and reads events.</summary>
     public static (ActorSystem System, IActorRef Orders) StartShop(IReadOnlyList<int> ports)
     {
         var system = Start(0, ports, "");
@@ -50,7 +52,7 @@ internal static class Node
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", ports.Take(Founders).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
             shards = {{Shards}}
-            group.request-timeout = 20 s       # the first orders wait until the region has begun
+            group.request-timeout = 20 s       # the first orders wait until the region has bootstrapped
           }
         }
         {{more}}

@@ -2,17 +2,17 @@ using System.Diagnostics;
 
 namespace Orders;
 
-/// <summary>A node as a process of its own, so that it can be killed.</summary>
+/// <summary>Runs a node in a separate process, so that it can be killed.</summary>
 internal sealed class NodeProcess : IDisposable
 {
     private readonly Process _process;
 
     private NodeProcess(Process process) => _process = process;
 
-    /// <summary>Runs this very program as a node. What it logs goes to this one's error output.</summary>
+    /// <summary>Starts this program as a node, and forwards the node's log to standard error.</summary>
     public static NodeProcess Start(string name)
     {
-        // "dotnet Orders.dll" runs in dotnet, "dotnet run" in an executable of the program's own.
+        // With "dotnet Orders.dll" the process is the dotnet host. With "dotnet run" it is the program's own executable.
         var program = Environment.ProcessPath ?? "dotnet";
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
         var process = new Process { StartInfo = new ProcessStartInfo(program, [.. dll, "node", name]) { RedirectStandardInput = true, RedirectStandardOutput = true } };
@@ -26,14 +26,14 @@ internal sealed class NodeProcess : IDisposable
         return new NodeProcess(process);
     }
 
-    /// <summary>Kills it at once, as <c>kill -9</c> does.</summary>
+    /// <summary>Kills the process immediately, like <c>kill -9</c>.</summary>
     public async Task Kill()
     {
         _process.Kill();
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Has it leave, which it does when its input ends.</summary>
+    /// <summary>Shuts the node down gracefully by closing its standard input.</summary>
     public async Task Leave()
     {
         _process.StandardInput.Close();

@@ -2,25 +2,25 @@ using Akka.Smr.Aggregates;
 
 namespace Orders;
 
-/// <summary>Places an order. Whoever got no answer says it again: it is placed once.</summary>
+/// <summary>Places an order. The command is idempotent, so a caller that got no reply can retry it.</summary>
 public sealed record Place(long Cents);
 
 /// <summary>Cancels an order that was placed.</summary>
 public sealed record Cancel;
 
-/// <summary>What has happened.</summary>
+/// <summary>The event that an order was placed.</summary>
 public sealed record Placed(long Cents);
 
-/// <summary>What has happened.</summary>
+/// <summary>The event that an order was cancelled.</summary>
 public sealed record Cancelled(long Cents);
 
-/// <summary>What is known of one order.</summary>
+/// <summary>The state of one order.</summary>
 public sealed record OrderState(long Cents, bool IsCancelled);
 
-/// <summary>An order. There is one for each id that somebody speaks to, alive on three nodes.</summary>
+/// <summary>The order aggregate. There is one instance for each id that receives a message, replicated on three nodes.</summary>
 public sealed class Order : Aggregate<OrderState>
 {
-    /// <summary>Says what an order does.</summary>
+    /// <summary>Declares the command and event handlers.</summary>
     public Order()
     {
         Command<Place>((state, place) => place.Cents <= 0 ? Refuse("An order costs something.")

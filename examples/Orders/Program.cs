@@ -9,7 +9,7 @@ switch (args)
     case ["node", var name]:
         var system = Node.Start(name, ports, folder);
 
-        // Whoever has started it lets it go by closing its input. Coordinated shutdown hands over what it leads.
+        // The parent process stops the node by closing its input. Coordinated shutdown then transfers the node's leaderships.
         while (Console.ReadLine() is not null)
         {
         }
@@ -21,6 +21,6 @@ switch (args)
         return await new Story(ports, folder, args is [] ? 100_000 : int.Parse(args[0], CultureInfo.InvariantCulture)).Tell() ? 0 : 1;
 
     default:
-        Console.Error.WriteLine("Say nothing, or how many orders there are to be: at least 100.");
+        Console.Error.WriteLine("Usage: Orders [COUNT], where COUNT is the number of orders: at least 100, and 100000 by default.");
         return 2;
 }

@@ -8,15 +8,17 @@ using Akka.Streams.Dsl;
 
 namespace Orders;
 
-/// <summary>Five chapters. After each of them the books are compared with what the customers were told.</summary>
+/// <summary>
+/// Runs the five steps of the example. After each step, the books are compared with the replies that the customers received.
+/// </summary>
 internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
 {
     private const int Chapters = 5;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    /// <summary>Tells it from the beginning: the data of the last time goes.</summary>
-    /// <returns>Whether the books were right each time.</returns>
+    /// <summary>Deletes the data of the previous run, and runs all steps.</summary>
+    /// <returns>True if the books matched after every step.</returns>
     public async Task<bool> Tell()
     {
         if (Directory.Exists(folder))
@@ -40,7 +42,7 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
                     nodes["n4"] = NodeProcess.Start("n4");
                     return Task.CompletedTask;
                 })
-                && await Chapter(4, "n1 leaves for good", async () =>
+                && await Chapter(4, "n1 leaves permanently", async () =>
                 {
                     await Empty("n1", Smr.Get(system).Region(Node.Region));
                     await nodes["n1"].Leave();
@@ -59,14 +61,14 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
                 node.Dispose();
         }
 
-        // Others take the place of a node that is told to leave, before it goes.
+        // Moves a node's replicas to other nodes before the node leaves.
         static async Task Empty(string node, RegionClient region)
         {
             while (await region.Dismiss(node) is not { IsDone: true, Value: { } plan } || plan.Groups.Any(group => group.Members.Contains(node)))
                 await Task.Delay(100);
         }
 
-        // Shards do it by themselves when they are large or busy enough. These are not.
+        // Shards split and merge automatically, based on size and load. These shards are too small for that, so it is requested explicitly.
         static async Task Reshape(RegionClient region, Func<Task> order, Predicate<RegionPlan> isDone)
         {
             while (true)
@@ -82,7 +84,7 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
             }
         }
 
-        // They are a moment behind. If they stand still and are wrong, they stay wrong.
+        // The books lag slightly. If they stop changing while they are wrong, they will stay wrong.
         async Task<bool> BooksSay((long Orders, long Cents) sums)
         {
             var (last, changedAt) = (books.Sums, Stopwatch.GetTimestamp());
@@ -103,7 +105,7 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
             var isRight = await BooksSay((customers.Count, customers.Cents));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in all; the books {(isRight ? "say the same" : $"say {books.Sums}")}. Longest time without an answer: {customers.LongestSilence.TotalSeconds:0.0} s"));
+                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in total; the books {(isRight ? "match" : $"differ: {books.Sums}")}. Longest time without a reply: {customers.LongestSilence.TotalSeconds:0.0} s"));
             return isRight;
         }
     }

@@ -5,7 +5,7 @@ using Akka.Smr;
 
 namespace Statements;
 
-/// <summary>The nodes of the example, on this machine: three members, and any number of others.</summary>
+/// <summary>Starts the nodes of the example on this machine: three members, and any number of proxy-only nodes.</summary>
 public static class Node
 {
     /// <summary>The name of the group.</summary>
@@ -26,7 +26,7 @@ public static class Node
         return system;
     }
 
-    /// <summary>Starts a node without a replica: it asks and reads, and may come and go.</summary>
+    /// <summary>Starts a node without a replica. It sends requests and reads events, and can start and stop at any time.</summary>
     public static ActorSystem StartOutside(IReadOnlyList<int> ports)
     {
         ArgumentNullException.ThrowIfNull(ports);
@@ -40,7 +40,7 @@ public static class Node
           loglevel = WARNING
           actor.provider = remote
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
-          smr.group.request-timeout = 20 s    # the first request waits until the group is founded
+          smr.group.request-timeout = 20 s    # the first request waits until the group has bootstrapped
           smr.groups.{{Group}}.members = [{{string.Join(", ", ports.Select((member, i) => $"\"n{i + 1}=akka.tcp://bank@127.0.0.1:{member}\""))}}]
         }
         {{more}}

@@ -33,13 +33,13 @@ switch (args)
         using (var statements = new ReadModel(file))
         {
             foreach (var (account, lines, sum) in statements.Sums())
-                Console.WriteLine($"{account} {sum} cents, by {lines} payments");
+                Console.WriteLine($"{account} {sum} cents, from {lines} payments");
         }
 
         break;
 
     default:
-        Console.Error.WriteLine("Say what it is to do: member 1 (to 3), read, pay FROM TO CENTS, or show.");
+        Console.Error.WriteLine("Usage: Statements member 1|2|3, read, pay FROM TO CENTS, or show.");
         return 2;
 }
 

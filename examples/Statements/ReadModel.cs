@@ -4,14 +4,14 @@ using Microsoft.Data.Sqlite;
 namespace Statements;
 
 /// <summary>
-/// Statements of account in SQLite, for questions that the till has no answers to. The place in the feed stands beside the lines, and changes in
-/// the same transaction: so each event counts once, whenever this process is killed.
+/// Account statements in SQLite, for queries that the till cannot answer. The feed offset is stored in the same transaction as the
+/// statement lines, so each event is counted exactly once, even if this process is killed.
 /// </summary>
 public sealed class ReadModel : IDisposable
 {
     private readonly SqliteConnection _database;
 
-    /// <summary>Opens a file, or makes it.</summary>
+    /// <summary>Opens or creates the database file.</summary>
     public ReadModel(string file)
     {
         _database = new SqliteConnection($"Data Source={file}");
@@ -22,10 +22,10 @@ public sealed class ReadModel : IDisposable
         Execute(null, "INSERT OR IGNORE INTO place VALUES (1, 0)");
     }
 
-    /// <summary>The last event that is in it.</summary>
+    /// <summary>The offset of the last processed event.</summary>
     public Offset Place => Offset.Sequence((long)Execute(null, "SELECT sequence FROM place")!);
 
-    /// <summary>Takes in an event.</summary>
+    /// <summary>Applies an event.</summary>
     public void Take(EventEnvelope happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
@@ -41,7 +41,7 @@ public sealed class ReadModel : IDisposable
         transaction.Commit();
     }
 
-    /// <summary>How many lines each account has, and what they come to.</summary>
+    /// <summary>Returns the number of statement lines and their total for each account.</summary>
     public IEnumerable<(string Account, long Lines, long Cents)> Sums()
     {
         using var command = _database.CreateCommand();

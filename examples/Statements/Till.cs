@@ -5,21 +5,21 @@ namespace Statements;
 /// <summary>Moves money from one account to another.</summary>
 public sealed record Pay(string From, string To, long Cents);
 
-/// <summary>What the till tells others: money was moved.</summary>
+/// <summary>The event that the till publishes for each payment.</summary>
 public sealed record MoneyMoved(string From, string To, long Cents);
 
-/// <summary>Asks for all balances.</summary>
+/// <summary>Queries all balances.</summary>
 public sealed record GetBalances;
 
-/// <summary>Who has how much. Accounts begin with nothing, and may owe.</summary>
+/// <summary>The balance of each account. Accounts start at zero and may be overdrawn.</summary>
 public sealed record Balances(SortedDictionary<string, long> Cents);
 
-/// <summary>All balances, a copy on each member. Whatever changes is published in the same moment, or not at all.</summary>
+/// <summary>All balances, replicated on each member. Each change and its event are committed atomically.</summary>
 public sealed class Till : StateMachineActor
 {
     private readonly SortedDictionary<string, long> _cents = new(StringComparer.Ordinal);
 
-    /// <summary>Begins with no accounts.</summary>
+    /// <summary>Creates a till with no accounts.</summary>
     public Till()
     {
         Command<Pay>(pay =>

@@ -3,10 +3,10 @@ using KeyValue.Options;
 
 namespace KeyValue.Hosting;
 
-/// <summary>Fetches a backup of the store from a node that runs.</summary>
+/// <summary>Downloads a backup of the store from a running node.</summary>
 internal static class Backup
 {
-    /// <summary>Writes it into a file, and gives the exit code.</summary>
+    /// <summary>Writes the backup to a file, and returns the exit code.</summary>
     public static async Task<int> Fetch(HostPort node, string file)
     {
         using var client = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
@@ -14,8 +14,8 @@ internal static class Backup
         {
             var answer = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false);
             if (!answer.IsSuccessStatusCode)
-                throw new StorageException(ExitCode.DiskFault, $"{node} gives no backup: {await answer.Content.ReadAsStringAsync().ConfigureAwait(false)}");
-            // An earlier backup of that name is replaced only by a complete one.
+                throw new StorageException(ExitCode.DiskFault, $"{node} could not create a backup: {await answer.Content.ReadAsStringAsync().ConfigureAwait(false)}");
+            // An existing backup with the same name is replaced only once the new one is complete.
             var unfinished = $"{file}.part";
             var target = File.Create(unfinished);
             await using (target.ConfigureAwait(false))
@@ -30,7 +30,7 @@ internal static class Backup
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException or UnauthorizedAccessException)
         {
-            throw new StorageException(ExitCode.DiskFault, $"No backup of {node} in {file}: {failure.Message}");
+            throw new StorageException(ExitCode.DiskFault, $"Cannot write a backup of {node} to {file}: {failure.Message}");
         }
     }
 }

@@ -1,20 +1,20 @@
 namespace KeyValue.Hosting;
 
-/// <summary>How a node's process ends: what its supervisor may rely on.</summary>
+/// <summary>The exit codes of a node's process. A supervisor can rely on them.</summary>
 internal static class ExitCode
 {
-    /// <summary>It left as it was asked to.</summary>
+    /// <summary>The node shut down on request.</summary>
     public const int Left = 0;
 
-    /// <summary>The command line or a configuration file is wrong: starting it again would not help.</summary>
+    /// <summary>The command line or a configuration file is invalid. A restart will not help.</summary>
     public const int BadConfiguration = 2;
 
-    /// <summary>What is on its disk is damaged or incomplete: it must rejoin as a new member, on an empty folder.</summary>
+    /// <summary>The node's storage is corrupt or incomplete. It must rejoin as a new member, with an empty folder.</summary>
     public const int StorageDamaged = 3;
 
-    /// <summary>The disk could not be used when it started.</summary>
+    /// <summary>The storage was not usable at start-up.</summary>
     public const int DiskFault = 4;
 
-    /// <summary>Others have shut its actor system out: start it again.</summary>
+    /// <summary>Other nodes have quarantined the actor system. Restart the node.</summary>
     public const int Quarantined = 5;
 }

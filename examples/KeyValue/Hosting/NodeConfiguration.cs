@@ -7,23 +7,23 @@ using KeyValue.Options;
 
 namespace KeyValue.Hosting;
 
-/// <summary>Makes Akka's configuration from a node's options.</summary>
+/// <summary>Builds the Akka configuration from a node's options.</summary>
 internal static class NodeConfiguration
 {
-    /// <summary>The actor systems' name; a part of every address.</summary>
+    /// <summary>The name of the actor systems, which is part of every address.</summary>
     public const string SystemName = "KeyValue";
 
     /// <summary>The group's name.</summary>
     public const string Group = "store";
 
-    /// <summary>A node's address as Akka writes it, for systems with this configuration: TLS makes another one of it.</summary>
+    /// <summary>Returns a node's Akka address. The scheme depends on whether the configuration enables TLS.</summary>
     public static string AddressOf(HostPort akka, Config config) =>
         $"{(config.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl") ? "akka.ssl.tcp" : "akka.tcp")}://{SystemName}@{akka}";
 
-    /// <summary>The journal's file, where Akka.Persistence.Sql keeps it.</summary>
+    /// <summary>Returns the connection string of the journal's SQLite file, for Akka.Persistence.Sql.</summary>
     public static string JournalOf(NodeOptions options) => SqliteFile.ConnectionString(Path.Combine(options.Data, "journal.db"));
 
-    /// <summary>The snapshots' file, where Akka.Persistence.Sql keeps them.</summary>
+    /// <summary>Returns the connection string of the snapshot store's SQLite file, for Akka.Persistence.Sql.</summary>
     public static string SnapshotsOf(NodeOptions options) => SqliteFile.ConnectionString(Path.Combine(options.Data, "snapshots.db"));
 
     public static Config Create(NodeOptions options)

@@ -1,11 +1,11 @@
 namespace KeyValue.Hosting;
 
-/// <summary>Why this process is to end. The first reason counts.</summary>
+/// <summary>Collects requests to shut down this process. The first request determines the exit code.</summary>
 internal sealed class NodeEnd
 {
     private readonly TaskCompletionSource<int> _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes with the exit code when the process is to end.</summary>
+    /// <summary>Completes with the exit code when a shutdown is requested.</summary>
     public Task<int> Requested => _requested.Task;
 
     public void Request(int exitCode, string? reason = null)

@@ -12,13 +12,13 @@ using KeyValue.TestHooks;
 
 namespace KeyValue.Hosting;
 
-/// <summary>One node: the actor system with its replica of the store, and the HTTP server, in this process.</summary>
+/// <summary>Runs one node in this process: the actor system, its replica of the store, and the HTTP server.</summary>
 internal static class NodeHost
 {
-    /// <summary>A node that can't leave in this time goes without.</summary>
+    /// <summary>If a graceful shutdown takes longer than this, the process exits without completing it.</summary>
     private static readonly TimeSpan LeavingTime = TimeSpan.FromSeconds(15);
 
-    /// <summary>Runs the node until it is told to end, or can't go on. Gives the exit code.</summary>
+    /// <summary>Runs the node until a shutdown is requested or a fatal fault occurs. Returns the exit code.</summary>
     public static async Task<int> Run(NodeOptions options)
     {
         PrepareStorage(options);
@@ -30,8 +30,8 @@ internal static class NodeHost
 
         using var system = StartSystem(options);
         _ = system.WhenTerminated.ContinueWith(
-            _ => end.Request(ExitCode.Quarantined, "The actor system has ended by itself. Start the node again."), TaskScheduler.Default);
-        // It listens before there is anything to hear.
+            _ => end.Request(ExitCode.Quarantined, "The actor system terminated unexpectedly. Restart the node."), TaskScheduler.Default);
+        // Subscribe before the replica starts, so that no event is missed.
         var watcher = system.ActorOf(Props.Create(() => new Watcher(end, () => FindDamage(options))), "watcher");
         system.EventStream.Subscribe(watcher, typeof(SmrEvent));
         Cluster.Get(system).RegisterOnMemberUp(() => Console.WriteLine("up in the cluster"));
@@ -64,7 +64,7 @@ internal static class NodeHost
             return;
         }
 
-        // The embedded journal looks after itself.
+        // The embedded journal performs its own checks.
         if (!options.UsesSqlite)
             return;
         SqliteFile.RequireDurability(NodeConfiguration.JournalOf(options));
@@ -84,11 +84,11 @@ internal static class NodeHost
         }
         catch (Exception failure)
         {
-            throw new OptionException($"The actor system can't start at {options.Akka}: {failure.GetBaseException().Message}");
+            throw new OptionException($"Cannot start the actor system at {options.Akka}: {failure.GetBaseException().Message}");
         }
     }
 
-    /// <summary>The three lines that replicate the store: a group's name, its state machine, and what clients ask.</summary>
+    /// <summary>Replicates the store: starts a named group with its state machine, and returns the group's client.</summary>
     private static SmrClient StartStore(NodeOptions options, ActorSystem system)
     {
         try
@@ -113,13 +113,13 @@ internal static class NodeHost
     {
         while (Console.In.Read() >= 0)
         {
-            // Whatever is said to a node on its input means nothing.
+            // The input is ignored. Only its end matters.
         }
 
         end.Request(ExitCode.Left);
     }
 
-    /// <summary>Hands leadership over, answers what is under way, leaves the cluster.</summary>
+    /// <summary>Transfers leadership, completes the requests in flight, and leaves the cluster.</summary>
     private static async Task Leave(ActorSystem system)
     {
         try
@@ -128,7 +128,7 @@ internal static class NodeHost
         }
         catch (TimeoutException)
         {
-            await Console.Error.WriteLineAsync("Leaving takes too long; the others will notice by themselves.").ConfigureAwait(false);
+            await Console.Error.WriteLineAsync("The graceful shutdown timed out. The other nodes will detect that this node is gone.").ConfigureAwait(false);
         }
     }
 }

@@ -2,12 +2,14 @@ using Npgsql;
 
 namespace KeyValue.Hosting;
 
-/// <summary>Makes sure that what PostgreSQL acknowledges is on the disk.</summary>
+/// <summary>Checks that PostgreSQL flushes writes to disk before it acknowledges them.</summary>
 internal static class PostgresServer
 {
     private static readonly string[] Settings = ["fsync", "synchronous_commit", "full_page_writes"];
 
-    /// <summary>Looks at what a connection like the journal's does. Refuses what is weaker than a flush at each commit.</summary>
+    /// <summary>
+    /// Reads the settings of a connection like the journal's, and throws if they are weaker than a flush on every commit.
+    /// </summary>
     public static void RequireDurability(string connectionString)
     {
         try
@@ -18,7 +20,7 @@ internal static class PostgresServer
             {
                 using var command = new NpgsqlCommand($"SHOW {setting}", connection);
                 if (command.ExecuteScalar() is "off")
-                    throw new StorageException(ExitCode.BadConfiguration, $"PostgreSQL has {setting} = off; what is acknowledged must be on the disk.");
+                    throw new StorageException(ExitCode.BadConfiguration, $"PostgreSQL has {setting} = off. Turn it on: acknowledged writes must be durable.");
             }
         }
         catch (NpgsqlException failure)

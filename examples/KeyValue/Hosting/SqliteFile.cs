@@ -3,16 +3,18 @@ using Microsoft.Data.Sqlite;
 
 namespace KeyValue.Hosting;
 
-/// <summary>Finds out at start, and after something has failed, whether a file of SQLite can be relied upon, and says it by an exit code.</summary>
+/// <summary>Checks a SQLite file at start-up and after a failure, and maps any problem to an exit code.</summary>
 internal static class SqliteFile
 {
     private const int Corrupt = 11;
     private const int NotADatabase = 26;
 
-    /// <summary>How the journal and the snapshot store open their files.</summary>
+    /// <summary>Returns the connection string with which the journal or the snapshot store opens a file.</summary>
     public static string ConnectionString(string file) => new SqliteConnectionStringBuilder { DataSource = file }.ToString();
 
-    /// <summary>Does what the journal's own connections do, before they do it in a place that can only log what is wrong.</summary>
+    /// <summary>
+    /// Prepares a connection as the journal will. Doing so first lets the process exit on an error, which the journal could only log.
+    /// </summary>
     public static void RequireDurability(string connectionString)
     {
         try
@@ -34,12 +36,12 @@ internal static class SqliteFile
         }
     }
 
-    /// <summary>Asks SQLite, after something has failed, whether it is the file. Says which it is and what is wrong with it, or null.</summary>
+    /// <summary>Checks the file for corruption after a failure. Returns a message that names the file and the problem, or null.</summary>
     public static string? FindDamage(string connectionString)
     {
         try
         {
-            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok" ? null : $"{connectionString} is damaged: quick_check finds it so.";
+            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok" ? null : $"{connectionString} is damaged: SQLite's quick_check failed.";
         }
         catch (SqliteException failure)
         {

@@ -1,10 +1,10 @@
 namespace KeyValue.Hosting;
 
-/// <summary>The storage can't be used; the process ends with the exit code.</summary>
+/// <summary>Thrown when the storage cannot be used. The process exits with the given exit code.</summary>
 internal sealed class StorageException(int exitCode, string message) : Exception(message)
 {
-    /// <summary>What is to be done about damage, whoever finds it.</summary>
-    public const string Rejoin = "Start it again on an empty folder as a new member: remove it, then add it.";
+    /// <summary>The remedy that every message about corrupt storage includes.</summary>
+    public const string Rejoin = "Restart the node with an empty folder as a new member: remove it from the group, then add it again.";
 
     public int ExitCode => exitCode;
 }

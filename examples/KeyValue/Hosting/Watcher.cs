@@ -4,7 +4,7 @@ using Akka.Smr.Observability;
 
 namespace KeyValue.Hosting;
 
-/// <summary>Hears what becomes of this node's replica, tells people, and ends the process where it can't go on.</summary>
+/// <summary>Prints the events of this node's replica, and shuts down the process after a fatal fault.</summary>
 internal sealed class Watcher(NodeEnd end, Func<string?> findDamage) : UntypedActor
 {
     protected override void OnReceive(object message)
@@ -18,11 +18,11 @@ internal sealed class Watcher(NodeEnd end, Func<string?> findDamage) : UntypedAc
                 end.Request(ExitCode.StorageDamaged, $"{fault.Detail} {StorageException.Rejoin}");
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.Quarantined } fault:
-                end.Request(ExitCode.Quarantined, $"{fault.Detail} Start it again.");
+                end.Request(ExitCode.Quarantined, $"{fault.Detail} Restart the node.");
                 break;
             case SmrReplicaFaulted fault:
                 Console.Error.WriteLine($"{fault.Kind}: {fault.Detail}");
-                // A machine fails too, when it can't read the snapshot that it is to begin from.
+                // A corrupt file can also show up as a failed state machine, if the machine cannot read its initial snapshot.
                 if (fault.Kind is ReplicaFault.DiskFault or ReplicaFault.MachineFailed && findDamage() is { } damage)
                     end.Request(ExitCode.StorageDamaged, $"{damage} {StorageException.Rejoin}");
                 break;
@@ -30,7 +30,7 @@ internal sealed class Watcher(NodeEnd end, Func<string?> findDamage) : UntypedAc
                 Console.WriteLine("recovered");
                 break;
             case SmrDiverged diverged:
-                Console.Error.WriteLine($"The state of {diverged.Member} differs at index {diverged.Index}.");
+                Console.Error.WriteLine($"The state of {diverged.Member} has diverged at index {diverged.Index}.");
                 break;
         }
     }

@@ -2,19 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace KeyValue.Http;
 
-/// <summary>A command is done. <paramref name="Result"/> is null, a text, or true or false.</summary>
+/// <summary>The response to an applied command. <paramref name="Result"/> is null, a string or a Boolean.</summary>
 internal sealed record CommandDone(object? Result, long Index, long Term);
 
-/// <summary>A command is not done, certainly ("no") or perhaps ("unknown").</summary>
+/// <summary>The response to a command that was not applied ("no"), or whose outcome is unknown ("unknown").</summary>
 internal sealed record CommandNotDone(string Applied, string Error, string? Leader, string? Detail);
 
-/// <summary>A value as of an index.</summary>
+/// <summary>The response to a read: a value, and the log index that it reflects.</summary>
 internal sealed record ValueRead(string? Value, long Index);
 
-/// <summary>Something else has gone wrong.</summary>
+/// <summary>The response to any other failure.</summary>
 internal sealed record Failure(string Error, string? Leader, string? Detail);
 
-/// <summary>Makes JSON of the answers.</summary>
+/// <summary>Serializes responses to JSON.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(CommandDone))]
 [JsonSerializable(typeof(CommandNotDone))]
@@ -26,6 +26,6 @@ internal sealed record Failure(string Error, string? Leader, string? Detail);
 [JsonSerializable(typeof(string))]
 internal sealed partial class AnswerJson : JsonSerializerContext
 {
-    /// <summary>An answer with a body of JSON.</summary>
+    /// <summary>Creates a response with a JSON body.</summary>
     public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, Default, statusCode: status);
 }

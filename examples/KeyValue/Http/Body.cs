@@ -2,10 +2,10 @@ using System.Text.Json;
 
 namespace KeyValue.Http;
 
-/// <summary>Reads bodies.</summary>
+/// <summary>Reads request bodies.</summary>
 internal static class Body
 {
-    /// <summary>A body of JSON. Whatever it can't be is a <see cref="BadRequestException"/>, and so is one that comes too slowly.</summary>
+    /// <summary>Reads a JSON body. Throws <see cref="BadRequestException"/> if the body is invalid or arrives too slowly.</summary>
     public static async Task<JsonDocument> Read(HttpRequest request, CancellationToken deadline)
     {
         try
@@ -22,7 +22,7 @@ internal static class Body
         }
         catch (OperationCanceledException)
         {
-            throw new BadRequestException("the body did not come in time", StatusCodes.Status408RequestTimeout);
+            throw new BadRequestException("the body was not received in time", StatusCodes.Status408RequestTimeout);
         }
     }
 }

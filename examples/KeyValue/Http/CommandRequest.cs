@@ -6,10 +6,10 @@ using KeyValue.TestHooks;
 
 namespace KeyValue.Http;
 
-/// <summary>What a client asks for by <c>POST /v1/cmd</c>.</summary>
+/// <summary>A parsed <c>POST /v1/cmd</c> request.</summary>
 /// <param name="Command">The state machine's command.</param>
 /// <param name="Session">The client's own session, or null.</param>
-/// <param name="Sequence">Its number in it.</param>
+/// <param name="Sequence">The command's sequence number in the session.</param>
 internal sealed record CommandRequest(object Command, string? Session, long Sequence)
 {
     private const int SleepMilliseconds = 60_000;
@@ -17,20 +17,20 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
     // A hundred years.
     private const long LongestLifetime = 3_155_760_000_000;
 
-    /// <summary>Reads a request's body. Whatever it can't be is a <see cref="BadRequestException"/>.</summary>
+    /// <summary>Parses a request body. Throws <see cref="BadRequestException"/> if it is invalid.</summary>
     public static CommandRequest Read(JsonElement body, NodeOptions options)
     {
         var fields = new Fields(body);
         var key = fields.Required("key");
         if (key.Length == 0 || !Limits.Fits(key, Limits.KeyBytes))
-            throw new BadRequestException($"a key has 1 to {Limits.KeyBytes} bytes");
+            throw new BadRequestException($"the key must be 1 to {Limits.KeyBytes} bytes long");
 
         var op = fields.Required("op");
-        var command = ReadCommand(op, key, fields) ?? (options.TestHooks ? ReadHook(op, key, fields) : null) ?? throw new BadRequestException($"[{op}] is no operation");
+        var command = ReadCommand(op, key, fields) ?? (options.TestHooks ? ReadHook(op, key, fields) : null) ?? throw new BadRequestException($"unknown operation [{op}]");
         var session = fields.Optional("session");
         var sequence = fields.Number("seq");
         if (session is null != sequence is null)
-            throw new BadRequestException("session and seq come together");
+            throw new BadRequestException("session and seq must be given together");
         return new CommandRequest(command, session, sequence ?? 0);
     }
 
@@ -57,19 +57,19 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
     private static string Value(Fields fields)
     {
         var value = fields.Required("value");
-        return Limits.Fits(value, Limits.ValueBytes) ? value : throw new BadRequestException($"a value has at most {Limits.ValueBytes} bytes", StatusCodes.Status413PayloadTooLarge);
+        return Limits.Fits(value, Limits.ValueBytes) ? value : throw new BadRequestException($"the value must be at most {Limits.ValueBytes} bytes long", StatusCodes.Status413PayloadTooLarge);
     }
 
     private static long Lifetime(long milliseconds) =>
-        milliseconds is > 0 and <= LongestLifetime ? milliseconds : throw new BadRequestException($"ttl_ms is from 1 to {LongestLifetime}");
+        milliseconds is > 0 and <= LongestLifetime ? milliseconds : throw new BadRequestException($"ttl_ms must be between 1 and {LongestLifetime}");
 
-    /// <summary>By how much: the value, or one where there is none.</summary>
+    /// <summary>Returns the operand in the "value" field, or 1 if the field is missing or empty.</summary>
     private static long By(Fields fields)
     {
         if (fields.Optional("value") is not { Length: > 0 } text)
             return 1;
         return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new BadRequestException("the value must be a whole number of 64 bits");
+            : throw new BadRequestException("the value must be a 64-bit integer");
     }
 }

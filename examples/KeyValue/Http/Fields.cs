@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace KeyValue.Http;
 
-/// <summary>The fields of a JSON object, read as strictly as they are meant.</summary>
+/// <summary>Reads the fields of a JSON object and validates their types.</summary>
 internal readonly struct Fields
 {
     private readonly JsonElement _object;
@@ -16,7 +16,7 @@ internal readonly struct Fields
 
     public string Required(string name) => Optional(name) ?? throw new BadRequestException($"{name} is missing");
 
-    /// <summary>A text; null if it is null or not there. A number stands for its text.</summary>
+    /// <summary>Returns a string field, or null if it is null or missing. A number is returned as its JSON text.</summary>
     public string? Optional(string name)
     {
         if (!_object.TryGetProperty(name, out var value))
@@ -33,22 +33,22 @@ internal readonly struct Fields
         }
         catch (InvalidOperationException)
         {
-            // Half a surrogate pair is no text.
+            // The string contains an unpaired surrogate.
             throw new BadRequestException($"{name} is not valid Unicode");
         }
     }
 
-    /// <summary>A whole number; null if it is null or not there.</summary>
+    /// <summary>Returns an integer field, or null if it is null or missing.</summary>
     public long? Number(string name)
     {
         if (!_object.TryGetProperty(name, out var value) || value.ValueKind == JsonValueKind.Null)
             return null;
         return value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number)
             ? number
-            : throw new BadRequestException($"{name} must be a whole number");
+            : throw new BadRequestException($"{name} must be an integer");
     }
 
-    /// <summary>True or false; false if it is not there.</summary>
+    /// <summary>Returns a Boolean field, or false if it is null or missing.</summary>
     public bool Flag(string name)
     {
         if (!_object.TryGetProperty(name, out var value))

@@ -9,10 +9,10 @@ using Done = Akka.Done;
 
 namespace KeyValue.Http;
 
-/// <summary>The HTTP side of a node.</summary>
+/// <summary>The HTTP server of a node.</summary>
 internal sealed class HttpServer : IAsyncDisposable
 {
-    /// <summary>Clients are promised an answer within five seconds.</summary>
+    /// <summary>Clients are guaranteed a response within five seconds.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMilliseconds(4700);
 
     private static readonly TimeSpan StoppingTime = TimeSpan.FromSeconds(3);
@@ -38,13 +38,14 @@ internal sealed class HttpServer : IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or SocketException)
         {
-            // A port that is taken is one of them, and an address that is not this machine's, or a port that needs a right, is the other.
+            // IOException means that the port is in use. SocketException means that the address is not local, or that the port is
+            // privileged.
             await server.DisposeAsync().ConfigureAwait(false);
-            throw new OptionException($"HTTP can't be served at {options.Http}: {failure.Message}");
+            throw new OptionException($"Cannot listen for HTTP at {options.Http}: {failure.Message}");
         }
     }
 
-    /// <summary>Takes no further requests, and ends those under way.</summary>
+    /// <summary>Stops accepting requests, and ends the requests in flight.</summary>
     public async Task<Done> Stop()
     {
         using var patience = new CancellationTokenSource(StoppingTime);
@@ -64,7 +65,7 @@ internal sealed class HttpServer : IAsyncDisposable
             kestrel.Listen(address);
         kestrel.AddServerHeader = false;
         kestrel.Limits.RequestHeadersTimeout = Deadline;
-        // In JSON each byte may take six; what is too large for the group is then refused by its own measure.
+        // JSON escaping can turn one byte into six. The group itself rejects a command that exceeds its limit.
         kestrel.Limits.MaxRequestBodySize = (6L * options.MaxCommandBytes) + (64 << 10);
     }
 
@@ -76,14 +77,14 @@ internal sealed class HttpServer : IAsyncDisposable
         _app.MapGet("/", () => Results.Text(Resource.Text("page.html"), "text/html; charset=utf-8"));
         _app.MapGet("/v1/metrics", () => Results.Text(_metrics.Write(), "text/plain; version=0.0.4; charset=utf-8"));
         new StoreApi(client, options).Map(_app);
-        // Whoever reaches this server may write to the store anyway. A shell that operates it needs no token.
+        // Any client that can reach this server can already write to the store, so the admin API needs no token and works from a shell.
         _app.MapSmr().AllowAnonymous();
         _app.MapSmrGroup("/v1", NodeConfiguration.Group).AllowAnonymous().DisableAntiforgery();
         if (options.TestHooks)
             TestApi.Map(_app, system);
     }
 
-    /// <summary>Sees to it that every request is answered, in time, and in JSON.</summary>
+    /// <summary>Middleware that ensures that every request gets a JSON response before the deadline.</summary>
     private static async Task Guard(HttpContext http, RequestDelegate next)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);

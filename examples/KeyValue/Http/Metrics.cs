@@ -5,7 +5,7 @@ using System.Text;
 
 namespace KeyValue.Http;
 
-/// <summary>Listens to the plugin's meter and writes what it heard as Prometheus reads it.</summary>
+/// <summary>Listens to the plugin's meter, and writes the measurements in the Prometheus text format.</summary>
 internal sealed class Metrics : IDisposable
 {
     private const string Meter = "Akka.Smr";
@@ -28,7 +28,7 @@ internal sealed class Metrics : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    /// <summary>All series, one line each, those of an instrument together.</summary>
+    /// <summary>Returns all series, one per line, grouped by instrument.</summary>
     public string Write()
     {
         _listener.RecordObservableInstruments();

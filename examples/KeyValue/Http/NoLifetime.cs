@@ -1,6 +1,6 @@
 namespace KeyValue.Http;
 
-/// <summary>Leaves signals alone: the node hears them, and the HTTP server is only a part of it.</summary>
+/// <summary>A host lifetime that does not handle signals. The node handles them, because the HTTP server is only one part of it.</summary>
 internal sealed class NoLifetime : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

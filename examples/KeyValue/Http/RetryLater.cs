@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace KeyValue.Http;
 
-/// <summary>An answer that says when it is worth coming again. HTTP counts that in whole seconds, and zero would be at once.</summary>
+/// <summary>
+/// A response with a Retry-After header. The delay is rounded up, because HTTP counts whole seconds and zero would mean immediately.
+/// </summary>
 internal sealed class RetryLater(IResult answer, TimeSpan after) : IResult
 {
     public Task ExecuteAsync(HttpContext httpContext)

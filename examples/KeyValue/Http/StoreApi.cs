@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace KeyValue.Http;
 
-/// <summary>Commands and reads: what clients come for.</summary>
+/// <summary>The client API: commands, reads and backups.</summary>
 internal sealed class StoreApi(SmrClient client, NodeOptions options)
 {
     private const string ReadPath = "/v1/kv";
@@ -19,8 +19,8 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
     }
 
     /// <summary>
-    /// Whatever is below the path of keys is a key. The server would take dots out of it before it looks where the request belongs: the
-    /// key ".." would be no path at all, and another one the path of something else.
+    /// Middleware that treats everything below the key path as a key. Otherwise the server would resolve dot segments before routing: the
+    /// key ".." would match no route, and other keys would match a different route.
     /// </summary>
     public static Task KeepKeysWhole(HttpContext http, RequestDelegate next)
     {
@@ -44,7 +44,7 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
 
         try
         {
-            // With a session of the client's own it is done once, however often and through whichever node it comes.
+            // With the client's own session, the command is applied once, however often and through whichever node it is retried.
             return Outcomes.OfCommand(asked.Session is { } session
                 ? await client.Execute<object>(asked.Command, session, asked.Sequence, deadline).ConfigureAwait(false)
                 : await client.Execute<object>(asked.Command, deadline).ConfigureAwait(false));
@@ -55,7 +55,9 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
         }
     }
 
-    /// <summary>Gives the whole store as one file. That may take longer than anything else here, and ends when whoever asks goes.</summary>
+    /// <summary>
+    /// Returns the whole store as one file. The usual deadline does not apply, and the backup is cancelled when the response ends.
+    /// </summary>
     private async Task Backup(HttpContext http)
     {
         using var gone = new CancellationTokenSource();
@@ -81,22 +83,28 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
             "linearizable" => ReadConsistency.Linearizable,
             "lease" => ReadConsistency.Lease,
             "local" => ReadConsistency.Local,
-            _ => throw new BadRequestException($"read is linearizable, lease or local, not [{read}]"),
+            _ => throw new BadRequestException($"read must be linearizable, lease or local, but was [{read}]"),
         };
         var key = KeyOf(http);
         if (key.Length == 0 || !Limits.Fits(key, Limits.KeyBytes))
-            throw new BadRequestException($"a key has 1 to {Limits.KeyBytes} bytes");
+            throw new BadRequestException($"the key must be 1 to {Limits.KeyBytes} bytes long");
         return Outcomes.OfQuery(await client.Query<Text>(new Get(key), consistency, deadline).ConfigureAwait(false));
     }
 
-    /// <summary>The key as the client wrote it, in the path or, since many clients take dots out of paths themselves, in the query.</summary>
+    /// <summary>
+    /// Returns the key exactly as the client sent it: from the path, or from the query string, because many clients resolve dot segments in
+    /// paths themselves.
+    /// </summary>
     private static string KeyOf(HttpContext http) =>
         KeyIn(PathOf(http)) is { Length: > 0 } key ? Uri.UnescapeDataString(key) : http.Request.Query["key"].ToString();
 
-    /// <summary>What stands below the path of keys, still encoded; null where the path is another one.</summary>
+    /// <summary>Returns the part after the key path, still URL-encoded, or null for any other path.</summary>
     private static string? KeyIn(string path) => path.StartsWith(KeyPath, StringComparison.Ordinal) ? path[KeyPath.Length..] : null;
 
-    /// <summary>The request's target as it came, without its query; a proxy's names the server first.</summary>
+    /// <summary>
+    /// Returns the path of the raw request target, without the query string. A request from a proxy has the scheme and host before the
+    /// path.
+    /// </summary>
     private static string PathOf(HttpContext http)
     {
         var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;

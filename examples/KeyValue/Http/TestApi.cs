@@ -3,7 +3,7 @@ using KeyValue.TestHooks;
 
 namespace KeyValue.Http;
 
-/// <summary>Orders faults of this node's journal. There only with --test-hooks.</summary>
+/// <summary>Injects faults into this node's journal. Available only with --test-hooks.</summary>
 internal static class TestApi
 {
     public static void Map(WebApplication app, ActorSystem system) => app.MapPost("/v1/test/journal", async (HttpContext http) =>

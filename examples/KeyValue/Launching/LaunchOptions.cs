@@ -2,9 +2,9 @@ using KeyValue.Options;
 
 namespace KeyValue.Launching;
 
-/// <summary>What the launcher is told.</summary>
-/// <param name="Data">The folder of all three nodes.</param>
-/// <param name="Shared">Options that every node gets as they are.</param>
+/// <summary>The launcher's command-line options.</summary>
+/// <param name="Data">The parent folder of all three nodes.</param>
+/// <param name="Shared">The options that are passed to every node.</param>
 internal sealed record LaunchOptions(string Data, IReadOnlyList<string> Shared)
 {
     public static LaunchOptions Read(IReadOnlyList<string> words)
@@ -21,7 +21,7 @@ internal sealed record LaunchOptions(string Data, IReadOnlyList<string> Shared)
         return new LaunchOptions(Path.GetFullPath(line.Optional("--data") ?? DefaultData()), shared);
     }
 
-    /// <summary>The same folder each time, so that the store goes on where it was.</summary>
+    /// <summary>Returns the same folder on every run, so that the store keeps its data.</summary>
     private static string DefaultData()
     {
         var local = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);

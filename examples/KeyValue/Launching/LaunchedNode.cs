@@ -4,7 +4,7 @@ using KeyValue.Hosting;
 
 namespace KeyValue.Launching;
 
-/// <summary>One node's process, which is started again when it dies.</summary>
+/// <summary>The process of one node. It is restarted when it exits.</summary>
 internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions options) : IDisposable
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
@@ -16,16 +16,16 @@ internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions
 
     public PlacedNode Place => place;
 
-    /// <summary>Its process, or null while there is none.</summary>
+    /// <summary>The process id, or null while no process is running.</summary>
     public int? ProcessId { get; private set; }
 
-    /// <summary>Why there is no process, in some words.</summary>
+    /// <summary>A short description of why no process is running.</summary>
     public string Ended { get; private set; } = "";
 
-    /// <summary>The exit code of a process that would end with it again, however often it was started; null as long as there was none.</summary>
+    /// <summary>The exit code of a failure that a restart cannot fix, or null if there has been none.</summary>
     public int? GaveUpWith { get; private set; }
 
-    /// <summary>Whether starting it again would not help.</summary>
+    /// <summary>True if a restart would not help.</summary>
     public bool HasGivenUp => GaveUpWith is not null;
 
     public void Start()
@@ -42,7 +42,7 @@ internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions
         ProcessId = _process.Id;
     }
 
-    /// <summary>Notices the process's end, and starts another one after a while.</summary>
+    /// <summary>Detects that the process has exited, and restarts it after a delay.</summary>
     public void Look()
     {
         if (_process is { HasExited: true } ended)
@@ -50,7 +50,7 @@ internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions
             GaveUpWith = ended.ExitCode is ExitCode.BadConfiguration or ExitCode.StorageDamaged or ExitCode.DiskFault ? ended.ExitCode : null;
             Ended = string.Create(
                 CultureInfo.InvariantCulture,
-                $"ended with {ended.ExitCode}{(HasGivenUp ? $", see {Path.Combine(options.Data, place.Name, "node.log")}" : $", is started again {Rest.TotalSeconds:0} s later")}");
+                $"ended with {ended.ExitCode}{(HasGivenUp ? $", see {Path.Combine(options.Data, place.Name, "node.log")}" : $", restarts after {Rest.TotalSeconds:0} s")}");
             ended.Dispose();
             _process = null;
             ProcessId = null;
@@ -62,7 +62,7 @@ internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions
         }
     }
 
-    /// <summary>Has the node leave, which it does when its input ends.</summary>
+    /// <summary>Shuts the node down gracefully by closing its standard input.</summary>
     public async Task Stop()
     {
         if (_process is null)
@@ -87,7 +87,7 @@ internal sealed class LaunchedNode(PlacedNode place, string peers, LaunchOptions
 
     private ProcessStartInfo StartInfo(string folder)
     {
-        // "dotnet KeyValue.dll" runs in dotnet, "dotnet run" in an executable of the program's own.
+        // With "dotnet KeyValue.dll" the process is the dotnet host. With "dotnet run" it is the program's own executable.
         var program = Environment.ProcessPath ?? "dotnet";
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(LaunchedNode).Assembly.Location] : [];
         string[] words =

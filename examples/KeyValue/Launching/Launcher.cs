@@ -5,7 +5,7 @@ using KeyValue.Http;
 
 namespace KeyValue.Launching;
 
-/// <summary>Runs three nodes on this machine and shows what they do, until it is told to stop.</summary>
+/// <summary>Runs three nodes on this machine and displays their status until it is stopped.</summary>
 internal static class Launcher
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -26,7 +26,7 @@ internal static class Launcher
         }
         catch (OperationCanceledException)
         {
-            Console.WriteLine("Stopping; start it again to go on.");
+            Console.WriteLine("Stopping. Run the program again to resume with the same data.");
         }
         finally
         {
@@ -35,7 +35,7 @@ internal static class Launcher
                 node.Dispose();
         }
 
-        // The first node that has given up says why; one that ended as it was asked to has nothing to add.
+        // Return the exit code of the first node that failed permanently. Nodes that shut down on request do not affect it.
         return nodes.Select(node => node.GaveUpWith).FirstOrDefault(code => code is not null) ?? ExitCode.Left;
     }
 
@@ -51,14 +51,14 @@ internal static class Launcher
         Console.WriteLine($$"""
             Three nodes of one store. Their data and logs are in {{options.Data}}
 
-            Talk to any of them, in a browser or from another shell:
+            Send requests to any of them, from a browser or another shell:
               {{string.Join("  ", layout.Nodes.Select(node => node.Url))}}
 
               curl {{url}}/v1/cmd -d '{"op":"put","key":"greeting","value":"hello"}'
               curl {{url}}/v1/kv/greeting
               curl {{url}}/v1/status
 
-            Kill a node's process (kill -9) and see who leads then. Ctrl-C stops all; run again, it goes on where it was.
+            Kill the leader's process (kill -9) to watch a failover. Ctrl-C stops all nodes; the next run resumes with the same data.
 
             """);
     }

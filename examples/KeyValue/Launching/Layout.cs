@@ -6,15 +6,17 @@ using KeyValue.Options;
 
 namespace KeyValue.Launching;
 
-/// <summary>The nodes of a folder and their ports. They are remembered there: members of a group keep their addresses.</summary>
+/// <summary>
+/// The nodes of a data folder and their ports. They are stored in the folder, because the members of a group must keep their addresses.
+/// </summary>
 internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
 {
     private const string FileName = "nodes.json";
 
-    /// <summary>The --peers of every node.</summary>
+    /// <summary>The value of --peers for every node.</summary>
     public string Peers => string.Join(",", Nodes.Select(node => $"{node.Name}=127.0.0.1:{Text(node.AkkaPort)}"));
 
-    /// <summary>Reads what the folder remembers, or chooses free ports and writes them down.</summary>
+    /// <summary>Reads the layout from the folder, or chooses free ports and saves them there.</summary>
     public static Layout Of(string folder)
     {
         var file = Path.Combine(folder, FileName);
@@ -34,15 +36,15 @@ internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
         {
             return JsonSerializer.Deserialize<Layout>(File.ReadAllText(file)) is { Nodes.Count: > 0 } layout
                 ? layout
-                : throw new OptionException($"{file} names no nodes.");
+                : throw new OptionException($"{file} lists no nodes.");
         }
         catch (JsonException failure)
         {
-            throw new OptionException($"{file} can't be read: {failure.Message}");
+            throw new OptionException($"Cannot read {file}: {failure.Message}");
         }
     }
 
-    /// <summary>Ports that are free now; all are held until the last is found, so that they differ.</summary>
+    /// <summary>Finds free ports. All stay bound until the last is found, so that they are distinct.</summary>
     private static int[] FreePorts(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
@@ -65,6 +67,6 @@ internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
 /// <summary>A node and its ports.</summary>
 internal sealed record PlacedNode(string Name, int HttpPort, int AkkaPort)
 {
-    /// <summary>Where its clients come.</summary>
+    /// <summary>The node's HTTP base URL.</summary>
     public string Url => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{HttpPort}");
 }

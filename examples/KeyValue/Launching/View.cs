@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace KeyValue.Launching;
 
-/// <summary>Draws the nodes, again and again in the same place on a terminal, and else line by line as they change.</summary>
+/// <summary>
+/// Displays the status of the nodes. On a terminal it redraws a table in place. Otherwise it prints a line for each change.
+/// </summary>
 internal sealed class View
 {
     private readonly bool _isTerminal = !Console.IsOutputRedirected;
@@ -21,7 +23,7 @@ internal sealed class View
     private static string Heading => string.Create(CultureInfo.InvariantCulture, $"{"node",-5}{"role",-13}{"leader",-8}{"term",6}{"commit",10}{"applied",10}{"process",10}  at");
 
     private static string Describe(LaunchedNode node, NodeStatus? status) => status is null
-        ? string.Create(CultureInfo.InvariantCulture, $"{node.Place.Name,-5}{(node.ProcessId is { } id ? $"does not answer, process {id}" : node.Ended)}")
+        ? string.Create(CultureInfo.InvariantCulture, $"{node.Place.Name,-5}{(node.ProcessId is { } id ? $"not responding, process {id}" : node.Ended)}")
         : string.Create(
             CultureInfo.InvariantCulture,
             $"{node.Place.Name,-5}{status.Role,-13}{status.Leader ?? "-",-8}{status.Term,6}{status.Commit,10}{status.Applied,10}{node.ProcessId,10}  {node.Place.Url}{(status.Healthy ? "" : $"  {status.Fault}")}");

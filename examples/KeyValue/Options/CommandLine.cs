@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace KeyValue.Options;
 
-/// <summary>The words of a command line: pairs of --name and value, and switches. Whatever is not asked for is a mistake.</summary>
+/// <summary>Parses a command line of --name value pairs and switches. An unknown option is an error.</summary>
 internal sealed class CommandLine
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
-    /// <param name="words">As the process got them.</param>
+    /// <param name="words">The arguments of the process.</param>
     /// <param name="names">The options that take a value.</param>
-    /// <param name="switches">Those that take none.</param>
+    /// <param name="switches">The options that take no value.</param>
     public CommandLine(IReadOnlyList<string> words, IReadOnlyCollection<string> names, IReadOnlyCollection<string> switches)
     {
         for (var i = 0; i < words.Count; i++)
@@ -18,7 +18,7 @@ internal sealed class CommandLine
             if (names.Contains(name))
                 value ??= ++i < words.Count ? words[i] : throw new OptionException($"{name} needs a value.");
             else if (!switches.Contains(name))
-                throw new OptionException($"[{words[i]}] is no option.");
+                throw new OptionException($"Unknown option [{words[i]}].");
             else if (value is not null)
                 throw new OptionException($"{name} takes no value.");
             if (!_values.TryAdd(name, value ?? ""))
@@ -38,10 +38,10 @@ internal sealed class CommandLine
             return null;
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most)
             return number;
-        throw new OptionException($"{name} is [{text}]; it must be a whole number from {least} to {most}.");
+        throw new OptionException($"{name} is [{text}]; it must be an integer from {least} to {most}.");
     }
 
-    /// <summary>A duration as in "90s" or "15m"; a number alone is seconds.</summary>
+    /// <summary>Parses a duration such as "90s" or "15m". A number without a unit means seconds.</summary>
     public TimeSpan? Duration(string name)
     {
         if (Optional(name) is not { } text)
@@ -58,6 +58,6 @@ internal sealed class CommandLine
         };
         if (unit > TimeSpan.Zero && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0)
             return unit * count;
-        throw new OptionException($"{name} is [{text}]; write a duration as in 500ms, 90s, 15m or 1h.");
+        throw new OptionException($"{name} is [{text}]; it must be a duration such as 500ms, 90s, 15m or 1h.");
     }
 }

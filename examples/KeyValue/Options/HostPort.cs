@@ -4,8 +4,8 @@ using System.Net.Sockets;
 
 namespace KeyValue.Options;
 
-/// <summary>An address to bind and to advertise, just as it was given.</summary>
-/// <param name="Host">A name, or an IP address without brackets.</param>
+/// <summary>An address to bind to and to advertise, exactly as given.</summary>
+/// <param name="Host">A host name, or an IP address without brackets.</param>
 /// <param name="Port">From 1 to 65535.</param>
 internal sealed record HostPort(string Host, int Port)
 {
@@ -21,11 +21,11 @@ internal sealed record HostPort(string Host, int Port)
         if (Uri.CheckHostName(host) == UriHostNameType.Unknown
             || !int.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             || port is < 1 or > IPEndPoint.MaxPort)
-            throw new OptionException($"[{text}] is no address; write host:port, as in 127.0.0.1:4051.");
+            throw new OptionException($"[{text}] is not a valid address; it must be host:port, such as 127.0.0.1:4051.");
         return new HostPort(host, port);
     }
 
-    /// <summary>What to listen on: the address itself, or all that a name stands for here.</summary>
+    /// <summary>Returns the endpoints to listen on: the IP address itself, or all addresses to which the name resolves.</summary>
     public IEnumerable<IPEndPoint> Resolve()
     {
         if (IPAddress.TryParse(Host, out var address))
@@ -36,7 +36,7 @@ internal sealed record HostPort(string Host, int Port)
         }
         catch (SocketException failure)
         {
-            throw new OptionException($"[{Host}] is not known here: {failure.Message}");
+            throw new OptionException($"Cannot resolve the host [{Host}]: {failure.Message}");
         }
     }
 

@@ -5,17 +5,17 @@ namespace KeyValue.Options;
 /// <summary>Reads a node's command line.</summary>
 internal static class NodeOptionsReader
 {
-    /// <summary>Beyond this a client would not be answered within five seconds.</summary>
+    /// <summary>With a longer timeout, a client would not get a response within five seconds.</summary>
     public const int MaxRequestTimeoutMilliseconds = 4500;
 
-    /// <summary>Options that every node of a launched group may share.</summary>
+    /// <summary>The options that the launcher passes on to every node.</summary>
     public static readonly string[] SharedNames =
     [
         "--journal", "--config", "--heartbeat-ms", "--election-timeout-ms", "--request-timeout-ms", "--snapshot-every",
         "--snapshot-trailing", "--max-command-bytes", "--session-ttl", "--max-inflight", "--restore", "--restore-at",
     ];
 
-    /// <summary>Switches that every node of a launched group may share.</summary>
+    /// <summary>The switches that the launcher passes on to every node.</summary>
     public static readonly string[] SharedSwitches = ["--test-hooks"];
 
     private static readonly string[] Names = [.. SharedNames, "--node", "--http", "--akka", "--data", "--peers", "--bootstrap"];
@@ -50,9 +50,9 @@ internal static class NodeOptionsReader
     {
         var self = options.Peers.FirstOrDefault(peer => peer.Name == options.Node);
         if (self is null && !options.Joins)
-            throw new OptionException($"--peers does not name {options.Node} itself; a group is founded by all of its members.");
+            throw new OptionException($"--peers does not list this node, {options.Node}. Add it, or use --bootstrap join to join an existing group.");
         if (self is not null && self.Akka != options.Akka)
-            throw new OptionException($"--peers has {options.Node} at {self.Akka}, and --akka says {options.Akka}; they must be the same.");
+            throw new OptionException($"--peers lists {options.Node} at {self.Akka}, but --akka is {options.Akka}; they must be the same.");
         return options;
     }
 
@@ -62,11 +62,11 @@ internal static class NodeOptionsReader
         foreach (var part in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             if (part.Split('=', 2) is not [{ Length: > 0 } name, var address])
-                throw new OptionException($"--peers has [{part}]; write name=host:port.");
+                throw new OptionException($"--peers contains [{part}]; each entry must be name=host:port.");
             var words = address.Split(' ', 2, StringSplitOptions.TrimEntries);
             var peer = new Peer(name, HostPort.Parse(words[0]), words.ElementAtOrDefault(1) ?? "");
             if (peers.Exists(other => other.Name == peer.Name || other.Akka == peer.Akka))
-                throw new OptionException($"--peers has {name} or {peer.Akka} twice.");
+                throw new OptionException($"--peers lists {name} or {peer.Akka} twice.");
             peers.Add(peer);
         }
 
@@ -83,7 +83,9 @@ internal static class NodeOptionsReader
         throw new OptionException($"--journal is [{text}]; it must be sqlite or postgres=<connection string>.");
     }
 
-    /// <summary>A folder goes on with what it has. The hooks are made for SQLite's journal.</summary>
+    /// <summary>
+    /// Returns true if the node uses SQLite. An existing folder keeps its journal type. The test hooks require the SQLite journal.
+    /// </summary>
     private static bool FindSqlite(NodeOptions options, string? journal)
     {
         if (options.Postgres is not null)
@@ -92,16 +94,16 @@ internal static class NodeOptionsReader
             return true;
         var isWanted = journal == "sqlite" || options.TestHooks;
         return isWanted && Has("events.db")
-            ? throw new OptionException($"{options.Data} has an embedded journal, and its events would be left behind: start this node without --journal and --test-hooks.")
+            ? throw new OptionException($"{options.Data} contains an embedded journal, whose events would be ignored. Start this node without --journal and --test-hooks.")
             : isWanted;
 
         bool Has(string file) => Path.Exists(Path.Combine(options.Data, file));
     }
 
     private static string? ReadConfigFile(string? path) =>
-        path is null || File.Exists(path) ? path : throw new OptionException($"--config names {path}, which is not there.");
+        path is null || File.Exists(path) ? path : throw new OptionException($"The --config file {path} does not exist.");
 
-    /// <summary>What the shortcuts mean in the group's settings.</summary>
+    /// <summary>Translates the tuning options into group settings.</summary>
     private static List<KeyValuePair<string, string>> ReadTuning(CommandLine line, int maxCommandBytes)
     {
         var tuning = new List<KeyValuePair<string, string>>();

@@ -1,4 +1,7 @@
 namespace KeyValue.Options;
 
-/// <summary>The command line, or what it names, is wrong; the message says what would be right. The process ends with exit code 2.</summary>
+/// <summary>
+/// Thrown when the command line, or a file or address in it, is invalid. The message explains the correct usage. The process exits with
+/// code 2.
+/// </summary>
 internal sealed class OptionException(string message) : Exception(message);

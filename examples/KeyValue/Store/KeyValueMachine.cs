@@ -7,9 +7,9 @@ using Entries = System.Collections.Immutable.ImmutableSortedDictionary<string, s
 namespace KeyValue.Store;
 
 /// <summary>
-/// The store itself. Every replica runs the same commands in the same order, so nothing here may depend on anything but the state
-/// and the command. The state is one immutable map: a handler returns the next one, so none can leave a half-done change behind, and
-/// a snapshot holds on to one while further commands run.
+/// The state machine of the store. Every replica runs the same commands in the same order, so handlers may depend only on the state and the
+/// command. The state is one immutable map, and each handler returns the next map. A handler therefore cannot leave a partial change, and a
+/// snapshot can hold one version while later commands run.
 /// </summary>
 internal class KeyValueMachine : StateMachineActor<Entries>
 {
@@ -70,7 +70,7 @@ internal class KeyValueMachine : StateMachineActor<Entries>
             ? (entries.SetItem(command.Key, command.Value), new Swapped(true))
             : (entries, new Swapped(false));
 
-    /// <summary>Cuts a state into pieces of some tens of kilobytes, each made only when it is asked for.</summary>
+    /// <summary>Lazily splits a state into snapshot pieces of a few tens of kilobytes.</summary>
     private static IEnumerable<Piece> Pieces(Entries entries)
     {
         const int pieceCharacters = 32 * 1024;
@@ -91,7 +91,7 @@ internal class KeyValueMachine : StateMachineActor<Entries>
             yield return new Piece(piece);
     }
 
-    /// <summary>The canonical form of a state: its entries as the log would hold them, in the order of their keys.</summary>
+    /// <summary>Writes the canonical encoding of a state for the digest: its entries in key order, encoded as in the log.</summary>
     private static void Write(Entries entries, IBufferWriter<byte> to)
     {
         foreach (var (key, value) in entries)

@@ -2,15 +2,15 @@ using System.Text;
 
 namespace KeyValue.Store;
 
-/// <summary>What the store takes. All replicas must have the same limits: they decide what a command does.</summary>
+/// <summary>The size limits of the store. They must be the same on all replicas, because they affect the results of commands.</summary>
 internal static class Limits
 {
-    /// <summary>The longest key, in bytes of UTF-8.</summary>
+    /// <summary>The maximum key length, in UTF-8 bytes.</summary>
     public const int KeyBytes = 1024;
 
-    /// <summary>The longest value, in bytes of UTF-8.</summary>
+    /// <summary>The maximum value length, in UTF-8 bytes.</summary>
     public const int ValueBytes = 1 << 20;
 
-    /// <summary>Whether a text has at most so many bytes.</summary>
+    /// <summary>Returns true if the UTF-8 encoding of a string is at most the given number of bytes long.</summary>
     public static bool Fits(string text, int bytes) => text.Length <= bytes && (text.Length <= bytes / 3 || Encoding.UTF8.GetByteCount(text) <= bytes);
 }

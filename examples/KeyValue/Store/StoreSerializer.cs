@@ -6,12 +6,13 @@ using KeyValue.TestHooks;
 namespace KeyValue.Store;
 
 /// <summary>
-/// Makes bytes of the store's messages: a manifest of one letter, and the fields. The plugin asks it once per command at the proxy,
-/// and once per replica; journal, wire and log carry its bytes. Letters are never given a new meaning: old logs hold them.
+/// Serializes the store's messages as a one-letter manifest and their fields. The plugin serializes each command once, at the proxy, and
+/// deserializes it once per replica. The journal, the network and the log carry those bytes. Never reuse a manifest for another message,
+/// because old logs contain it.
 /// </summary>
 internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    /// <summary>Akka keeps the numbers up to 40 for itself; this one is written into every log, and stays.</summary>
+    /// <summary>Akka reserves the ids up to 40. This id is written into every log, so it must never change.</summary>
     public override int Identifier => 4201;
 
     public override string Manifest(object o) => o switch
@@ -57,7 +58,7 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (manifest == "s")
-            return bytes is [0 or 1] ? new Swapped(bytes[0] == 1) : throw new SerializationException("A truth value is 0 or 1.");
+            return bytes is [0 or 1] ? new Swapped(bytes[0] == 1) : throw new SerializationException("A Boolean must be a single byte, 0 or 1.");
 
         var reader = new StoreReader(bytes);
         object message = manifest switch
@@ -115,5 +116,5 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         return entries;
     }
 
-    private static SerializationException Unknown(string what) => new($"The store has no message [{what}].");
+    private static SerializationException Unknown(string what) => new($"Unknown store message or manifest [{what}].");
 }

@@ -3,20 +3,20 @@ using System.Text;
 
 namespace KeyValue.Store;
 
-/// <summary>Writes a message's fields into an array of exactly their size. The caller says the size first.</summary>
+/// <summary>Writes the fields of a message into an array of exactly the right size, which the caller computes in advance.</summary>
 internal ref struct StoreWriter(int bytes)
 {
     private const int Absent = -1;
     private readonly byte[] _buffer = new byte[bytes];
     private int _at;
 
-    /// <summary>What was written; all of the array.</summary>
+    /// <summary>The written bytes, which fill the whole array.</summary>
     public readonly byte[] Bytes => _buffer;
 
-    /// <summary>The bytes that a text takes: its length, and UTF-8.</summary>
+    /// <summary>Returns the encoded size of a string: a length prefix and its UTF-8 bytes.</summary>
     public static int SizeOf(string? text) => sizeof(int) + (text is null ? 0 : Encoding.UTF8.GetByteCount(text));
 
-    /// <summary>Texts alone, one after the other.</summary>
+    /// <summary>Encodes a message that consists only of strings.</summary>
     public static byte[] Texts(params ReadOnlySpan<string?> texts)
     {
         var size = 0;

@@ -6,17 +6,17 @@ using Akka.Persistence.Sql.Journal;
 
 namespace KeyValue.TestHooks;
 
-/// <summary>The journal of a node with test hooks: the real one, in which faults can be ordered.</summary>
+/// <summary>The journal of a node with test hooks: the real SQL journal, with fault injection.</summary>
 internal sealed class FaultyJournal(Config config) : SqlWriteJournal(config)
 {
     private readonly JournalFaults _faults = JournalFaults.Get(Context.System);
 
-#nullable disable annotations // A null stands for success here, whatever a base class's version says of it.
+#nullable disable annotations // Null means success here, whatever the base class's annotations say.
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
         var writes = messages.ToArray();
         var faults = _faults.Current;
-        // The real journal is asked first, since only here it is inside its actor. What waits is its answer.
+        // Call the real journal before the first await, while this method still runs inside its actor. Only the reply is delayed.
         var written = faults.FailWrites || faults.RejectWrites ? null : base.WriteMessagesAsync(writes, cancellationToken);
         if (faults.DelayMs > 0)
             await Task.Delay(faults.DelayMs, cancellationToken).ConfigureAwait(false);
@@ -25,19 +25,19 @@ internal sealed class FaultyJournal(Config config) : SqlWriteJournal(config)
         if (written is not null)
             return await written.ConfigureAwait(false);
         return faults.RejectWrites
-            ? writes.Select(Exception (_) => new InvalidDataException("The write was rejected, as was ordered.")).ToImmutableArray()
-            : throw new IOException("The write failed, as was ordered.");
+            ? writes.Select(Exception (_) => new InvalidDataException("The write was rejected by an injected fault.")).ToImmutableArray()
+            : throw new IOException("The write failed because of an injected fault.");
     }
 #nullable restore annotations
 
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback) =>
         _faults.Current.FailRecovery
-            ? Task.FromException(new IOException("The replay failed, as was ordered."))
+            ? Task.FromException(new IOException("The replay failed because of an injected fault."))
             : base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, recoveryCallback);
 
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
         _faults.Current.FailRecovery
-            ? Task.FromException<long>(new IOException("The replay failed, as was ordered."))
+            ? Task.FromException<long>(new IOException("The replay failed because of an injected fault."))
             : base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
 }

@@ -2,18 +2,20 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using KeyValue.Store;
 
-// To wait, to speak to actors and to remember things outside of the state is what it is there for.
+// This machine deliberately blocks, sends messages to actors, and keeps data outside its state.
 #pragma warning disable SMR0004, SMR0005, SMR0008
 
 namespace KeyValue.TestHooks;
 
-/// <summary>The store with further commands, which misbehave.</summary>
+/// <summary>The store with additional commands that misbehave.</summary>
 internal sealed class HookedMachine : KeyValueMachine
 {
-    /// <summary>Where machines of this process have died already: the ones after them pass.</summary>
+    /// <summary>
+    /// The log indexes at which a state machine in this process has already been killed. Its successors apply those entries normally.
+    /// </summary>
     private static readonly ConcurrentDictionary<long, bool> Died = new();
 
-    /// <summary>What a state machine is kept from for good reasons, taken behind its back: this one is to misbehave.</summary>
+    /// <summary>State machines are denied <c>Self</c> for good reasons. This one bypasses the restriction in order to misbehave.</summary>
     private readonly IActorRef _self = ActorBase.Context.Self;
 
     public HookedMachine()
@@ -21,7 +23,7 @@ internal sealed class HookedMachine : KeyValueMachine
         Command<Throw>((_, _) => throw new InvalidOperationException("the handler threw, as was ordered"));
         Command<Sleep>((entries, sleep) =>
         {
-            // A handler that blocks its thread is what is tried here.
+            // This command exists to test a handler that blocks its thread.
             Thread.Sleep(TimeSpan.FromMilliseconds(sleep.Milliseconds));
             return (entries, new Text(null));
         });

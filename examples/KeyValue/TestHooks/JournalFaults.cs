@@ -2,32 +2,32 @@ using Akka.Actor;
 
 namespace KeyValue.TestHooks;
 
-/// <summary>What is ordered to go wrong in this node's journal.</summary>
-/// <param name="FailWrites">Writes fail, with nothing written.</param>
-/// <param name="RejectWrites">Writes are rejected, one by one, as a journal does that can't serialize an event.</param>
-/// <param name="Hang">Writes are answered only when this is taken back; they may have landed before.</param>
-/// <param name="DelayMs">Writes are answered so much later.</param>
+/// <summary>The faults to inject into this node's journal.</summary>
+/// <param name="FailWrites">Writes fail, and nothing is written.</param>
+/// <param name="RejectWrites">Writes are rejected individually, as by a journal that cannot serialize an event.</param>
+/// <param name="Hang">Writes are acknowledged only after this fault is cleared. They may be stored before that.</param>
+/// <param name="DelayMs">Writes are acknowledged after this delay, in milliseconds.</param>
 /// <param name="FailRecovery">Replays fail.</param>
 internal sealed record Faults(bool FailWrites = false, bool RejectWrites = false, bool Hang = false, int DelayMs = 0, bool FailRecovery = false);
 
-/// <summary>Where faults are ordered and looked up, once in an actor system.</summary>
+/// <summary>An actor system extension that holds the currently injected faults.</summary>
 internal sealed class JournalFaults : IExtension
 {
     private volatile Faults _current = new();
     private volatile TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>What goes wrong now.</summary>
+    /// <summary>The active faults.</summary>
     public Faults Current => _current;
 
-    /// <summary>Completes when something else is ordered.</summary>
+    /// <summary>Completes when the faults are next replaced.</summary>
     public Task End => _end.Task;
 
     public static JournalFaults Get(ActorSystem system) => system.WithExtension<JournalFaults, JournalFaultsProvider>();
 
-    /// <summary>Orders something, instead of all before.</summary>
+    /// <summary>Replaces the active faults.</summary>
     public void Order(Faults faults)
     {
-        // In this order: whoever reads the end first and then what is ordered waits for no end that has passed.
+        // The order matters: a caller that reads the task and then the faults must not miss a change.
         _current = faults;
         var ended = _end;
         _end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,7 +35,7 @@ internal sealed class JournalFaults : IExtension
     }
 }
 
-/// <summary>Makes the <see cref="JournalFaults"/> of an actor system.</summary>
+/// <summary>Creates the <see cref="JournalFaults"/> of an actor system.</summary>
 internal sealed class JournalFaultsProvider : ExtensionIdProvider<JournalFaults>
 {
     public override JournalFaults CreateExtension(ExtendedActorSystem system) => new();

@@ -37,7 +37,7 @@ public sealed class OrdersTests
             var (said, wrong) = (story.StandardOutput.ReadToEndAsync(patience.Token), story.StandardError.ReadToEndAsync(patience.Token));
             await story.WaitForExitAsync(patience.Token);
             Assert.True(story.ExitCode == 0, await said + await wrong);
-            Assert.Equal(5, (await said).Split('\n').Count(line => line.Contains("the books say the same", StringComparison.Ordinal)));
+            Assert.Equal(5, (await said).Split('\n').Count(line => line.Contains("the books match", StringComparison.Ordinal)));
         }
         finally
         {

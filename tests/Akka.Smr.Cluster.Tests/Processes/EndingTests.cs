@@ -11,7 +11,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed class EndingTests
 {
     private const int PageBytes = 4096;
-    private const string WhatToDo = "Start it again on an empty folder as a new member";
+    private const string WhatToDo = "Restart the node with an empty folder as a new member";
     private const string LastRecord = "SELECT MAX(sequence_number) FROM journal";
     private const string HighWaterMark = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id LIKE '%:mark'";
 
@@ -60,7 +60,7 @@ public sealed class EndingTests
     }
 
     [Theory]
-    [InlineData("192.0.2.1:8080", "HTTP can't be served at 192.0.2.1:8080")]
+    [InlineData("192.0.2.1:8080", "Cannot listen for HTTP at 192.0.2.1:8080")]
     [InlineData("no-such-name.invalid:8080", "no-such-name.invalid")]
     public async Task An_address_that_is_not_this_machines_ends_with_code_two_and_is_named(string http, string words)
     {
@@ -89,7 +89,7 @@ public sealed class EndingTests
         group.StartNode(node);
 
         Assert.Equal(2, await node.Process.Ended(Patience.Long));
-        ExpectSaid(node, "HTTP can't be served at");
+        ExpectSaid(node, "Cannot listen for HTTP at");
     }
 
     [Fact]

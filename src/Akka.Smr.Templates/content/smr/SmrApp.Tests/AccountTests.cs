@@ -5,12 +5,14 @@ namespace SmrApp.Tests;
 
 public sealed class AccountTests
 {
-    /// <summary>Three whole nodes in virtual time. Whatever befalls them, every answer is held against what a single account would have said.</summary>
+    /// <summary>
+    /// Runs three complete nodes in virtual time with injected faults, and checks every reply against an unreplicated account.
+    /// </summary>
     [Fact]
-    public void No_money_is_lost_or_made() => SimulatedCluster.Run<Account>(seeds: 10, cluster =>
+    public void No_money_is_lost_or_created_under_faults() => SimulatedCluster.Run<Account>(seeds: 10, cluster =>
     {
         cluster.StartNemesis();
-        cluster.StartClients(5, chance => chance.Next(3) == 0 ? new Withdraw(chance.Next(100)) : new Deposit(chance.Next(100)));
+        cluster.StartClients(5, random => random.Next(3) == 0 ? new Withdraw(random.Next(100)) : new Deposit(random.Next(100)));
         cluster.RunFor(TimeSpan.FromSeconds(20));
     });
 }

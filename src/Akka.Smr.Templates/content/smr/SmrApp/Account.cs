@@ -8,8 +8,8 @@ public sealed record GetBalance;
 public sealed record Balance(decimal Value);
 
 /// <summary>
-/// One account, alive on every node. Each copy is given the same commands in the same order, so a handler must do the same on all of them:
-/// no clocks, no chance, no I/O. Time and chance are in <c>Apply</c>.
+/// One account, replicated on every node. Each replica receives the same commands in the same order, so handlers must be deterministic: no
+/// clocks, no random numbers, no I/O. <c>Apply</c> provides replicated time and random numbers.
 /// </summary>
 public sealed class Account : StateMachineActor
 {

@@ -7,7 +7,7 @@ using SmrApp;
 
 var builder = WebApplication.CreateBuilder(args);
 
-// appsettings.json names the members, the same for all nodes; each launch profile says which of them it is.
+// appsettings.json lists the members and is the same for all nodes. Each launch profile selects one of them.
 var node = builder.Configuration.GetSection("Node");
 builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers =>
@@ -43,8 +43,8 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
     {
         return Results.Conflict(refused.Message);
     }
-    catch (SmrRejectedException nothingDone)
+    catch (SmrRejectedException rejected)
     {
-        return Results.Problem(nothingDone.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+        return Results.Problem(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }
