@@ -1,19 +1,19 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>The built tests, with a place of their own, so that several mutants can lie under them at the same time.</summary>
-/// <param name="folder">Where they are.</param>
+/// <summary>A private copy of the built tests, so that several mutants can be tested at the same time.</summary>
+/// <param name="folder">The folder of the copy.</param>
 public sealed class Bench(string folder)
 {
-    // What the mutant that lies here has taken the place of.
+    // The original contents of the assemblies that the current mutant has replaced.
     private readonly Dictionary<string, byte[]> _sound = new(StringComparer.Ordinal);
 
-    /// <summary>Where results may be written.</summary>
+    /// <summary>The folder for test results.</summary>
     public string Results => Path.Combine(folder, "results");
 
-    /// <summary>The built tests of a project.</summary>
+    /// <summary>Returns the path of a project's test assembly.</summary>
     public string TestsOf(string project) => Path.Combine(folder, project, project + ".dll");
 
-    /// <summary>Brings the built tests of a project here.</summary>
+    /// <summary>Copies the built tests of a project into this bench.</summary>
     internal void Furnish(string project, string from)
     {
         foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
@@ -24,7 +24,7 @@ public sealed class Bench(string folder)
         }
     }
 
-    /// <summary>Puts a built mutant under the tests; the one before goes.</summary>
+    /// <summary>Installs a built mutant assembly, after restoring the assemblies that the previous mutant replaced.</summary>
     internal void Lay(string mutant)
     {
         foreach (var (replaced, sound) in _sound)

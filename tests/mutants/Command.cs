@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Akka.Smr.Mutants;
 
-/// <summary>Runs another program to its end.</summary>
+/// <summary>Runs another program and waits for it to exit.</summary>
 internal static class Command
 {
-    /// <summary>Runs it, and ends it with all that it started when it takes too long; then there is no exit code.</summary>
+    /// <summary>Runs a program. After the timeout, kills its process tree and returns no exit code.</summary>
     public static (int? ExitCode, string Output) Run(string program, IEnumerable<string> arguments, TimeSpan timeout, IReadOnlyDictionary<string, string>? environment = null)
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };

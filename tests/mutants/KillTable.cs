@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Akka.Smr.Mutants;
 
-/// <summary>The table of who kills what: a line for each mutant, a column for each suite.</summary>
+/// <summary>The table of which tests kill which mutants: one row per mutant, and one column per suite.</summary>
 public static class KillTable
 {
     /// <summary>The table's file name.</summary>
@@ -26,8 +26,8 @@ public static class KillTable
     private const string WholeRun = "The last run over all mutants and suites was made from commit ";
 
     /// <summary>
-    /// Writes the table anew: the cells of these verdicts, and for all others what stood there before. A commit is named by a run over
-    /// all mutants and suites only; with null, the one that stood there is still true.
+    /// Renders the table from these verdicts, and keeps the previous contents of all other cells. Only a run over all mutants and suites
+    /// passes a commit. With null, the previously recorded commit is kept.
     /// </summary>
     public static string Render(IReadOnlyList<Mutant> mutants, IReadOnlyDictionary<string, Verdict> verdicts, IReadOnlyList<string> before, string? commit)
     {

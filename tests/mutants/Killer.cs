@@ -1,18 +1,18 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>Which body of tests notices something.</summary>
+/// <summary>A set of tests that can kill a mutant.</summary>
 public enum Suite
 {
     /// <summary>The rule tests.</summary>
     Rules,
 
-    /// <summary>The transcripts.</summary>
+    /// <summary>The scenario transcripts.</summary>
     Scenarios,
 
-    /// <summary>Slices of the small world, searched whole.</summary>
+    /// <summary>Exhaustive searches of slices of the model's state space.</summary>
     Explorer,
 
-    /// <summary>The simulation, at fixed seeds.</summary>
+    /// <summary>The simulation, with fixed seeds.</summary>
     Simulation,
 
     /// <summary>The tests of the plugin around the core.</summary>
@@ -25,7 +25,7 @@ public enum Suite
     Aggregates,
 }
 
-/// <summary>Who is expected to kill a mutant.</summary>
-/// <param name="Suite">Where it is found.</param>
-/// <param name="Test">Part of a test's name, a transcript or a slice; empty for whatever there is in the suite.</param>
+/// <summary>A test that is expected to kill a mutant.</summary>
+/// <param name="Suite">The suite that contains the test.</param>
+/// <param name="Test">Part of the name of a test, transcript or slice. Empty means any test in the suite.</param>
 public readonly record struct Killer(Suite Suite, string Test);

@@ -1,24 +1,26 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>One breakage of the core, of the plugin around it, or of what is built upon that.</summary>
-/// <param name="Name">Its name, unique in the list.</param>
+/// <summary>One deliberate defect in the core, the plugin, or a package that builds on the plugin.</summary>
+/// <param name="Name">The mutant's name, unique in the list.</param>
 /// <param name="Rule">The rule that it breaks.</param>
-/// <param name="File">The file, below the core's folder, or below that of the project whose own tests alone can notice.</param>
-/// <param name="Text">What is replaced; it occurs exactly once.</param>
-/// <param name="Replacement">What stands there instead.</param>
-/// <param name="Killers">Who is expected to notice, at least one.</param>
+/// <param name="File">
+/// The file, relative to the core's folder. For a mutant outside the core, it is relative to the project whose tests kill the mutant.
+/// </param>
+/// <param name="Text">The text to replace. It must occur exactly once.</param>
+/// <param name="Replacement">The replacement text.</param>
+/// <param name="Killers">The tests that are expected to kill the mutant; at least one.</param>
 public sealed record Mutant(string Name, string Rule, string File, string Text, string Replacement, IReadOnlyList<Killer> Killers)
 {
-    /// <summary>Whether it is one of the core, and not of what is built upon it.</summary>
+    /// <summary>True if the mutant changes the core, and not a project that builds on it.</summary>
     public bool IsOfCore => Killers.All(static killer => killer.Suite < Suite.Plugin);
 
-    /// <summary>The project that has the file.</summary>
+    /// <summary>The project that contains the file.</summary>
     public string Project => IsOfCore ? "Akka.Smr.Raft" : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
 
-    /// <summary>The file, from the root of the repository.</summary>
+    /// <summary>The file's path, relative to the repository root.</summary>
     public string Path => $"src/{Project}/{File}";
 
-    /// <summary>How often the text occurs in a source. Anything but once makes the mutant worthless.</summary>
+    /// <summary>Counts the occurrences of the text in a source file. The mutant is valid only if there is exactly one.</summary>
     public int Occurrences(string source)
     {
         var count = 0;
@@ -27,11 +29,11 @@ public sealed record Mutant(string Name, string Rule, string File, string Text, 
         return count;
     }
 
-    /// <summary>The tests of a suite that are expected to notice; none when the whole suite is.</summary>
+    /// <summary>Returns the tests of a suite that are expected to kill the mutant. Empty if the list names the whole suite.</summary>
     public IReadOnlyList<string> TestsIn(Suite suite) =>
         [.. Killers.Where(killer => killer.Suite == suite && killer.Test.Length > 0).Select(static killer => killer.Test)];
 
-    /// <summary>The broken source.</summary>
+    /// <summary>Returns the mutated source.</summary>
     public string ApplyTo(string source) => Occurrences(source) == 1
         ? source.Replace(Text, Replacement, StringComparison.Ordinal)
         : throw new InvalidDataException($"The text of {Name} occurs {Occurrences(source)} times in {File}.");

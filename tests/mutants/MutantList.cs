@@ -6,7 +6,7 @@ public static class MutantList
     /// <summary>The list's file name.</summary>
     public const string FileName = "Mutants.txt";
 
-    /// <summary>Reads all mutants. Throws <see cref="InvalidDataException"/>, with the line, for anything that is none.</summary>
+    /// <summary>Reads all mutants. Throws <see cref="InvalidDataException"/>, with the line number, for malformed input.</summary>
     public static IReadOnlyList<Mutant> Read(IEnumerable<string> lines)
     {
         ArgumentNullException.ThrowIfNull(lines);
@@ -26,11 +26,11 @@ public static class MutantList
                 Finish();
                 name = line.Trim('[', ']');
                 if (!names.Add(name))
-                    throw new InvalidDataException($"Line {number}: {name} stands there twice.");
+                    throw new InvalidDataException($"Line {number}: the name {name} is used twice.");
                 continue;
             }
 
-            // Spaces count after the one that follows the colon and those that align short keys.
+            // Only the space after the colon is a separator. Any further spaces are part of the value.
             var colon = line.IndexOf(": ", StringComparison.Ordinal);
             if (colon < 0 || name is null)
                 throw new InvalidDataException($"Line {number} is neither a name nor a field: {line}");
@@ -45,7 +45,7 @@ public static class MutantList
             if (key == "killer")
                 killers.Add(ReadKiller(value, number));
             else if (key is not ("rule" or "file" or "text" or "with") || !fields.TryAdd(key, value))
-                throw new InvalidDataException($"Line {number}: {key} is unknown, or stands there twice.");
+                throw new InvalidDataException($"Line {number}: the key {key} is unknown or repeated.");
         }
 
         void Finish()

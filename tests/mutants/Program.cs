@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Akka.Smr.Mutants;
 
 /// <summary>
-/// Makes the mutants of the list, or those that are named, one by one, and lets the suites judge each. With
-/// <c>--suite name</c>, which may be repeated, only those are asked. The suites must pass without a mutant too;
-/// <c>--trust-core</c> leaves that out. Fails when a mutant survives, or is not killed by whom the list names.
+/// Builds each mutant in the list, or each one named on the command line, and runs the suites against it. <c>--suite name</c>, which may be
+/// repeated, selects the suites. The suites must also pass without a mutant; <c>--trust-core</c> skips that check. Fails if a mutant
+/// survives, or is not killed by the tests that the list names.
 /// </summary>
 internal static class Program
 {
@@ -31,11 +31,13 @@ internal static class Program
 
         if (commit is not null)
             verdicts.Sign(commit);
-        Console.WriteLine($"{chosen.Count} mutants, {verdicts.Failures} not killed as they should be.");
+        Console.WriteLine($"{chosen.Count} mutants, {verdicts.Failures} not killed as expected.");
         return verdicts.Failures == 0 ? 0 : 1;
     }
 
-    /// <summary>Judges every mutant, several at a time; and the sound core beside them, without which their verdicts are worth nothing.</summary>
+    /// <summary>
+    /// Tests all mutants in parallel, along with the unmodified code. The verdicts are meaningless unless the unmodified code passes.
+    /// </summary>
     private static bool TryJudge(Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
     {
         var benches = new ConcurrentBag<Bench>(Enumerable.Range(1, Environment.ProcessorCount).Select(number => workshop.Furnish($"{number}")));
@@ -65,11 +67,11 @@ internal static class Program
         return judged.IsCompleted && isSound;
     }
 
-    /// <summary>What the run is made from, as it is when the workshop is furnished; it says so when there is more than was committed.</summary>
+    /// <summary>Describes the commit at the time when the sources are copied, with a suffix if there are uncommitted changes.</summary>
     private static string DescribeCommit(string root)
     {
         var git = Command.Run("git", ["-C", root, "describe", "--always", "--dirty", "--exclude=*"], GitTimeout);
-        return git.ExitCode == 0 ? git.Output.Trim() : "nobody knows which";
+        return git.ExitCode == 0 ? git.Output.Trim() : "(unknown)";
     }
 
     private static bool TryChoose(IReadOnlyList<Mutant> all, string[] arguments, out IReadOnlyList<Mutant> chosen, out IReadOnlyList<Suite> suites)
@@ -112,7 +114,7 @@ internal static class Program
         return verdict;
     }
 
-    /// <summary>What fails without any mutant cannot notice one.</summary>
+    /// <summary>Runs the suites without a mutant. A test that already fails cannot detect one.</summary>
     private static bool IsSound(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
         var verdict = Ask(bench, mutants, suites);
@@ -122,15 +124,15 @@ internal static class Program
             if (verdict[suite] is null or { Trouble: "", Failed: [] })
                 continue;
             isSound = false;
-            Console.Error.WriteLine($"{suite} fails on the sound core: {verdict[suite]!.Trouble}{string.Join(", ", verdict[suite]!.Failed)}");
+            Console.Error.WriteLine($"{suite} fails without any mutant: {verdict[suite]!.Trouble}{string.Join(", ", verdict[suite]!.Failed)}");
         }
 
         return isSound;
     }
 
     /// <summary>
-    /// Asks the suites; the explorer and the tests of what is built upon the core only for what these mutants name, for the others would take too long.
-    /// The core's know nothing of that.
+    /// Runs the suites. The explorer and the suites outside the core run only the tests that these mutants name, because running all would
+    /// take too long. The core's suites run only for mutants of the core.
     /// </summary>
     private static Verdict Ask(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {

@@ -3,16 +3,16 @@ using System.Xml.Linq;
 
 namespace Akka.Smr.Mutants;
 
-/// <summary>Lets one suite judge the mutant that lies under the tests.</summary>
+/// <summary>Runs test suites against the mutant that is installed in a bench.</summary>
 public static partial class SuiteRun
 {
-    /// <summary>The simulation's fixed seeds, from one on.</summary>
+    /// <summary>The number of fixed simulation seeds, starting at 1.</summary>
     public const int Seeds = 100;
 
-    // Many times what a suite takes: on a busy machine too, only a mutant that stands still or spins is given up.
+    // Many times the normal duration of a suite, so that even on a busy machine only a mutant that hangs or spins times out.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(20);
 
-    // One seed after the other, so that the first that fails is the same each time; nobody needs the shortest schedule here.
+    // Seeds run sequentially, so that the first failing seed is always the same. Shrinking the schedule is not needed here.
     private static readonly Dictionary<string, string> FixedSeeds = new()
     {
         ["SMR_SEEDS"] = Seeds.ToString(System.Globalization.CultureInfo.InvariantCulture),
@@ -21,7 +21,7 @@ public static partial class SuiteRun
         ["DOTNET_PROCESSOR_COUNT"] = "1",
     };
 
-    /// <summary>Lets one test project judge by these suites of its; of a suite with names, only by the tests that are named so.</summary>
+    /// <summary>Runs the given suites of one test project. If a suite has test names, only the matching tests run.</summary>
     public static IReadOnlyDictionary<Suite, Outcome> Of(Bench bench, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
     {
         ArgumentNullException.ThrowIfNull(bench);
@@ -72,7 +72,7 @@ public static partial class SuiteRun
                 var seed = Seed().Match(message);
                 return seed.Success ? new Failure($"seed {seed.Groups[1].Value}", seed.Groups[2].Value) : null;
 
-            // That a slice has more or fewer states than before is no checker's word.
+            // A changed number of states in a slice is not a property violation, so it does not count as a kill.
             case Suite.Explorer:
                 var broken = Property().Match(message);
                 return broken.Success ? new Failure(name[^1], broken.Groups[1].Value) : null;
@@ -81,13 +81,13 @@ public static partial class SuiteRun
             case Suite.Scenarios when Quoted().Match(test) is { Success: true } transcript:
                 return new Failure(transcript.Groups[1].Value, "");
 
-            // Of a rule's test the class says where to look.
+            // For a rule test, the class name identifies the rule.
             default:
                 return new Failure(string.Join('.', name[^Math.Min(2, name.Length)..]), "");
         }
     }
 
-    // Told by a search, or thrown on the way to where it begins.
+    // Matches a violation that a search reports, or that is thrown while its initial state is set up.
     [GeneratedRegex(@"(?: breaks |SafetyViolation : )([^:\n]+):")]
     private static partial Regex Property();
 

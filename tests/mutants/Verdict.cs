@@ -1,25 +1,25 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>What came of one mutant, suite by suite.</summary>
+/// <summary>The results for one mutant, by suite.</summary>
 public sealed class Verdict
 {
     private readonly Dictionary<Suite, Outcome> _bySuite = [];
 
-    /// <summary>What a suite said, or null if it was not asked.</summary>
+    /// <summary>The result of a suite, or null if the suite was not run.</summary>
     public Outcome? this[Suite suite]
     {
         get => _bySuite.GetValueOrDefault(suite);
         set => _bySuite[suite] = value ?? throw new ArgumentNullException(nameof(value));
     }
 
-    /// <summary>Whether somebody noticed.</summary>
+    /// <summary>True if any test failed.</summary>
     public bool IsKilled => _bySuite.Values.Any(static outcome => outcome.Failed.Count > 0);
 
-    /// <summary>Whether this killer noticed.</summary>
+    /// <summary>Returns true if the given test failed.</summary>
     public bool IsKilledBy(Killer killer) =>
         this[killer.Suite] is { } outcome && outcome.Failed.Any(failure => failure.Test.Contains(killer.Test, StringComparison.Ordinal));
 
-    /// <summary>The table's cell for a suite: the first who noticed, and how many others did.</summary>
+    /// <summary>Returns the table cell for a suite: the first failed test, and the number of other failed tests.</summary>
     public string Cell(Suite suite) => this[suite] switch
     {
         null => "",

@@ -1,16 +1,16 @@
 namespace Akka.Smr.Mutants;
 
-/// <summary>What has been found out so far, told and written into the table as it comes.</summary>
+/// <summary>Collects the verdicts, and prints each one and writes it to the table as it arrives.</summary>
 internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
 {
     private readonly Lock _together = new();
     private readonly Dictionary<string, Verdict> _byName = new(StringComparer.Ordinal);
     private bool _isPublic;
 
-    /// <summary>How many mutants were not killed, or not by whom the list names.</summary>
+    /// <summary>The number of mutants that survived, or were not killed by the tests that the list names.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>A mutant was judged.</summary>
+    /// <summary>Records the verdict for a mutant.</summary>
     public void Add(Mutant mutant, Verdict verdict, IReadOnlyList<Suite> suites)
     {
         using var together = _together.EnterScope();
@@ -20,7 +20,10 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
             Write(commit: null);
     }
 
-    /// <summary>The core is known to be sound: from now on the table is written, after each mutant, so that a run that is cut short was not for nothing.</summary>
+    /// <summary>
+    /// Called once the unmodified code is known to pass. From then on the table is written after each mutant, so an interrupted run keeps
+    /// its results.
+    /// </summary>
     public void Publish()
     {
         using var together = _together.EnterScope();
@@ -28,7 +31,7 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
         Write(commit: null);
     }
 
-    /// <summary>The run was whole, and made from this commit.</summary>
+    /// <summary>Records that a complete run was made from this commit.</summary>
     public void Sign(string commit)
     {
         using var together = _together.EnterScope();
@@ -44,7 +47,7 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
         var seen = suites.Where(suite => verdict[suite] is not null).Select(suite => $"{suite}: {verdict.Cell(suite)}");
         Console.WriteLine($"{(verdict.IsKilled ? "killed  " : "SURVIVED")} {mutant.Name} | {string.Join(" | ", seen)}");
         foreach (var killer in missing)
-            Console.WriteLine($"         not by {killer.Suite} {killer.Test}, as was expected");
+            Console.WriteLine($"         not killed by the expected test {killer.Suite} {killer.Test}");
         return isRight;
     }
 }

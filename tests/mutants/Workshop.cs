@@ -3,19 +3,19 @@ using System.Xml.Linq;
 namespace Akka.Smr.Mutants;
 
 /// <summary>
-/// A copy of the core, of what is built upon it, and of their tests in a temporary folder. The tests are built once, and copied to benches; of a mutant only its own
-/// project is built, and put under the tests of a bench in place of the sound one.
+/// A temporary copy of the core, the projects that build on it, and their tests. The tests are built once and copied to benches. For each
+/// mutant only its own project is built, and the resulting assembly replaces the original in a bench.
 /// </summary>
 public sealed class Workshop : IDisposable
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    // No project names it: the mutants' sources are compiled into a test project.
+    // No project reference leads to this folder, but its sources are compiled into a test project.
     private const string UnnamedFolder = "tests/mutants";
     private static readonly string[] TestProjects = ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
 
-    // Mutants leave variables unused and code unreachable, and nobody reads their documentation. A compiler that stays warm
-    // makes a mutant in a second, if it need not serve all the other builds of the machine.
+    // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
+    // provided that it does not also serve the machine's other builds.
     private static readonly string[] BuildOptions =
     [
         "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false", "-p:GenerateDocumentationFile=false",
@@ -26,7 +26,7 @@ public sealed class Workshop : IDisposable
 
     private readonly string _folder = Path.Combine(Path.GetTempPath(), "smr-mutants-" + Path.GetRandomFileName());
 
-    /// <summary>Copies and builds everything as it is.</summary>
+    /// <summary>Copies and builds the unmodified sources.</summary>
     public Workshop(string root)
     {
         foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
@@ -46,7 +46,7 @@ public sealed class Workshop : IDisposable
         }
     }
 
-    /// <summary>A bench with everything sound.</summary>
+    /// <summary>Creates a bench with the unmodified assemblies.</summary>
     public Bench Furnish(string name)
     {
         var bench = new Bench(Path.Combine(_folder, "benches", name));
@@ -55,7 +55,7 @@ public sealed class Workshop : IDisposable
         return bench;
     }
 
-    /// <summary>Builds a mutant and puts it under the tests of a bench. Returns false when the compiler refuses it.</summary>
+    /// <summary>Builds a mutant and installs it in a bench. Returns false if it does not compile.</summary>
     public bool Make(Mutant mutant, Bench bench, out string complaint)
     {
         ArgumentNullException.ThrowIfNull(mutant);
@@ -84,7 +84,7 @@ public sealed class Workshop : IDisposable
     /// <summary>Removes the folder.</summary>
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    /// <summary>Whatever a test project refers to has to come along, and so has the source that it takes from elsewhere.</summary>
+    /// <summary>Adds a project's folder, and recursively the folders of its project references and linked source files.</summary>
     private static void AddWithReferences(string folder, HashSet<string> folders)
     {
         if (!folders.Add(folder))
