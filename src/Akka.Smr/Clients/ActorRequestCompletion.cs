@@ -4,12 +4,12 @@ using Akka.Actor;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// An actor, or an Ask, that waits: it gets the reply itself, or <see cref="Status.Failure"/> with a typed exception, so that an
-/// <c>Ask&lt;T&gt;</c> throws what happened and never an ArgumentException about a wrong type.
+/// Completes a request for an actor or an Ask. It sends the reply itself, or <see cref="Status.Failure"/> with a typed exception, so that
+/// <c>Ask&lt;T&gt;</c> throws the real failure and never an ArgumentException about a wrong type.
 /// </summary>
 internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self) : RequestCompletion
 {
-    // By the type of the ref that an Ask makes, which holds the type that it asked for. A program has only so many.
+    // Maps the type of an Ask's temporary ref to the reply type that it expects. A program has a bounded number of such types.
     private static readonly ConcurrentDictionary<Type, Type?> Asked = new();
 
     public override Type? Expected { get; } = Asked.GetOrAdd(receiver.GetType(), static type => ExpectedBy(type));
@@ -22,10 +22,12 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
         else if (typed.Value is null && Expected is { } type && type != typeof(Done))
             TellNull();
         else
-            receiver.Tell(typed.Value ?? Done.Instance, self); // An actor can't be told a null: it learns that it is done.
+            receiver.Tell(typed.Value ?? Done.Instance, self); // Null cannot be sent to an actor, so it gets Done.
     }
 
-    /// <summary>Only an Ask takes a null, and only while it waits: afterwards it throws, and nobody is there to be told.</summary>
+    /// <summary>
+    /// Sends null, which only a pending Ask accepts. After the Ask has ended this throws, and there is no caller left to notify.
+    /// </summary>
     private void TellNull()
     {
         try
@@ -34,7 +36,7 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
         }
         catch (InvalidMessageException)
         {
-            // The caller's own time-out was shorter.
+            // The caller's own timeout expired first.
         }
     }
 

@@ -5,16 +5,17 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Carries one operator's call: to this node's replica, or where there is none to the first that answers; from a replica that does
-/// not lead to the leader that it names, and while there is none, again and again within <c>request-timeout</c>. A question is asked
-/// again when nobody answers; a change is sent on only when a replica has said that it did not do it. So a change is not tried on
-/// others, who may be down: where a replica names no leader, as one does that waits to be added, all are asked whether they lead.
+/// Executes one admin request. It starts with this node's replica or, if there is none, with the first replica that responds. It follows
+/// redirects to the leader, and retries within <c>request-timeout</c> while there is no leader. A read-only request is retried when there
+/// is no reply. A change is resent only after a replica has confirmed that it did not apply it, and so is never tried blindly on replicas
+/// that may be down. If a replica names no leader, for example because it is waiting to be added, all replicas are asked whether they are
+/// the leader.
 /// </summary>
 internal sealed class AdministrationCall : ReplicaCall
 {
     private const int MaxHops = 4;
 
-    // Catching a new member up may take a while.
+    // A new member may take a while to catch up.
     private static readonly TimeSpan PatienceWithChanges = TimeSpan.FromSeconds(60);
 
     private readonly AdministrationRequest _request;
@@ -32,7 +33,9 @@ internal sealed class AdministrationCall : ReplicaCall
         _replicas = replicas;
     }
 
-    /// <summary>The call of a request; the first of the addresses is asked first, and the leader is sought among those that may lead.</summary>
+    /// <summary>
+    /// Creates the actor for a request. The first address is tried first, and the leader is looked for among the candidates.
+    /// </summary>
     public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas) =>
         Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, mayLead, replicas));
 
@@ -40,7 +43,7 @@ internal sealed class AdministrationCall : ReplicaCall
     {
         if (Cursor.Count == 0)
         {
-            Finish(Results.Rejected(SmrRejection.NoLeader, "The address of no replica is known."));
+            Finish(Results.Rejected(SmrRejection.NoLeader, "No replica address is known."));
             return;
         }
 
@@ -75,7 +78,7 @@ internal sealed class AdministrationCall : ReplicaCall
 
     protected override SmrResult<object?> Unanswered(string detail) => _request.IsQuestion
         ? Results.Rejected(SmrRejection.Unavailable, detail)
-        : Results.Unknown(UnknownReason.TimedOut, $"{detail} It may have been done, and may yet be. Look at the group's status: its members, and who leads, say whether it was.");
+        : Results.Unknown(UnknownReason.TimedOut, $"{detail} The change may have been applied, or may still be. Check the members and the leader in the group's status to find out.");
 
     private void Begin()
     {
@@ -112,7 +115,10 @@ internal sealed class AdministrationCall : ReplicaCall
             _replicas.At(address)?.Tell(new DescribeGroup(Settings.Name), Self);
     }
 
-    /// <summary>Only the leader's own word counts, for others may name one that is gone; and only between two tries, when the change is with nobody.</summary>
+    /// <summary>
+    /// Accepts only a reply from the leader itself, because other replicas may name a leader that is gone. Accepts it only between two
+    /// attempts, when no replica is processing the change.
+    /// </summary>
     private void OnDescribed(GroupDescription description)
     {
         if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path)
@@ -131,7 +137,7 @@ internal sealed class AdministrationCall : ReplicaCall
 
     private void AskNext()
     {
-        // There is no pause between rounds.
+        // There is no delay between rounds.
         if (!Cursor.MoveNext())
             Cursor.MoveNext();
         Ask(Cursor.Current);

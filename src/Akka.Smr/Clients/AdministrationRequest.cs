@@ -4,17 +4,19 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>An operator's call.</summary>
+/// <summary>An admin request.</summary>
 /// <param name="Message">One of the messages of <c>Protocol/Administration.cs</c>.</param>
-/// <param name="Caller">Who waits. The value of what is done is the replica's answer to a question, and true for everything else.</param>
+/// <param name="Caller">
+/// The completion target. On success the value is the replica's reply for a read-only request, and true for any other.
+/// </param>
 internal sealed record AdministrationRequest(ISmrMessage Message, RequestCompletion Caller) : ILocalMessage
 {
-    /// <summary>The address of the one replica that is meant; null for this node's, or whoever can help.</summary>
+    /// <summary>The address of the target replica; null for this node's replica, or any replica that can handle the request.</summary>
     public string? At { get; init; }
 
-    /// <summary>Whether it only asks, so that it may be asked again, and of anybody.</summary>
+    /// <summary>True if the request is read-only, so that it can be retried on any replica.</summary>
     public bool IsQuestion => Message is GetStatus or GetDigest or GetLog or ReadBackup;
 
-    /// <summary>Whether only the leader can do it.</summary>
+    /// <summary>True if only the leader can execute the request.</summary>
     public bool IsForLeader => !IsQuestion && Message is not DemandSnapshot;
 }

@@ -5,13 +5,16 @@ using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Writes a backup into a file, part by part as a replica gives it.</summary>
+/// <summary>Writes a backup to a file, part by part as a replica delivers it.</summary>
 internal static class BackupWriter
 {
-    // A newer snapshot may take the place of the one that is being read.
+    // A newer snapshot may replace the one that is being read, which forces a new attempt.
     private const int Attempts = 3;
 
-    /// <summary>Writes the file and returns the last index that belongs to it. The next part is asked for by its place, of the node that has given the last one.</summary>
+    /// <summary>
+    /// Writes the file and returns the last index in the backup. Each part is requested by its cursor, from the node that delivered the
+    /// previous part.
+    /// </summary>
     public static async Task<long> Write(string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> ask, CancellationToken cancellationToken)
     {
         var unfinished = $"{file}.part";
@@ -29,7 +32,7 @@ internal static class BackupWriter
                 }
                 catch (SmrRejectedException rejected) when (attempt < Attempts)
                 {
-                    // From the beginning, then. What a group that has lost its majority still has is worth more than nothing.
+                    // Start over. If the group has lost its majority, a backup of what one replica still has is better than none.
                     if (rejected.Reason == SmrRejection.NoLeader)
                         beginning = BackupCursor.AsItIs;
                 }

@@ -3,24 +3,28 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>A request of somebody who is no actor.</summary>
-/// <param name="Message">The user's object, or one inside <see cref="SmrCommand"/> or <see cref="SmrQuery"/>.</param>
-/// <param name="Intent">What the caller takes it for.</param>
-/// <param name="Caller">Who waits.</param>
+/// <summary>A request from a caller that is not an actor.</summary>
+/// <param name="Message">The user's message, bare or wrapped in <see cref="SmrCommand"/> or <see cref="SmrQuery"/>.</param>
+/// <param name="Intent">The kind of message that the caller expects it to be.</param>
+/// <param name="Caller">Receives the result.</param>
 internal sealed record ClientRequest(object Message, MessageKind Intent, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>
-/// A command that does no harm when it is run twice, late, or out of turn. It goes without a session, so it is run also by a group that has no room for one.
+/// A command that is safe to run twice, late or out of order. It is sent without a session, so it runs even if the group's session table is
+/// full.
 /// </summary>
 internal sealed record IdempotentCommand(object Message);
 
-/// <summary>To a proxy of a group without a static list: these nodes of the cluster may know of it. Heeded while no leader is known, and no member is here.</summary>
+/// <summary>
+/// To the proxy of a group without a static member list: these cluster nodes may know the group. Used only while no leader is known and
+/// this node hosts no member.
+/// </summary>
 internal sealed record NodesKnown(IReadOnlyList<string> Addresses) : ILocalMessage;
 
-/// <summary>To a proxy: this node's replica has come, or is gone.</summary>
-/// <param name="Replica">It; null for none.</param>
-/// <param name="Addresses">Where the group's members are, as far as is known.</param>
+/// <summary>To a proxy: this node's replica has started or stopped.</summary>
+/// <param name="Replica">The replica; null if there is none.</param>
+/// <param name="Addresses">The known addresses of the group's members.</param>
 internal sealed record ReplicaMoved(IActorRef? Replica, IReadOnlyList<string> Addresses) : ILocalMessage;
 
-/// <summary>To a proxy: the group's members are here, says somebody who knows better than the list that the proxy was made with.</summary>
+/// <summary>To a proxy: member addresses that are more recent than the list that the proxy was created with.</summary>
 internal sealed record MembersKnown(IReadOnlyList<string> Addresses) : ILocalMessage;

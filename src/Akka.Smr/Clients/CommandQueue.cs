@@ -3,14 +3,14 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Commands. One in the proxy's own session is given its number when it is first sent, so that the numbers on their way lie within
-/// the session's window and none is wasted; until then it waits beside the others.
+/// The queue of commands. A command in the proxy's own session gets its sequence number when it is first sent, so that all numbers in
+/// flight lie within the session's window and none is wasted. Until then it waits in a separate queue.
 /// </summary>
 internal sealed class CommandQueue(Backoff backoff, ProxySession session) : RequestQueue(backoff, consistency: null)
 {
     private readonly PriorityQueue<PendingRequest, long> _unnumbered = new();
 
-    /// <summary>Whether commands wait for the proxy's own session.</summary>
+    /// <summary>True if commands are waiting for the proxy's session to be opened.</summary>
     public bool NeedsSession => !session.IsOpen && Head(_unnumbered) is not null;
 
     public override void Enqueue(PendingRequest request)
@@ -52,7 +52,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
         return request;
     }
 
-    /// <summary>The own commands that have no number yet, in their order.</summary>
+    /// <summary>Removes and returns the commands of the proxy's session that have no sequence number yet, in order.</summary>
     public List<PendingRequest> TakeUnnumbered()
     {
         var all = new List<PendingRequest>();
@@ -61,8 +61,8 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
         return all;
     }
 
-    // A number of a session that was abandoned is worth nothing; whoever certainly was not run under it gets another one. Whoever
-    // may have been run keeps it, and is told by the group what is left to know.
+    // A sequence number of an abandoned session is useless. A command that certainly did not run under it gets a new number. A command that
+    // may have run keeps its number, and the group reports what it still knows about it.
     private bool IsOfAnotherSession(PendingRequest request) =>
         request.Kind == RequestKind.OwnSession && request.SessionId != session.Id && !request.InDoubt;
 }

@@ -7,10 +7,10 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Clients;
 
-/// <content>What replicas say, and what follows for requests, session and the search for the leader.</content>
+/// <content>Handles replies from replicas, and their consequences for requests, the session and the search for the leader.</content>
 internal sealed partial class GroupProxy
 {
-    // Set while the own session is being opened.
+    // Set while the proxy's session is being opened.
     private PendingRequest? _opening;
 
     private void OnReplies(ReplyBatch batch)
@@ -19,7 +19,7 @@ internal sealed partial class GroupProxy
         _description.UpdateForm(batch.Form);
         var now = Now;
 
-        // What a flight's answers say about the replica is taken in once, after all of them.
+        // Refusals affect routing once per batch, after all its replies have been processed.
         var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
         foreach (var reply in batch.Replies)
         {
@@ -105,12 +105,12 @@ internal sealed partial class GroupProxy
         }
     }
 
-    // Whoever was sent away is told when there is a leader: to ask again is for when that word is lost.
+    // A refused proxy is notified when there is a leader. Retrying only covers the loss of that notification.
     private TimeSpan LongestSearch => 2 * _settings.Raft.HeartbeatInterval;
 
     /// <summary>
-    /// A later term has its leader: whatever waits for one goes there at once, and so does what is on its way elsewhere, most of all to
-    /// a node that is no more. Nothing is done twice by it, thanks to the sessions.
+    /// Handles the leader of a later term. Waiting requests are sent to it immediately, and so are requests in flight to other nodes, which
+    /// may be dead. Sessions prevent duplicate execution.
     /// </summary>
     private void OnLeaderKnown(LeaderKnown news)
     {
@@ -124,8 +124,8 @@ internal sealed partial class GroupProxy
     }
 
     /// <summary>
-    /// Queries pass this node's replica over for a while, once it has failed to serve one of their kind: without a leader it serves those
-    /// that need none.
+    /// Makes queries bypass the local replica for a while after it has failed to serve one. This is per queue, because a replica without a
+    /// leader can still serve queries that need none.
     /// </summary>
     private bool ShunIfLocalQuery(InflightBatch flight, TimeSpan until)
     {
@@ -181,11 +181,11 @@ internal sealed partial class GroupProxy
             return;
         }
 
-        // The group has said no, and says no to all who wait for it.
+        // The group refused to open a session, which also fails all commands that wait for it.
         foreach (var request in _commands.TakeUnnumbered())
         {
             Finish(request, result.IsDone
-                ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session without a number.", _routing.LeaderName)
+                ? Results.Rejected(SmrRejection.Unavailable, "The group opened a session but returned no session id.", _routing.LeaderName)
                 : result);
         }
     }

@@ -1,6 +1,8 @@
 namespace Akka.Smr.Clients;
 
-/// <content>Requests that are sent again, elsewhere, because nothing is heard from where they went. Sessions keep commands from being done twice.</content>
+/// <content>
+/// Retries requests on another replica when their target does not respond. Sessions prevent duplicate execution of commands.
+/// </content>
 internal sealed partial class GroupProxy
 {
     private void GiveUpSilent(RequestQueue lane, TimeSpan now)
@@ -18,8 +20,8 @@ internal sealed partial class GroupProxy
     }
 
     /// <summary>
-    /// The connection to a node is gone. If it led, most likely it has died: what is on its way there is sent again, elsewhere,
-    /// without waiting for its silence. Should it live after all, sessions keep anything from being done twice.
+    /// Handles the loss of the connection to a node. If it was the leader, it has most likely died, so requests in flight to it are retried
+    /// elsewhere without waiting for their timeout. If it is still alive, sessions prevent duplicate execution.
     /// </summary>
     private void ConnectionLost(string node)
     {

@@ -5,14 +5,14 @@ using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Clients;
 
-/// <content>What goes out when: batches, and the one timer.</content>
+/// <content>Batches and sends requests, and manages the proxy's single timer.</content>
 internal sealed partial class GroupProxy
 {
     private readonly MessageBatcher _post = MessageBatcher.Of(Context.System);
     private bool _flushIsTold;
     private TimeSpan _tickDue;
 
-    /// <summary>Everything that is due now. A turn follows every message that may have changed what that is.</summary>
+    /// <summary>Does all work that is due. It runs after every message that may have changed what is due.</summary>
     private void Turn()
     {
         var now = Now;
@@ -33,7 +33,7 @@ internal sealed partial class GroupProxy
     {
         while (_pending.Due(now) is { } request)
         {
-            // Those who wait for a session have their own time; another opening follows while there are any.
+            // Commands that wait for a session have their own deadlines. Another attempt to open it follows while any remain.
             if (request == _opening)
                 _opening = null;
             else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
@@ -89,8 +89,9 @@ internal sealed partial class GroupProxy
     };
 
     /// <summary>
-    /// A query with a bound goes to this node's replica first. What that can't answer at once goes the way of linearizable queries, bound
-    /// included: whoever is asked answers by itself if it is new enough, and else with the leader's help.
+    /// Chooses the queue of a request. A bounded query goes to the local replica first. If that replica cannot answer immediately, the
+    /// query joins the linearizable queries and keeps its bound: the receiving replica answers alone if its state is recent enough, and
+    /// with the leader's help otherwise.
     /// </summary>
     private RequestQueue LaneOf(PendingRequest request)
     {
@@ -101,10 +102,12 @@ internal sealed partial class GroupProxy
         return isFirst ? _atOnce : _queries[(int)request.Consistency];
     }
 
-    /// <summary>How long a batch may be without a word: longer each time, for a group that is slow is not helped by copies.</summary>
+    /// <summary>
+    /// Returns how long a batch may go without a reply. The timeout grows with each retry, because duplicates do not help a slow group.
+    /// </summary>
     private TimeSpan SilenceOf(RequestQueue lane) => Backoff.Doubled(_settings.RetryInterval, Math.Min(lane.Silences, 3));
 
-    /// <summary>One timer, for whatever is due next, and none when nothing waits.</summary>
+    /// <summary>Sets the single timer for the next deadline. No timer runs while no request is pending.</summary>
     private void Arm(TimeSpan now)
     {
         if (_pending.NextDeadline is not { } due)
@@ -130,13 +133,15 @@ internal sealed partial class GroupProxy
 
     private static TimeSpan Earlier(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
-    /// <summary>What the proxy tells itself with the first request: whatever else waits in the mailbox by then joins the batch.</summary>
+    /// <summary>
+    /// Sent by the proxy to itself on the first request, so that all requests already in the mailbox join the same batch.
+    /// </summary>
     private sealed record Flush : ILocalMessage
     {
         public static Flush Instance { get; } = new();
     }
 
-    /// <summary>Something is due.</summary>
+    /// <summary>A deadline has been reached.</summary>
     private sealed record Tick : ILocalMessage
     {
         public static Tick Instance { get; } = new();

@@ -12,9 +12,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// The ref that users have of a group. It makes the bytes of their messages once, finds the leader, sends what waits in batches,
-/// sends again inside a session so that nothing is done twice, and answers every request exactly once, within
-/// <c>request-timeout</c>: with the reply, or with what is known.
+/// The actor that a group's ref points to. It serializes each message once, finds the leader, and sends pending requests in batches.
+/// It retries within a session, so that no command is applied twice. Every request is completed exactly once within <c>request-timeout</c>,
+/// with the reply or with what is known about the outcome.
 /// </summary>
 /// <remarks>
 /// The actor owns the requests and the session. <see cref="ProxyRouting"/> tracks replicas and leader, <see cref="GroupDescriptionCache"/>
@@ -33,17 +33,17 @@ internal sealed partial class GroupProxy : UntypedActor
     private readonly CommandQueue _commands;
     private readonly RequestQueue[] _queries;
 
-    // Queries with a bound, for this node's replica to answer at once. No query that waits for a leader can hold them up.
+    // Bounded queries that the local replica should answer immediately. Queries that wait for a leader cannot block this queue.
     private readonly RequestQueue _atOnce;
     private readonly RequestQueue[] _lanes;
 
-    // Requests that came before anybody had said what the state machine handles, in order.
+    // Requests that arrived before the state machine's handled types were known, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
     private IActorRef? _news;
     private long _lastArrival;
 
-    // In which the message in hand was sent; the default while nobody traces.
+    // The span in which the current message was sent; the default if tracing is off.
     private ActivityContext _callersSpan;
 
     public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? chance)
@@ -64,10 +64,10 @@ internal sealed partial class GroupProxy : UntypedActor
         Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, chance);
     }
 
-    /// <summary>The proxy of a group, with the replica of this node if it has one.</summary>
+    /// <summary>Creates the proxy of a group, with this node's replica if it has one.</summary>
     public static Props Props(GroupSettings settings, IActorRef? localReplica) => Props(settings, localReplica, resolve: null, chance: null);
 
-    /// <summary>As the other one, with other ways to find replicas and to draw a number below a bound.</summary>
+    /// <summary>Creates a proxy with custom functions for resolving replicas and for drawing a random number below a bound.</summary>
     public static Props Props(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? chance) =>
         Actor.Props.Create(() => new GroupProxy(settings, localReplica, resolve, chance));
 
@@ -149,7 +149,7 @@ internal sealed partial class GroupProxy : UntypedActor
                     Turn();
                 break;
             case ISmrMessage or Status:
-                // Nothing that a user has sent; and a refusal is never answered by a refusal.
+                // These are not user requests. Never answer a failure with another failure.
                 Unhandled(message);
                 break;
             default:
@@ -172,11 +172,11 @@ internal sealed partial class GroupProxy : UntypedActor
     {
         var request = Unwrap(message, intent, caller);
         if (request.Message is null)
-            Refuse(caller, SmrRejection.NotHandled, "There is no message in it.");
+            Refuse(caller, SmrRejection.NotHandled, "The request contains no message.");
         else if (_shutdown.HasStarted)
             Refuse(caller, SmrRejection.NodeLeaving, "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
         else if (_pending.IsFull)
-            Refuse(caller, SmrRejection.Overloaded, $"{_settings.MaxPendingRequests} requests wait already; see max-pending-requests.", _settings.RetryInterval);
+            Refuse(caller, SmrRejection.Overloaded, $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. Retry later or raise max-pending-requests.", _settings.RetryInterval);
         else if (FaultOfSession(request) is { } fault)
             Refuse(caller, SmrRejection.InvalidSession, fault);
         else
@@ -228,15 +228,15 @@ internal sealed partial class GroupProxy : UntypedActor
         if (request.Kind != RequestKind.CallersSession)
             return null;
         if (request.Sequence < 1)
-            return $"The numbers of a session start at 1; this one is {request.Sequence}.";
+            return $"A session's sequence number must be at least 1, but was {request.Sequence}.";
         if (request.SessionName.IsEmpty)
-            return "A session has a name.";
+            return "The session name must not be empty.";
         return request.SessionName.Length > _settings.Sessions.MaxNameBytes
-            ? $"The session's name has {request.SessionName.Length} bytes; {_settings.Sessions.MaxNameBytes} are the most, see sessions.max-name-bytes."
+            ? $"The session's name has {request.SessionName.Length} bytes, but the limit is {_settings.Sessions.MaxNameBytes}; see sessions.max-name-bytes."
             : null;
     }
 
-    /// <summary>Decides what a request is and makes its bytes; whatever is wrong with it is told here.</summary>
+    /// <summary>Classifies and serializes a request, or rejects it if it is invalid.</summary>
     private void Prepare(PendingRequest request)
     {
         var message = request.Message!;
@@ -245,7 +245,7 @@ internal sealed partial class GroupProxy : UntypedActor
         var handling = _description.Classifier!.Classify(type);
         if (handling == MessageKind.None)
         {
-            // The state machine may have learned something since: it is asked, though not for each of very many.
+            // The state machine may have been upgraded, so refresh its description. The refresh is rate-limited.
             _description.RefreshIfDue(Now);
             if (_description.IsRefreshing)
             {
@@ -275,7 +275,7 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private bool TryEncode(PendingRequest request, object message, Type type)
     {
-        // Every version that has parts of state machines reads the second form, whether the log shows it or not.
+        // Every version that supports entity messages reads format version 2, whether or not the log says so.
         var form = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.Form;
         byte[] bytes;
         try
@@ -292,14 +292,14 @@ internal sealed partial class GroupProxy : UntypedActor
         if (length > _description.MaxPayloadBytes)
         {
             Reject(request, SmrRejection.TooLarge,
-                $"{type} has {length} bytes; {_description.MaxPayloadBytes} are the most, see max-command-bytes.");
+                $"{type} has {length} bytes, but the limit is {_description.MaxPayloadBytes}; see max-command-bytes.");
             return false;
         }
 
         if (!_pending.TryWeigh(request, length))
         {
             Finish(request, Results.Rejected(
-                SmrRejection.Overloaded, $"Requests of {_settings.MaxPendingBytes} bytes wait already; see max-pending-bytes.",
+                SmrRejection.Overloaded, $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. Retry later or raise max-pending-bytes.",
                 _routing.LeaderName, _settings.RetryInterval));
             return false;
         }
@@ -309,8 +309,8 @@ internal sealed partial class GroupProxy : UntypedActor
     }
 
     /// <summary>
-    /// A caller says nothing of which replies it has, so its low-water mark follows at half the window: the group's memory of its
-    /// session stays bounded, and so many of its latest commands may still be sent again.
+    /// Wraps a command in its caller's session. A caller does not acknowledge replies, so the low-water mark trails by half the window.
+    /// This bounds the group's memory for the session, and that many recent commands can still be retried.
     /// </summary>
     private void WrapInCallersSession(PendingRequest request)
     {
@@ -327,7 +327,7 @@ internal sealed partial class GroupProxy : UntypedActor
         caller?.Answer(Results.Rejected(reason, detail, _routing.LeaderName, retryAfter));
     }
 
-    /// <summary>Tells the outcome, once, and lets go of everything that belongs to the request.</summary>
+    /// <summary>Completes a request exactly once and releases its resources.</summary>
     private void Finish(PendingRequest request, in SmrResult<object?> result)
     {
         if (!_pending.Remove(request))

@@ -7,15 +7,15 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>A query on a past state.</summary>
-/// <param name="Message">The user's object.</param>
-/// <param name="At">Which state.</param>
-/// <param name="Caller">Who waits.</param>
+/// <summary>A query on a historical state.</summary>
+/// <param name="Message">The user's query.</param>
+/// <param name="At">The state to query.</param>
+/// <param name="Caller">Receives the result.</param>
 internal sealed record PastRequest(object Message, StateAt At, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>
-/// Carries one query on a past state from replica to replica, this node's first, until one has answered it. Some may go back further than
-/// others; who is busy, or has not come so far yet, is asked again within <c>request-timeout</c>.
+/// Runs one historical query, trying each replica in turn, starting with this node's, until one answers. Some replicas may retain more
+/// history than others. A replica that is busy or has not reached the state yet is retried within <c>request-timeout</c>.
 /// </summary>
 internal sealed class HistoricalQueryCall : ReplicaCall
 {
@@ -37,7 +37,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         _pending = new PendingRequest(0, TimeSpan.MaxValue, null, MessageKind.Query, request.Caller) { Kind = RequestKind.Query };
     }
 
-    /// <summary>The call of a request; the first of the addresses is asked first.</summary>
+    /// <summary>Creates the actor for a request. The first address is tried first.</summary>
     public static Props Props(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion form) =>
         Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, form));
 
@@ -45,7 +45,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     {
         if (_request.At.Time > Context.System.Scheduler.Now)
         {
-            Finish(Results.Rejected(SmrRejection.StateTooOld, $"There is no state yet of {_request.At.Time.Value.UtcDateTime:O}: it lies in the future."));
+            Finish(Results.Rejected(SmrRejection.StateTooOld, $"Cannot query the state at {_request.At.Time.Value.UtcDateTime:O}: that time lies in the future."));
             return;
         }
 
@@ -68,17 +68,17 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         switch (message)
         {
             case ReplyBatch { Replies.Count: 0 }:
-                // It is being done, and may take a while.
+                // The replica has started the query, which may take a while.
                 Timers.Cancel(Next.Instance);
                 break;
             case ReplyBatch batch when batch.Replies[0].Id == _attempt || batch.Replies[0].Kind is ReplyKind.Done or ReplyKind.Failed:
                 OnReply(batch.Replies[0], batch);
                 break;
             case ReplyBatch:
-                // Somebody else was asked since, and this one does not help.
+                // A late refusal from a replica that was tried earlier.
                 break;
             case Next:
-                // After a pause nobody has been asked; else somebody was, and is silent.
+                // Either the delay between rounds has ended, or the current replica did not respond.
                 _isWorthAnotherRound |= Cursor.HasCurrent && _first is null;
                 AskNext();
                 break;
@@ -142,8 +142,8 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     }
 
     private void GiveUp() => Finish(_first is { } first
-        ? Results.Rejected(SmrRejection.StateGone, $"No replica can go back to {_request.At}: index {first} is the first one that is left. See past-entries.") with { Index = first }
-        : Results.Rejected(_reason, $"No replica has answered on {_request.At}. {_fault}".TrimEnd()));
+        ? Results.Rejected(SmrRejection.StateGone, $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with { Index = first }
+        : Results.Rejected(_reason, $"No replica answered the query on {_request.At}. {_fault}".TrimEnd()));
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 

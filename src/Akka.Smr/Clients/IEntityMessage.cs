@@ -3,15 +3,15 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// A message to a part of a state machine. Whether it is a command or a query says the type of what is addressed, which the state machine has declared
-/// beside its own: so the proxy decides, and it travels in another form.
+/// A message for one entity inside a state machine. The type of the inner message, which the state machine declares along with its own
+/// types, determines whether it is a command or a query. The proxy classifies it and sends the matching envelope.
 /// </summary>
 [ExtensionApi]
 internal interface IEntityMessage
 {
-    /// <summary>What the part is told.</summary>
+    /// <summary>The message for the entity.</summary>
     object Message { get; }
 
-    /// <summary>What the state machine is told, as a command or as a query.</summary>
+    /// <summary>Returns the envelope to send to the state machine, as a command or as a query.</summary>
     object For(MessageKind handling);
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Clients;
 
-/// <summary>One sending of one request. Its number is its own: the answer to a sending is never taken for the answer to another one.</summary>
+/// <summary>One attempt to send a request. Each attempt has its own id, so a reply is never attributed to another attempt.</summary>
 internal sealed class SendAttempt(long id, PendingRequest request, InflightBatch flight)
 {
     public long Id { get; } = id;
@@ -10,7 +10,9 @@ internal sealed class SendAttempt(long id, PendingRequest request, InflightBatch
     public InflightBatch Flight { get; } = flight;
 }
 
-/// <summary>A batch on its way: out until all its requests are answered or given up, however many messages that takes.</summary>
+/// <summary>
+/// A batch that has been sent. It stays in flight until all its requests are answered or abandoned, which may take several reply messages.
+/// </summary>
 internal sealed class InflightBatch(RequestQueue lane, string target)
 {
     public RequestQueue Lane { get; } = lane;
@@ -18,15 +20,15 @@ internal sealed class InflightBatch(RequestQueue lane, string target)
     /// <summary>The address that it was sent to.</summary>
     public string Target { get; } = target;
 
-    /// <summary>When it is given up, unless a word comes before.</summary>
+    /// <summary>The time at which the batch is abandoned unless a reply arrives first.</summary>
     public TimeSpan GiveUpAt { get; set; }
 
-    /// <summary>Its sendings, the answered ones too.</summary>
+    /// <summary>All send attempts of the batch, including answered ones.</summary>
     public List<SendAttempt> Transmissions { get; } = [];
 
-    /// <summary>How many of them wait for an answer.</summary>
+    /// <summary>The number of unanswered attempts.</summary>
     public int Open { get; set; }
 
-    /// <summary>Whether its time is over: an answer that comes yet is welcome, but its requests are sent elsewhere.</summary>
+    /// <summary>True once the batch has timed out. Late replies are still accepted, but its requests are retried elsewhere.</summary>
     public bool IsGivenUp { get; set; }
 }

@@ -1,18 +1,18 @@
 namespace Akka.Smr.Clients;
 
-/// <summary>All sendings that were not answered yet, by their numbers.</summary>
+/// <summary>All unanswered send attempts, by id.</summary>
 internal sealed class InflightTable
 {
     private readonly Dictionary<long, SendAttempt> _open = [];
     private long _lastId;
 
-    /// <summary>Number of sendings without an answer.</summary>
+    /// <summary>The number of unanswered attempts.</summary>
     public int Count => _open.Count;
 
-    /// <summary>A number that no sending has.</summary>
+    /// <summary>Returns an unused attempt id.</summary>
     public long NextId() => ++_lastId;
 
-    /// <summary>Notes that the requests are sent together.</summary>
+    /// <summary>Records that the requests are sent as one batch.</summary>
     public InflightBatch Send(RequestQueue lane, string target, IReadOnlyList<PendingRequest> requests, TimeSpan giveUpAt)
     {
         var flight = new InflightBatch(lane, target) { GiveUpAt = giveUpAt, Open = requests.Count };
@@ -29,7 +29,7 @@ internal sealed class InflightTable
         return flight;
     }
 
-    /// <summary>The sending that an answer belongs to, which is no longer open then; null for an answer that came twice or too late.</summary>
+    /// <summary>Removes and returns the attempt that a reply belongs to. Returns null for a duplicate or late reply.</summary>
     public SendAttempt? Answered(long id)
     {
         if (!_open.Remove(id, out var transmission))
@@ -39,7 +39,7 @@ internal sealed class InflightTable
         return transmission;
     }
 
-    /// <summary>The request is answered: nobody waits for its sendings any more.</summary>
+    /// <summary>Removes all attempts of a request that has been completed.</summary>
     public void Forget(PendingRequest request)
     {
         foreach (var transmission in request.Transmissions)
@@ -51,7 +51,7 @@ internal sealed class InflightTable
         request.Transmissions.Clear();
     }
 
-    /// <summary>Too long without a word: the batch no longer counts. Its requests stay in doubt.</summary>
+    /// <summary>Abandons a batch that has timed out. The outcome of its requests stays in doubt.</summary>
     public static void GiveUp(InflightBatch flight)
     {
         flight.IsGivenUp = true;

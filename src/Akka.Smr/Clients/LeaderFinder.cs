@@ -1,9 +1,9 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Whom to ask next. Candidates are addresses of nodes: this node's own replica first, then what the group said last, then the static
-/// list, whose members may have moved since it was written. A replica that does not lead may name the one that does; without a name the
-/// next candidate is tried.
+/// Chooses the replica to try next when looking for the leader. The candidates are node addresses: first this node's replica, then the
+/// addresses that the group last reported, then the static list, which may be outdated. A replica that is not the leader may name the
+/// leader. If it does not, the next candidate is tried.
 /// </summary>
 internal sealed class LeaderFinder
 {
@@ -14,7 +14,7 @@ internal sealed class LeaderFinder
     private string? _lastConfirmed;
     private int _hops;
 
-    // Since the suspect was silent.
+    // The number of candidates tried since the suspected node timed out.
     private int _askedInstead;
 
     /// <param name="listed">The static list.</param>
@@ -27,16 +27,16 @@ internal sealed class LeaderFinder
         Target = _candidates.Count > 0 ? _candidates[0] : null;
     }
 
-    /// <summary>All whose addresses are known, in the order in which they are tried.</summary>
+    /// <summary>All known addresses, in the order in which they are tried.</summary>
     public IReadOnlyList<string> Candidates => _candidates;
 
-    /// <summary>Whom to ask; null if nobody is known.</summary>
+    /// <summary>The address to send to; null if none is known.</summary>
     public string? Target { get; private set; }
 
-    /// <summary>Whether the target has led since it was chosen.</summary>
+    /// <summary>True if the target has acted as the leader since it was chosen.</summary>
     public bool IsConfirmed { get; private set; }
 
-    /// <summary>Takes in where the group says that its members are, and who leads them.</summary>
+    /// <summary>Applies the member addresses and the leader that the group reported.</summary>
     public void Learn(IEnumerable<string> addresses, string? leader)
     {
         _candidates = [.. _own.Concat(addresses).Concat(_listed).Distinct(StringComparer.Ordinal)];
@@ -44,7 +44,7 @@ internal sealed class LeaderFinder
             Target = leader ?? Target ?? (_candidates.Count > 0 ? _candidates[0] : null);
     }
 
-    /// <summary>The replica there has done what only a leader does. Returns whether another one did so before.</summary>
+    /// <summary>Records that a replica has acted as the leader. Returns true if it is not the last confirmed leader.</summary>
     public bool Confirm(string address)
     {
         if (IsConfirmed)
@@ -58,14 +58,14 @@ internal sealed class LeaderFinder
         return isNews;
     }
 
-    /// <summary>Somebody says in passing who leads.</summary>
+    /// <summary>Applies an unconfirmed hint about the leader.</summary>
     public void Hear(string leader)
     {
         if (!IsConfirmed && leader != _suspect)
             Target = leader;
     }
 
-    /// <summary>Somebody has seen a new leader begin: whatever was believed before is over.</summary>
+    /// <summary>Switches to a newly elected leader, overriding any earlier information.</summary>
     public void Begun(string leader)
     {
         IsConfirmed &= leader == Target;
@@ -76,8 +76,8 @@ internal sealed class LeaderFinder
     }
 
     /// <summary>
-    /// The replica there does not lead. Returns whether the next one may be asked at once: it was named, and naming has not yet led
-    /// in circles.
+    /// Records that a replica is not the leader. Returns true if the next target may be tried immediately, which requires a leader hint and
+    /// no redirect loop so far.
     /// </summary>
     public bool NotLeading(string address, string? hint)
     {
@@ -94,7 +94,7 @@ internal sealed class LeaderFinder
         return ++_hops <= _candidates.Count;
     }
 
-    /// <summary>Nothing was heard from there in time: the next one is asked, and others who still name it are not believed.</summary>
+    /// <summary>Records that a replica timed out. Moves to the next candidate, and ignores hints that still name that replica.</summary>
     public void Silent(string address)
     {
         if (address != Target)
@@ -106,10 +106,10 @@ internal sealed class LeaderFinder
 
     private void MoveOn()
     {
-        // Whoever is asked again in his turn is no longer suspected. A named one that is no candidate hands over to the first.
+        // A hinted address that is not a candidate is followed by the first candidate. A suspect is cleared when its turn comes again.
         Target = _candidates.Count == 0 ? Target : _candidates[(PositionOf(Target) + 1) % _candidates.Count];
 
-        // One that is no candidate has no turn: it is believed in again when all others have had theirs.
+        // A suspect that is not a candidate never gets a turn, so it is cleared once all candidates have been tried.
         if (Target == _suspect || ++_askedInstead > _candidates.Count)
             _suspect = null;
     }

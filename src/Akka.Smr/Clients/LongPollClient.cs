@@ -6,9 +6,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// Asks for news on behalf of everybody on this node: questions that a replica answers as soon as there is something to tell. Any replica will do:
-/// this node's own, or else the one that has answered last. Who is silent, gone, of a version that does not know the question, or can't say, is
-/// passed over; so whoever asks goes on by itself whatever happens to one of them.
+/// Runs the long polls of all callers on this node. A replica answers a long poll as soon as it has something to report. Any replica can
+/// serve it: this node's is tried first, or else the one that answered last. A replica is skipped if it times out, is disconnected, runs a
+/// version without the request, or cannot serve it. Callers therefore survive the failure of any replica.
 /// </summary>
 internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 {
@@ -17,10 +17,10 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
     private string? _lastServed;
     private long _lastNumber;
 
-    /// <summary>The reader of a group, beside its proxy.</summary>
+    /// <summary>Creates the long-poll client of a group, which runs next to its proxy.</summary>
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new LongPollClient(settings));
 
-    /// <summary>An answer may take so long if there is nothing to tell.</summary>
+    /// <summary>How long a replica may hold a poll when it has nothing to report.</summary>
     private TimeSpan LongestWait => 2 * settings.RetryInterval;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -48,7 +48,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
                 Hear(answer, reading);
                 break;
             case ILongPollResponse:
-                // The second answer to one question.
+                // A duplicate reply.
                 break;
             case Silence silence when _readings.TryGetValue(silence.Number, out var reading):
                 AskNext(reading);
@@ -66,7 +66,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 
     private void Begin(LongPollRequest request)
     {
-        // A replica on this node stands first, and costs nothing to ask.
+        // A local replica is first in the list, and is the cheapest to ask.
         var hasOwn = request.Replicas is [{ Replica: IActorRefScope { IsLocal: true } }, ..];
         var first = 0;
         for (var i = 0; i < request.Replicas.Count && !hasOwn; i++)
@@ -89,7 +89,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
             return;
         }
 
-        // When all have been asked there is a rest.
+        // Back off after all replicas have been tried.
         if (!replicas.MoveNext())
         {
             _timers.StartSingleTimer(reading.Number, new Silence(reading.Number), settings.RetryInterval);
@@ -129,7 +129,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 
         public ReplicaCursor<(string Address, IActorRef? Replica)> Replicas { get; } = new(request.Replicas, first);
 
-        /// <summary>The address of the one whose answer is awaited.</summary>
+        /// <summary>The address of the replica whose reply is awaited.</summary>
         public string? Asked => Replicas.HasCurrent ? Replicas.Current.Address : null;
     }
 

@@ -5,25 +5,27 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>From somebody on this node to the group's proxy: a question that any replica may answer, as soon as there is something to tell.</summary>
-/// <param name="Caller">Is given an <see cref="ILongPollResponse"/>.</param>
+/// <summary>
+/// From a local caller to the group's proxy: a long poll, which any replica may answer as soon as it has something to report.
+/// </summary>
+/// <param name="Caller">Receives an <see cref="ILongPollResponse"/>.</param>
 internal abstract record LongPollRequest(RequestCompletion Caller) : ILocalMessage
 {
-    /// <summary>Whom to ask, by their addresses, this node's own first. The proxy knows.</summary>
+    /// <summary>The replicas to try, with this node's first. The proxy fills them in.</summary>
     public IReadOnlyList<(string Address, IActorRef? Replica)> Replicas { get; init; } = [];
 
-    /// <summary>What replicas should do, for the sentence that says that none can.</summary>
+    /// <summary>Describes the operation, for the error message when no replica can serve it.</summary>
     public abstract string Purpose { get; }
 
-    /// <summary>The question.</summary>
-    /// <param name="number">By which its answer is known.</param>
-    /// <param name="wait">How long the answer may take if there is nothing to tell.</param>
+    /// <summary>Creates the message for a replica.</summary>
+    /// <param name="number">The id that correlates the reply.</param>
+    /// <param name="wait">How long the replica may hold the poll when it has nothing to report.</param>
     public abstract ISmrMessage Ask(long number, TimeSpan wait);
 }
 
-/// <summary>The events behind this one.</summary>
+/// <summary>A long poll for the events after a sequence number.</summary>
 /// <param name="After">See <see cref="ReadEvents.After"/>.</param>
-/// <param name="Caller">Is given an <see cref="EventsPage"/>.</param>
+/// <param name="Caller">Receives an <see cref="EventsPage"/>.</param>
 internal sealed record EventsRequest(long After, RequestCompletion Caller) : LongPollRequest(Caller)
 {
     public override string Purpose => "serve its events";
@@ -38,12 +40,12 @@ internal sealed record EventsRequest(long After, RequestCompletion Caller) : Lon
         new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait) { ChecksPosition = true, Subscription = Subscription };
 }
 
-/// <summary>Whether more than this index was applied.</summary>
+/// <summary>A long poll that completes when the applied index exceeds a value.</summary>
 /// <param name="After">See <see cref="AwaitIndex.After"/>.</param>
-/// <param name="Caller">Is given an <see cref="IndexKnown"/>.</param>
+/// <param name="Caller">Receives an <see cref="IndexKnown"/>.</param>
 internal sealed record IndexRequest(long After, RequestCompletion Caller) : LongPollRequest(Caller)
 {
-    public override string Purpose => "say what is new";
+    public override string Purpose => "report its applied index";
 
     public override ISmrMessage Ask(long number, TimeSpan wait) => new AwaitIndex(number, After, wait);
 }

@@ -4,115 +4,117 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>How a request is kept from being done twice.</summary>
+/// <summary>The way in which a request is protected from duplicate execution.</summary>
 internal enum RequestKind : byte
 {
     /// <summary>A command in the proxy's own session.</summary>
     OwnSession = 0,
 
-    /// <summary>A command with a session and a number of its caller's.</summary>
+    /// <summary>A command with a session name and sequence number that its caller supplied.</summary>
     CallersSession = 1,
 
-    /// <summary>A query: it may be asked as often as one likes.</summary>
+    /// <summary>A query, which is always safe to retry.</summary>
     Query = 2,
 
-    /// <summary>The opening of the proxy's own session: a second one does no harm, it is never used.</summary>
+    /// <summary>The request that opens the proxy's session. A duplicate is harmless, because the extra session is never used.</summary>
     Opening = 3,
 
-    /// <summary>A <see cref="IdempotentCommand"/>, which has no session.</summary>
+    /// <summary>An <see cref="IdempotentCommand"/>, which has no session.</summary>
     Repeatable = 4,
 }
 
-/// <summary>One request between its arrival and its answer.</summary>
+/// <summary>The state of one request from its arrival until its completion.</summary>
 internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? message, MessageKind intent, RequestCompletion? caller)
 {
     private bool _mayBeInALog;
 
-    // The body with room before it, until that is written to.
+    // The body with reserved space in front of it, until the session header is written there.
     private byte[]? _unwrapped;
 
-    /// <summary>Counts the proxy's requests; what came first is sent first, and sent again first.</summary>
+    /// <summary>The arrival number at the proxy. Requests are sent and retried in this order.</summary>
     public long Arrival { get; } = arrival;
 
-    /// <summary>When it is answered at the latest.</summary>
+    /// <summary>The time by which the request is completed.</summary>
     public TimeSpan Deadline { get; } = deadline;
 
-    /// <summary>The user's object until its bytes are made.</summary>
+    /// <summary>The user's message, until it is serialized.</summary>
     public object? Message { get; private set; } = message;
 
-    /// <summary>What its caller takes it for; <see cref="MessageKind.None"/> leaves it to its type.</summary>
+    /// <summary>The kind that the caller expects. With <see cref="MessageKind.None"/>, the message's type decides.</summary>
     public MessageKind Intent { get; } = intent;
 
-    /// <summary>Who waits; null for nobody.</summary>
+    /// <summary>Receives the result; null if no caller is waiting.</summary>
     public RequestCompletion? Caller { get; } = caller;
 
-    /// <summary>Where it stands in the <see cref="PendingTable"/>; null once it is answered.</summary>
+    /// <summary>The request's node in the <see cref="PendingTable"/>; null once it is completed.</summary>
     public LinkedListNode<PendingRequest>? Place { get; set; }
 
     public RequestKind Kind { get; set; }
 
-    /// <summary>What it counts for in the bound on bytes.</summary>
+    /// <summary>The number of bytes that count against the limit on pending bytes.</summary>
     public int Weight { get; set; }
 
-    /// <summary>The span that follows it; null while nobody listens.</summary>
+    /// <summary>The request's tracing span; null if there is no listener.</summary>
     public Activity? Activity { get; set; }
 
-    /// <summary>Of a query.</summary>
+    /// <summary>The consistency level, for a query.</summary>
     public ReadConsistency Consistency { get; init; }
 
-    /// <summary>Of a query that need not see the newest state; null for all others.</summary>
+    /// <summary>The bound of a query that may read a stale state; null for all other requests.</summary>
     public ReadBound? Bound { get; init; }
 
-    /// <summary>The caller's session; empty without one.</summary>
+    /// <summary>The name of the caller's session; empty if there is none.</summary>
     public ReadOnlyMemory<byte> SessionName { get; init; }
 
-    /// <summary>The own session in which <see cref="Sequence"/> was given; zero for none.</summary>
+    /// <summary>The id of the proxy session in which <see cref="Sequence"/> was assigned; zero if there is none.</summary>
     public long SessionId { get; private set; }
 
     public long Sequence { get; set; }
 
-    /// <summary>How many bytes its session takes before the body.</summary>
+    /// <summary>The size of the session header that precedes the body.</summary>
     public int RoomForSession => Kind is RequestKind.Query or RequestKind.Repeatable ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
 
-    /// <summary>The user's object as bytes.</summary>
+    /// <summary>The serialized user message.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }
 
-    /// <summary>What is sent, however often.</summary>
+    /// <summary>The bytes that every attempt sends.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
-    /// <summary>Its sendings that were not answered yet, the latest last.</summary>
+    /// <summary>The unanswered send attempts, oldest first.</summary>
     public List<SendAttempt> Transmissions { get; } = new(1);
 
-    /// <summary>Whether it waits in a queue to be sent.</summary>
+    /// <summary>True while the request is queued for sending.</summary>
     public bool IsQueued { get; set; }
 
     public bool IsAnswered { get; private set; }
 
-    /// <summary>Whether it has ever left.</summary>
+    /// <summary>True if the request has been sent at least once.</summary>
     public bool WasSent { get; set; }
 
-    /// <summary>Why it was refused the last time.</summary>
+    /// <summary>The reason of the last refusal.</summary>
     public RefusalReason LastRefusal { get; set; }
 
-    /// <summary>What is wrong with the replica that refused it last, or that could not say what it is; null if nothing is known of it.</summary>
+    /// <summary>
+    /// The fault of the replica that last refused the request or could not describe the handled types; null if none is known.
+    /// </summary>
     public string? Fault { get; set; }
 
-    /// <summary>What the last refusal said about when to come again.</summary>
+    /// <summary>The retry delay that the last refusal suggested.</summary>
     public TimeSpan RetryAfter { get; set; }
 
     /// <summary>
-    /// Whether a sending may yet have, or have had, an effect that its caller would have to know. A refusal takes back the one sending
-    /// that it answers, and nothing else does.
+    /// True if an attempt may have had, or may still have, an effect that the caller must know about. Only a refusal rules that out, and
+    /// only for the attempt that it answers.
     /// </summary>
     public bool InDoubt => Kind is not (RequestKind.Query or RequestKind.Opening) && (_mayBeInALog || Transmissions.Count > 0);
 
-    /// <summary>Whether it is on its way in a batch that still counts.</summary>
+    /// <summary>True if the request is in a batch that has not been abandoned.</summary>
     public bool IsInFlight => Transmissions.Count > 0 && !Transmissions[^1].Flight.IsGivenUp;
 
-    /// <summary>A replica has had it in its log, and does not know what became of it there.</summary>
+    /// <summary>Records that a replica had the request in its log and does not know its outcome.</summary>
     public void Lost() => _mayBeInALog = true;
 
-    /// <summary>Takes its body, which stands behind <see cref="RoomForSession"/> free bytes.</summary>
+    /// <summary>Stores the serialized body, which follows <see cref="RoomForSession"/> reserved bytes.</summary>
     public void Encoded(byte[] bytes)
     {
         Message = null;
@@ -121,7 +123,8 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     }
 
     /// <summary>
-    /// Gives a command its place in a session. The first time that costs no copy. Another time it does, for this node's log may hold the very bytes that were sent.
+    /// Writes the session header of a command. The first call writes in place. Later calls copy the body, because this node's log may hold
+    /// the very array that was sent.
     /// </summary>
     public void Wrap(long sessionId, long sequence, long lowWater)
     {
@@ -134,7 +137,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
         Body = payload.AsMemory(RoomForSession);
     }
 
-    /// <summary>Its session is gone, and it was certainly not run there.</summary>
+    /// <summary>Detaches the command from a session that is gone, and in which it certainly did not run.</summary>
     public void Unwrapped()
     {
         SessionId = 0;

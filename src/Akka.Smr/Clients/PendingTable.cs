@@ -1,6 +1,6 @@
 namespace Akka.Smr.Clients;
 
-/// <summary>All requests that wait for an answer, in the order of arrival, which is the order of their deadlines.</summary>
+/// <summary>All pending requests in arrival order, which is also the order of their deadlines.</summary>
 internal sealed class PendingTable(int most, long mostBytes)
 {
     private readonly LinkedList<PendingRequest> _byDeadline = new();
@@ -11,15 +11,15 @@ internal sealed class PendingTable(int most, long mostBytes)
 
     public bool IsFull => _byDeadline.Count >= most;
 
-    /// <summary>When the first one must be answered.</summary>
+    /// <summary>The earliest deadline.</summary>
     public TimeSpan? NextDeadline => _byDeadline.First?.Value.Deadline;
 
-    /// <summary>The one that came first; null if there is none.</summary>
+    /// <summary>The oldest request; null if there is none.</summary>
     public PendingRequest? First => _byDeadline.First?.Value;
 
     public void Add(PendingRequest request) => request.Place = _byDeadline.AddLast(request);
 
-    /// <summary>The request has so many bytes; returns false if that is too much beside the others.</summary>
+    /// <summary>Reserves bytes for a request. Returns false if that would exceed the limit.</summary>
     public bool TryWeigh(PendingRequest request, int bytes)
     {
         if (_bytes + bytes > mostBytes)
@@ -29,7 +29,7 @@ internal sealed class PendingTable(int most, long mostBytes)
         return true;
     }
 
-    /// <summary>Returns false for one that is not here, for it was answered before.</summary>
+    /// <summary>Removes a request. Returns false if it was already removed.</summary>
     public bool Remove(PendingRequest request)
     {
         if (request.Place is not { } place)
@@ -40,6 +40,6 @@ internal sealed class PendingTable(int most, long mostBytes)
         return true;
     }
 
-    /// <summary>The next one whose time is over; null if there is none.</summary>
+    /// <summary>Returns the oldest request if its deadline has passed; otherwise null.</summary>
     public PendingRequest? Due(TimeSpan now) => _byDeadline.First is { } first && first.Value.Deadline <= now ? first.Value : null;
 }

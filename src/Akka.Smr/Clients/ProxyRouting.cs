@@ -45,7 +45,9 @@ internal sealed class ProxyRouting
     /// <summary>Subscribes the proxy to leader changes at the local replica, if there is one.</summary>
     public void SubscribeToLeaders() => _localReplica?.Tell(WatchLeaders.Instance, _proxy);
 
-    /// <summary>The address for the next batch of a lane. Queries go to the local replica unless it has just failed to serve one.</summary>
+    /// <summary>
+    /// The address for the next batch of a queue. Queries go to the local replica unless it has just failed to serve one.
+    /// </summary>
     public string? TargetOf(RequestQueue lane, TimeSpan now) =>
         lane is not CommandQueue && LocalAddress is not null && now >= lane.NearestShunnedUntil ? LocalAddress : Finder.Target;
 

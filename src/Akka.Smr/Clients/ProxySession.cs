@@ -1,18 +1,18 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// A proxy's own session: the numbers of its commands, and up to where all of them are settled, which it tells the group with every
-/// further command. A command that was given up in doubt counts as settled: nobody waits for its reply any more, and once the group
-/// has heard so, a late copy of it is found stale and never run.
+/// The proxy's own session. It assigns sequence numbers and tracks the low-water mark, up to which all commands are settled. Each new
+/// command carries that mark to the group. A command that was abandoned with an unknown outcome counts as settled, because no caller waits
+/// for its reply. Once the group has the new mark, a late duplicate of that command is rejected as stale and never runs.
 /// </summary>
 internal sealed class ProxySession(int window)
 {
-    // The numbers above the low-water mark that are settled, each at its place modulo the window, which no two of them share.
+    // Flags for the settled numbers above the low-water mark, indexed by number modulo the window. No two numbers share a slot.
     private readonly bool[] _settled = new bool[window];
     private long _last;
     private int _agreed = int.MaxValue;
 
-    /// <summary>The id that the group knows it by; zero while there is none.</summary>
+    /// <summary>The session's id in the group; zero while no session is open.</summary>
     public long Id { get; private set; }
 
     public bool IsOpen => Id != 0;
@@ -20,10 +20,10 @@ internal sealed class ProxySession(int window)
     /// <summary>Invariant: all numbers up to here are settled, and the next one above is not.</summary>
     public long LowWater { get; private set; }
 
-    /// <summary>Whether the group would take another number now.</summary>
+    /// <summary>True if the window has room for another sequence number.</summary>
     public bool HasRoom => IsOpen && _last - LowWater < Math.Min(window, _agreed);
 
-    /// <summary>The group has agreed on a window. Of a wider one than its own settings say the proxy has no use.</summary>
+    /// <summary>Applies the window that the group agreed on. The proxy never uses a window wider than its own setting.</summary>
     public void Limit(int agreed) => _agreed = agreed;
 
     public void Open(long id)
@@ -34,10 +34,10 @@ internal sealed class ProxySession(int window)
         Array.Clear(_settled);
     }
 
-    /// <summary>The group has forgotten it: the next command opens another one.</summary>
+    /// <summary>Drops a session that the group no longer has. The next command opens a new one.</summary>
     public void Abandon() => Id = 0;
 
-    /// <summary>The next number. Only with <see cref="HasRoom"/>.</summary>
+    /// <summary>Returns the next sequence number. Requires <see cref="HasRoom"/>.</summary>
     public long Next()
     {
         if (!HasRoom)
@@ -45,7 +45,7 @@ internal sealed class ProxySession(int window)
         return ++_last;
     }
 
-    /// <summary>Nothing will be done any more for this number of that session.</summary>
+    /// <summary>Marks a sequence number of a session as settled: it will not be retried.</summary>
     public void Settle(long sessionId, long sequence)
     {
         if (sessionId != Id || !IsOpen || sequence <= LowWater || sequence > _last)

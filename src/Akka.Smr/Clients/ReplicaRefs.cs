@@ -3,14 +3,16 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>A group's replicas by the addresses of their nodes. A ref resolved from a path without a UID stays good when the node restarts.</summary>
+/// <summary>
+/// Caches the refs of a group's replicas by node address. A ref resolved from a path without a UID stays valid when the node restarts.
+/// </summary>
 internal sealed class ReplicaRefs(Func<string, IActorRef?> resolve)
 {
     private const int MaxRemembered = 256;
 
     private readonly Dictionary<string, IActorRef?> _known = new(StringComparer.Ordinal);
 
-    /// <summary>The ref; null for an address that is none.</summary>
+    /// <summary>Returns the ref of the replica at an address; null if the address is invalid.</summary>
     public IActorRef? At(string address)
     {
         if (_known.TryGetValue(address, out var known))
@@ -20,7 +22,7 @@ internal sealed class ReplicaRefs(Func<string, IActorRef?> resolve)
         return _known[address] = resolve(address);
     }
 
-    /// <summary>Resolves as the actor system does.</summary>
+    /// <summary>Returns a resolver that uses the actor system's provider.</summary>
     public static Func<string, IActorRef?> In(ActorSystem system, string group)
     {
         var provider = ((ExtendedActorSystem)system).Provider;

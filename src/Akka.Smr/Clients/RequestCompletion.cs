@@ -2,11 +2,11 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Who waits for a request's outcome. It is told exactly once.</summary>
+/// <summary>The target that receives a request's result. It is completed exactly once.</summary>
 [ExtensionApi]
 internal abstract class RequestCompletion
 {
-    /// <summary>The type of the reply that it asked for; null if it takes whatever comes.</summary>
+    /// <summary>The expected reply type; null if any type is accepted.</summary>
     public virtual Type? Expected => null;
 
     public abstract void Answer(in SmrResult<object?> result);

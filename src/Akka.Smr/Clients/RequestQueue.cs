@@ -2,30 +2,32 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Requests that are batched together: what waits, what is on its way, and since when nobody has answered.</summary>
+/// <summary>
+/// A queue of requests that are batched together. It tracks the waiting requests, the batches in flight and consecutive timeouts.
+/// </summary>
 internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
 {
-    // What a request costs in a batch beside its body.
+    // The overhead of a request in a batch, in addition to its body.
     private const int OverheadBytes = 64;
 
     private readonly PriorityQueue<PendingRequest, long> _ready = new();
 
-    /// <summary>Of queries; null for commands.</summary>
+    /// <summary>The consistency level of a query queue; null for commands.</summary>
     public ReadConsistency? Consistency { get; } = consistency;
 
-    /// <summary>The batches that are out.</summary>
+    /// <summary>The batches in flight.</summary>
     public List<InflightBatch> Flights { get; } = [];
 
-    /// <summary>Nothing is sent before.</summary>
+    /// <summary>Nothing is sent before this time.</summary>
     public TimeSpan PausedUntil { get; private set; }
 
-    /// <summary>This node's replica, which answers queries, is passed over until then: it has just failed to.</summary>
+    /// <summary>Queries bypass the local replica until this time, because it has just failed to serve one.</summary>
     public TimeSpan NearestShunnedUntil { get; set; }
 
-    /// <summary>How often in a row a batch was given up.</summary>
+    /// <summary>The number of consecutive batches that timed out.</summary>
     public int Silences { get; private set; }
 
-    /// <summary>Whether anything could be sent.</summary>
+    /// <summary>True if a request is ready to be sent.</summary>
     public bool HasWork => Peek() is not null;
 
     public virtual void Enqueue(PendingRequest request)
@@ -34,13 +36,15 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
         _ready.Enqueue(request, request.Arrival);
     }
 
-    /// <summary>What is to be sent next; null if nothing is, or may be.</summary>
+    /// <summary>Returns the next request to send; null if there is none or none may be sent yet.</summary>
     public virtual PendingRequest? Peek() => Head(_ready);
 
-    /// <summary>Takes what <see cref="Peek"/> shows, ready to be sent.</summary>
+    /// <summary>Removes the request that <see cref="Peek"/> returns and prepares it for sending.</summary>
     public virtual PendingRequest Take() => Dequeue(_ready);
 
-    /// <summary>Takes the next batch: at most so many requests and bytes, though always one.</summary>
+    /// <summary>
+    /// Removes the next batch, limited by count and size. A batch contains at least one request, even if that exceeds the size limit.
+    /// </summary>
     public List<PendingRequest> TakeBatch(int maxRequests, int maxBytes)
     {
         var batch = new List<PendingRequest>();
@@ -59,10 +63,12 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
 
     public void Pause(TimeSpan now, TimeSpan atLeast) => PausedUntil = now + Longer(backoff.Next(), atLeast);
 
-    /// <summary>A pause that grows no further than this, unless more was asked for.</summary>
+    /// <summary>
+    /// Pauses for the next backoff delay, capped at <paramref name="atMost"/> unless <paramref name="atLeast"/> is longer.
+    /// </summary>
     public void Pause(TimeSpan now, TimeSpan atLeast, TimeSpan atMost) => PausedUntil = now + Longer(backoff.Next(atMost), atLeast);
 
-    /// <summary>What the pause was for has come.</summary>
+    /// <summary>Ends the pause early, because the awaited event has occurred.</summary>
     public void Resume() => PausedUntil = TimeSpan.Zero;
 
     public void Heard() => Silences = 0;

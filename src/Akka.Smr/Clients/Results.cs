@@ -3,7 +3,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>The outcomes as values, before they are given their caller's type.</summary>
+/// <summary>Creates untyped results, which are later converted to the caller's reply type.</summary>
 [ExtensionApi]
 internal static class Results
 {
@@ -19,7 +19,10 @@ internal static class Results
     public static SmrResult<object?> Unknown(UnknownReason reason, string detail) =>
         new() { Outcome = SmrOutcome.Unknown, Unknown = reason, Detail = detail };
 
-    /// <summary>The result for a caller who expects a type: one whose reply is none of it was done, and can't be told.</summary>
+    /// <summary>
+    /// Checks a result against the expected reply type. A successful result with another type becomes an unreadable reply: the request was
+    /// executed, but its reply cannot be delivered.
+    /// </summary>
     public static SmrResult<object?> OfType(in SmrResult<object?> result, Type expected)
     {
         var isFit = result.Value is { } value

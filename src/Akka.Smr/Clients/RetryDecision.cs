@@ -4,35 +4,40 @@ using Akka.Smr.Raft;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>What to do with a request after an answer to one of its sendings.</summary>
+/// <summary>The action to take after a reply to one of a request's send attempts.</summary>
 internal enum NextStep : byte
 {
-    /// <summary>Its caller is told.</summary>
+    /// <summary>Complete the request.</summary>
     Finish = 0,
 
-    /// <summary>It is sent again as it is.</summary>
+    /// <summary>Retry the request unchanged.</summary>
     Retry = 1,
 
-    /// <summary>It is sent again in another session, for its own is gone or has no room for it, and it was certainly not run there.</summary>
+    /// <summary>
+    /// Retry the request in a new session. Its session is gone or has no room for it, and it certainly did not run there.
+    /// </summary>
     RetryInNewSession = 2,
 }
 
 /// <summary>
-/// What an answer means. A refusal takes back the one sending that it answers; as long as another sending is in doubt, no answer
-/// that speaks for one sending alone may be told as "certainly without effect".
+/// Decides from a reply whether to complete or retry a request. A refusal rules out only the attempt that it answers. While another attempt
+/// is in doubt, a reply about a single attempt must not be reported as "certainly had no effect".
 /// </summary>
 internal static class RetryDecision
 {
-    /// <summary>Judges an answer to a sending that no longer counts among the request's open ones. <paramref name="result"/> is set for <see cref="NextStep.Finish"/>.</summary>
+    /// <summary>
+    /// Evaluates the reply to an attempt that has already been removed from the request's open attempts. <paramref name="result"/> is set
+    /// for <see cref="NextStep.Finish"/>.
+    /// </summary>
     public static NextStep Judge(PendingRequest request, in Reply reply, ReplyBatch batch, Func<ReadOnlyMemory<byte>, Type?, object?> decode, out SmrResult<object?> result)
     {
         result = default;
         switch (reply.Kind)
         {
             case ReplyKind.Done or ReplyKind.Failed when request.Bound is { } bound && reply.At.Index.Value < bound.Index:
-                // The leader has confirmed this state after the query was asked. An answer that named the index would stand before it.
+                // The leader confirmed this state after the query was sent, so any index from an earlier result would be covered by it.
                 result = Results.Rejected(
-                    SmrRejection.StateTooOld, $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}: no answer of this group can have named it.", batch.LeaderName);
+                    SmrRejection.StateTooOld, $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}. The index cannot come from a result of this group.", batch.LeaderName);
                 return NextStep.Finish;
             case ReplyKind.TooOld:
                 return NextStep.Retry;
@@ -46,7 +51,7 @@ internal static class RetryDecision
                 result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply));
                 return NextStep.Finish;
             case ReplyKind.Refused when reply.Reason == RefusalReason.TooLarge:
-                result = Certainly(request, SmrRejection.TooLarge, "The group takes no command of this size; see max-command-bytes.", batch);
+                result = Certainly(request, SmrRejection.TooLarge, "The command exceeds the group's size limit; see max-command-bytes.", batch);
                 return NextStep.Finish;
             case ReplyKind.Refused:
                 request.LastRefusal = reply.Reason;
@@ -56,16 +61,16 @@ internal static class RetryDecision
             case ReplyKind.SessionExpired when request.Kind == RequestKind.OwnSession && !request.InDoubt:
                 return NextStep.RetryInNewSession;
             case ReplyKind.SessionExpired:
-                result = Results.Unknown(UnknownReason.SessionExpired, "Its session has expired, and with it the memory of whether it was done.");
+                result = Results.Unknown(UnknownReason.SessionExpired, "The command's session has expired, so it is unknown whether the command was applied.");
                 return NextStep.Finish;
             case ReplyKind.StaleSequence:
-                result = Results.Unknown(UnknownReason.StaleSequence, "Its session has moved on and forgotten whether it was done.");
+                result = Results.Unknown(UnknownReason.StaleSequence, "The session has advanced past the command's sequence number, so it is unknown whether the command was applied.");
                 return NextStep.Finish;
             case ReplyKind.OutsideWindow when request.Kind == RequestKind.OwnSession && !request.InDoubt:
-                // The group has agreed on a narrower window since.
+                // The group has since agreed on a narrower window.
                 return NextStep.RetryInNewSession;
             case ReplyKind.OutsideWindow:
-                result = Certainly(request, SmrRejection.InvalidSession, "Its number lies too far above those that its session remembers; see sessions.window-commands.", batch);
+                result = Certainly(request, SmrRejection.InvalidSession, "The command's sequence number is beyond the session's window; see sessions.window-commands.", batch);
                 return NextStep.Finish;
             case ReplyKind.SessionTableFull:
                 result = Certainly(request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
@@ -74,35 +79,35 @@ internal static class RetryDecision
                 result = Certainly(request, reply.IsPremature && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled, Text(reply), batch);
                 return NextStep.Finish;
             default:
-                // Unknown; and a kind that this version does not know says no more.
+                // The outcome is unknown. A reply kind that this version does not know is treated the same way.
                 request.Lost();
                 return NextStep.Retry;
         }
     }
 
-    /// <summary>What a request is told whose time is over.</summary>
+    /// <summary>Returns the result of a request whose deadline has passed.</summary>
     public static SmrResult<object?> TimedOut(PendingRequest request, bool hasLeader, string? leader, TimeSpan retryAfter)
     {
         if (request.InDoubt)
-            return Results.Unknown(UnknownReason.TimedOut, "It was sent, and no answer came in time: whether it was or will be done is unknown.");
+            return Results.Unknown(UnknownReason.TimedOut, "The command was sent, but no reply arrived in time. It may have been applied, or may still be.");
         return request.LastRefusal switch
         {
             RefusalReason.Overloaded => Results.Rejected(
                 SmrRejection.Overloaded, Overloaded(request), leader, request.RetryAfter > TimeSpan.Zero ? request.RetryAfter : retryAfter),
             RefusalReason.StorageStalled or RefusalReason.Halted =>
-                Results.Rejected(SmrRejection.Unavailable, $"The replica that was asked last is unhealthy. {request.Fault}".TrimEnd(), leader),
+                Results.Rejected(SmrRejection.Unavailable, $"The last replica that was tried is unhealthy. {request.Fault}".TrimEnd(), leader),
             _ when request is { Bound: { } bound, WasSent: true } =>
                 Results.Rejected(SmrRejection.StateTooOld, $"No replica answered in time with a state that {bound}. {request.Fault}".TrimEnd(), leader),
             _ when hasLeader && !request.WasSent =>
-                Results.Rejected(SmrRejection.Overloaded, "It never left: too many requests were before it.", leader, retryAfter),
+                Results.Rejected(SmrRejection.Overloaded, "The request was never sent: it timed out while queued after too many other requests.", leader, retryAfter),
             _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault}".TrimEnd(), leader),
         };
     }
 
-    /// <summary>What a request is told whose proxy stops.</summary>
+    /// <summary>Returns the result of a request whose proxy is stopping.</summary>
     public static SmrResult<object?> Stopped(PendingRequest request) =>
         request.InDoubt
-            ? Results.Unknown(UnknownReason.TimedOut, "It was sent, and the proxy stopped before an answer came.")
+            ? Results.Unknown(UnknownReason.TimedOut, "The command was sent, but the proxy stopped before a reply arrived.")
             : Results.Rejected(SmrRejection.Unavailable, "The proxy is stopping.");
 
     private static SmrResult<object?> Done(in Reply reply, Type? expected, Func<ReadOnlyMemory<byte>, Type?, object?> decode)
@@ -119,16 +124,19 @@ internal static class RetryDecision
         }
     }
 
-    // What is wrong with the leader that goes on all the same: no snapshot makes room in its log.
+    // A leader can report a fault and keep running: its snapshots fail, so its log cannot be compacted.
     private static string Overloaded(PendingRequest request) =>
-        string.IsNullOrEmpty(request.Fault) ? "The group is overloaded." : $"The group is overloaded. Its leader's log may be full, for its last snapshot failed: {request.Fault}";
+        string.IsNullOrEmpty(request.Fault) ? "The group is overloaded." : $"The group is overloaded. Its leader's log may be full, because its last snapshot failed: {request.Fault}";
 
     private static SmrResult<object?> Certainly(PendingRequest request, SmrRejection reason, string detail, ReplyBatch batch) =>
         request.InDoubt
-            ? Results.Unknown(UnknownReason.TimedOut, $"It was sent more than once, and one sending was not answered; the last answer was: {detail}")
+            ? Results.Unknown(UnknownReason.TimedOut, $"The command was sent more than once, and one attempt got no reply, so its outcome is unknown. The last reply was: {detail}")
             : Results.Rejected(reason, detail, batch.LeaderName, batch.RetryAfter);
 
-    /// <summary>Whether a command makes sense here, so that whoever can't read it is of another version. Else its bytes are to blame.</summary>
+    /// <summary>
+    /// Returns true if this node can deserialize the command, in which case a member that cannot must run another version. Otherwise the
+    /// payload is at fault.
+    /// </summary>
     private static bool CanRead(PendingRequest request, Func<ReadOnlyMemory<byte>, Type?, object?> decode)
     {
         try

@@ -6,22 +6,26 @@ using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr;
 
-/// <content>What the group's state machine has published, and who has read it.</content>
+/// <content>Reading published events and managing subscriptions.</content>
 public sealed partial class SmrClient
 {
     /// <summary>
-    /// Reads the next events that the state machine has published, in order and without a gap, from any replica. It waits a moment if there are
-    /// none, and then gives none: ask again.
+    /// Reads the next published events from any replica, in order and without gaps. If there are none, it waits briefly and then returns an
+    /// empty list; call it again.
     /// </summary>
-    /// <param name="after">The sequence of the last event that is known; zero for none. Null starts at the oldest retained event,
-    /// and logs a warning if earlier events were trimmed.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="SmrEventsGoneException">The next event is not kept any more.</exception>
+    /// <param name="after">
+    /// The sequence number of the last event that the caller has; zero for none. Null starts at the oldest retained event, and logs a
+    /// warning if earlier events were trimmed.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="SmrEventsGoneException">The next event is no longer retained.</exception>
     /// <exception cref="SmrInvalidPositionException"><paramref name="after"/> is beyond the end of the feed.</exception>
     /// <exception cref="SmrUnreadableEventException">
     /// The next event cannot be deserialized. The previous call returned the events before it.
     /// </exception>
-    /// <exception cref="SmrRejectedException">No replica could serve it within <c>request-timeout</c>. It may be asked again.</exception>
+    /// <exception cref="SmrRejectedException">
+    /// No replica could serve the request within <c>request-timeout</c>. It is safe to retry.
+    /// </exception>
     public async Task<IReadOnlyList<PublishedEvent>> ReadEvents(long? after, CancellationToken cancellationToken = default)
     {
         if (after is { } sequence)
@@ -33,27 +37,33 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Begins a named subscription, unless there is one. The group remembers how far it has come, and keeps events for it (see
-    /// <see cref="FeedOptions"/>); there may be a thousand of them.
+    /// Creates a named subscription unless it already exists. The group stores the subscription's position and retains events for it (see
+    /// <see cref="FeedOptions"/>). A group can have up to 1000 subscriptions.
     /// </summary>
-    /// <param name="subscription">Its name, of at most 256 bytes.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
-    /// <returns>The sequence of the last event that it has passed, to read on behind it; a new one begins with the first event that is left.</returns>
+    /// <param name="subscription">The subscription's name, at most 256 bytes long.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    /// <returns>
+    /// The subscription's position: the sequence number after which to continue reading. A new subscription starts with the oldest retained
+    /// event.
+    /// </returns>
     public Task<SmrResult<long>> Subscribe(string subscription, CancellationToken cancellationToken = default) =>
         Order(FeedAction.Subscribe, subscription, 0, cancellationToken);
 
-    /// <summary>A named subscription has passed an event, and all before it. It never goes back, so that this may be said again at will.</summary>
-    /// <param name="subscription">Its name. A subscription that is not known begins here.</param>
-    /// <param name="sequence">The event's sequence.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
-    /// <returns>The sequence of the last event that it has passed.</returns>
+    /// <summary>
+    /// Commits a subscription's position: it has processed this event and all earlier ones. The position never moves back, so the call is
+    /// idempotent.
+    /// </summary>
+    /// <param name="subscription">The subscription's name. An unknown subscription is created at this position.</param>
+    /// <param name="sequence">The event's sequence number.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    /// <returns>The subscription's position after the commit.</returns>
     public Task<SmrResult<long>> CommitEvents(string subscription, long sequence, CancellationToken cancellationToken = default) =>
         Order(FeedAction.Commit, subscription, sequence, cancellationToken);
 
-    /// <summary>Has the group forget a named subscription. No events are kept for it any more.</summary>
-    /// <param name="subscription">Its name.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
-    /// <returns>How far it had come.</returns>
+    /// <summary>Deletes a named subscription. Events are no longer retained for it.</summary>
+    /// <param name="subscription">The subscription's name.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    /// <returns>The subscription's last position.</returns>
     public Task<SmrResult<long>> Unsubscribe(string subscription, CancellationToken cancellationToken = default) =>
         Order(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
@@ -91,7 +101,7 @@ public sealed partial class SmrClient
         }
     }
 
-    /// <summary>Asks what any replica answers as soon as there is something to tell.</summary>
+    /// <summary>Sends a long poll, which any replica answers as soon as it has something to report.</summary>
     private async Task<T> News<T>(Func<RequestCompletion, LongPollRequest> ask, CancellationToken cancellationToken)
         where T : ILongPollResponse
     {

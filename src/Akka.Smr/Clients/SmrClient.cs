@@ -11,18 +11,18 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr;
 
 /// <summary>
-/// Values instead of exceptions: the same as asking a group's ref, from any thread. Every call ends within <c>request-timeout</c>
-/// with what is known; until then it is sent again as often as it takes, inside a session, so that nothing is done twice.
+/// A thread-safe client for a replicated group. It is equivalent to <c>Ask</c> on the group's <c>IActorRef</c>, but returns failures as
+/// values instead of throwing. Every call completes within <c>request-timeout</c> and reports the outcome as far as it is known. Until then
+/// the client retries, using a session so that no command is applied twice.
 /// <para>
-/// What a caller does to a call is another matter. An <c>Ask</c> of the group's ref that runs into the caller's own time-out, and a
-/// call here that is cancelled, say nothing of the command: it may have been done, and may yet be done. To ask again is to send
-/// another command, and then <em>both may be done</em>, unless both carry the same session and sequence number: see
-/// <see cref="Execute{T}(object, string, long, CancellationToken)"/>.
+/// This does not cover retries by the caller. If an <c>Ask</c> hits the caller's own timeout, or a call is cancelled, the command may have
+/// been applied or may still be. Calling again sends a new command, and <em>both may be applied</em> unless they carry the same session and
+/// sequence number; see <see cref="Execute{T}(object, string, long, CancellationToken)"/>.
 /// </para>
 /// </summary>
 public sealed partial class SmrClient
 {
-    // A proxy that is gone answers no more: nobody is left waiting when the actor system ends.
+    // A stopped proxy never replies, so this token completes all pending calls when the actor system terminates.
     private readonly CancellationToken _termination;
 
     internal SmrClient(string group, IActorRef proxy, ActorSystem system)
@@ -43,11 +43,14 @@ public sealed partial class SmrClient
     internal ActorSystem System { get; }
 
     /// <summary>
-    /// Has a command done once, and returns its reply. A reply that is no <typeparamref name="T"/>, or can't be read on this node,
-    /// gives <see cref="SmrOutcome.Unknown"/> for <see cref="UnknownReason.UnreadableReply"/>, with a detail that begins with "It was done".
+    /// Executes a command once and returns its reply. If the reply is not a <typeparamref name="T"/> or cannot be deserialized on this
+    /// node, the outcome is <see cref="SmrOutcome.Unknown"/> with <see cref="UnknownReason.UnreadableReply"/>, and the detail starts with
+    /// "It was done".
     /// </summary>
     /// <param name="command">An object of a type that the state machine declares as a command.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the command: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting, but does not cancel the command. The outcome is then <see cref="SmrOutcome.Unknown"/>.
+    /// </param>
     public Task<SmrResult<T>> Execute<T>(object command, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -55,13 +58,15 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Has a command done once, however often and through whichever node it is sent with this session and number: every answer is
-    /// the first one. See <see cref="SmrCommand"/> for the rules of sessions.
+    /// Executes a command once, however often and through whichever node it is sent with this session and sequence number. Every retry
+    /// returns the original result. See <see cref="SmrCommand"/> for the rules of sessions.
     /// </summary>
     /// <param name="command">An object of a type that the state machine declares as a command.</param>
-    /// <param name="session">The session's name, unique for ever.</param>
-    /// <param name="sequence">The command's number in it, from 1.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the command: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
+    /// <param name="session">The session's name. It must never be reused for another session.</param>
+    /// <param name="sequence">The command's sequence number in the session, starting at 1.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting, but does not cancel the command. The outcome is then <see cref="SmrOutcome.Unknown"/>.
+    /// </param>
     public Task<SmrResult<T>> Execute<T>(object command, string session, long sequence, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(command);
@@ -69,10 +74,10 @@ public sealed partial class SmrClient
         return Ask<T>(new SmrCommand(command, session, sequence), MessageKind.Command, cancellationToken);
     }
 
-    /// <summary>Asks something of the state machine. It writes nothing, and may be asked again at will.</summary>
+    /// <summary>Runs a query. A query writes nothing, so it is always safe to retry.</summary>
     /// <param name="query">An object of a type that the state machine declares as a query.</param>
-    /// <param name="consistency">How new the state must be; null for the group's setting.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
+    /// <param name="consistency">The required consistency level; null for the group's setting.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
     public Task<SmrResult<T>> Query<T>(object query, ReadConsistency? consistency = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
@@ -80,13 +85,13 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Asks something of the state machine that need not be answered by the newest state, but by one that is new enough: of any replica, the
-    /// nearest first, and without the leader where it can.
+    /// Runs a query on any state that satisfies a bound, which need not be the latest state. Any replica may answer, the nearest first, and
+    /// without contacting the leader where possible.
     /// </summary>
     /// <param name="query">An object of a type that the state machine declares as a query.</param>
-    /// <param name="bound">How new the state must be.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
-    [OverloadResolutionPriority(-1)] // A null or a default in the second place has always meant no consistency.
+    /// <param name="bound">How recent the state must be.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    [OverloadResolutionPriority(-1)] // Keeps a null or default second argument bound to the overload with a consistency level.
     public Task<SmrResult<T>> Query<T>(object query, ReadBound bound, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
@@ -94,13 +99,14 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Asks something of the state as it was, for audits. A replica makes a copy of the state machine for it, from a snapshot and the log
-    /// behind it, which takes as long as a start and memory for another state; one at a time. How far back it can go says <c>past-entries</c>;
-    /// who asks for more is told from where on states are left (<see cref="SmrRejection.StateGone"/>). The call ends within a minute.
+    /// Runs a query on a historical state, for example for an audit. A replica builds a temporary copy of the state machine from a snapshot
+    /// and the log after it. That takes as long as a recovery and needs memory for a second state, so a replica runs one such query at a
+    /// time. <c>past-entries</c> limits how far back it can go. A query for an older state is rejected with
+    /// <see cref="SmrRejection.StateGone"/> and the oldest available index. The call completes within one minute.
     /// </summary>
     /// <param name="query">An object of a type that the state machine declares as a query.</param>
-    /// <param name="at">Which state.</param>
-    /// <param name="cancellationToken">Ends the waiting: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
+    /// <param name="at">The state to query.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
     [OverloadResolutionPriority(-1)]
     public Task<SmrResult<T>> Query<T>(object query, StateAt at, CancellationToken cancellationToken = default)
     {
@@ -112,56 +118,75 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Waits for what is new, without asking again and again: returns when a replica, the nearest first, has applied something behind an index. That
-    /// may be anything, a command that changes nothing as well: ask what you want to know with <see cref="ReadBound.AtLeast"/> then.
+    /// Waits until a replica, the nearest first, has applied an entry after the given index. Use it instead of polling with queries. The
+    /// entry may be of any kind, including a command that changed nothing, so follow up with a query that uses
+    /// <see cref="ReadBound.AtLeast"/>.
     /// </summary>
-    /// <param name="index">The <see cref="SmrResult{T}.Index"/> of what is known already; zero for nothing.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>How far the replica is. If nothing comes for a moment it is the index that was given: wait again.</returns>
-    /// <exception cref="SmrRejectedException">No replica could say within <c>request-timeout</c>. It may be asked again.</exception>
+    /// <param name="index">The <see cref="SmrResult{T}.Index"/> of the last result that the caller has; zero for none.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The replica's applied index. If nothing is applied within a short time, the given index; call again in that case.</returns>
+    /// <exception cref="SmrRejectedException">
+    /// No replica could serve the request within <c>request-timeout</c>. It is safe to retry.
+    /// </exception>
     public async Task<long> WaitForNews(long index, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         var known = await News<IndexKnown>(caller => new IndexRequest(index, caller), cancellationToken).ConfigureAwait(false);
 
-        // Another replica than the one before may not have come so far.
+        // This replica may lag behind the one that answered the previous call.
         return Math.Max(known.Index, index);
     }
 
-    /// <summary>This node's replica as it is now; on a node without one, that of another. Throws <see cref="SmrRejectedException"/> if none answers.</summary>
+    /// <summary>
+    /// Returns the current status of this node's replica, or of another replica if this node has none. Throws
+    /// <see cref="SmrRejectedException"/> if no replica answers.
+    /// </summary>
     public async Task<GroupStatus> Status(CancellationToken cancellationToken = default) =>
         (await Question<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false)).Status;
 
-    /// <summary>The replica of one member as it is now, wherever it runs. Throws <see cref="SmrRejectedException"/> if it does not answer within <c>request-timeout</c>.</summary>
+    /// <summary>
+    /// Returns the current status of a member's replica, on any node. Throws <see cref="SmrRejectedException"/> if it does not answer
+    /// within <c>request-timeout</c>.
+    /// </summary>
     /// <param name="member">One of <see cref="GroupStatus.Members"/>.</param>
-    /// <param name="cancellationToken">Ends the waiting by an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public async Task<GroupStatus> StatusOf(GroupMember member, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(member);
         return (await Question<StatusReport>(GetStatus.Instance, cancellationToken, member.Address).ConfigureAwait(false)).Status;
     }
 
-    /// <summary>The digest of this node's replica at its applied index. Throws <see cref="SmrRejectedException"/> if none answers.</summary>
+    /// <summary>
+    /// Returns the digest of this node's replica at its applied index. Throws <see cref="SmrRejectedException"/> if no replica answers.
+    /// </summary>
     public async Task<StateDigest> Digest(CancellationToken cancellationToken = default) =>
         (await Question<DigestAnswer>(GetDigest.Instance, cancellationToken).ConfigureAwait(false)).Digest;
 
-    /// <summary>The entries from one index to another, both included, that this node's replica still holds; at most a thousand. Throws <see cref="SmrRejectedException"/> if none answers.</summary>
+    /// <summary>
+    /// Returns up to 1000 of the log entries in an inclusive index range that this node's replica still holds. Throws
+    /// <see cref="SmrRejectedException"/> if no replica answers.
+    /// </summary>
     public async Task<IReadOnlyList<LogLine>> Log(long from, long to, CancellationToken cancellationToken = default) =>
         (await Question<LogDescription>(new GetLog(new LogIndex(from), new LogIndex(to)), cancellationToken).ConfigureAwait(false)).Lines;
 
-    /// <summary>Has the leader hand over to the member of this name; empty for the one that suits best. Done as well if that member leads already.</summary>
+    /// <summary>
+    /// Transfers leadership to the named member, or to the most suitable member if the name is empty. It also succeeds if that member is
+    /// already the leader.
+    /// </summary>
     public Task<SmrResult<bool>> TransferLeadership(string to, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(to);
         return Administer<bool>(new TransferLeadership(to), cancellationToken);
     }
 
-    /// <summary>Has this node's replica take a snapshot now.</summary>
+    /// <summary>Makes this node's replica take a snapshot now.</summary>
     public Task<SmrResult<bool>> TakeSnapshot(CancellationToken cancellationToken = default) => Administer<bool>(DemandSnapshot.Instance, cancellationToken);
 
-    /// <summary>Has the replica of one member take a snapshot now, wherever it runs.</summary>
+    /// <summary>Makes a member's replica, on any node, take a snapshot now.</summary>
     /// <param name="member">One of <see cref="GroupStatus.Members"/>.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the snapshot: the outcome is <see cref="SmrOutcome.Unknown"/> then.</param>
+    /// <param name="cancellationToken">
+    /// Stops waiting, but does not cancel the snapshot. The outcome is then <see cref="SmrOutcome.Unknown"/>.
+    /// </param>
     public Task<SmrResult<bool>> TakeSnapshotOn(GroupMember member, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(member);
@@ -169,16 +194,18 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Writes a backup of the whole group into a file: its state with all sessions, timers and calls, and the log that this replica holds, so that earlier
-    /// indexes can be restored, too. Every command that was acknowledged before belongs to it; only in a group that has no leader for
-    /// <c>request-timeout</c> it is the replica's whole log, including entries that may not have been committed.
-    /// It is read from this node's replica, or from any, while the group works. A new group is
-    /// founded from it by <c>restore-from</c>.
+    /// Writes a backup of the group to a file. It contains the state with all sessions, timers and effects, and the replica's log, so that
+    /// earlier indexes can be restored too. It includes every command that was acknowledged before the call. If the group has no leader for
+    /// <c>request-timeout</c>, the backup instead holds the replica's whole log, including entries that may not have been committed. The
+    /// data is read from this node's replica, or from any other, while the group keeps running. Use <c>restore-from</c> to bootstrap a new
+    /// group from the file.
     /// </summary>
-    /// <param name="file">The file. It appears when it is whole, and is flushed to the disk; one that is there is replaced.</param>
-    /// <param name="cancellationToken">Ends the reading by an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>The last index that belongs to the backup.</returns>
-    /// <exception cref="SmrRejectedException">No replica could give it.</exception>
+    /// <param name="file">
+    /// The path of the file. It appears only when it is complete, and is flushed to disk. An existing file is replaced.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the backup with an <see cref="OperationCanceledException"/>.</param>
+    /// <returns>The last index in the backup.</returns>
+    /// <exception cref="SmrRejectedException">No replica could deliver the backup.</exception>
     /// <exception cref="IOException">The file can't be written.</exception>
     public Task<long> Backup(string file, CancellationToken cancellationToken = default)
     {
@@ -187,16 +214,16 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
-    /// Lets timers, and calls to the outside, go on in a group that was restored from a backup. Until then they rest, so that nothing is done in the
-    /// world that the old group has done, or does. Done as well where nothing rests.
+    /// Resumes timers and effects in a group that was restored from a backup. They are suspended until this call, so that the group does
+    /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
     /// </summary>
     public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
 
-    /// <summary>Adds a member that counts, after it has caught up. It must run, and wait to be added.</summary>
+    /// <summary>Adds a voting member once it has caught up. Its node must be running and waiting to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.Add, name, address, force: false, cancellationToken);
 
-    /// <summary>Adds a member that receives the log and does not count.</summary>
+    /// <summary>Adds a learner, which receives the log but does not vote or count toward a quorum.</summary>
     public Task<SmrResult<bool>> AddLearner(string name, string address, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.AddLearner, name, address, force: false, cancellationToken);
 
@@ -208,16 +235,18 @@ public sealed partial class SmrClient
         Change(MembershipStep.AddLearner, name, address, force, cancellationToken);
 
     /// <summary>
-    /// Adds a witness: it votes and counts, so that a group with two copies of its state survives the failure of any one member, and keeps
-    /// no state itself; it never leads. Its node must run, wait to be added, and have "witness" behind the address in its own line of
-    /// <c>members</c>. What such a group survives is less than with as many full members: see the README.
+    /// Adds a witness. A witness votes and counts toward a quorum, but keeps no state and never becomes the leader. It lets a group with
+    /// two copies of its state survive the failure of any one member. Its node must be running and waiting to be added, with "witness"
+    /// after the address in its own entry of <c>members</c>. Such a group tolerates fewer kinds of failure than one with the same number of
+    /// full members; see the manual.
     /// </summary>
     public Task<SmrResult<bool>> AddWitness(string name, string address, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.AddWitness, name, address, force: false, cancellationToken);
 
     /// <summary>
-    /// Changes a member's priority, from 0 to 3. For each step below the highest in the group a member waits <c>raft.priority-delay</c>
-    /// longer before it stands for election. Who leads goes on leading: see <see cref="TransferLeadership"/>.
+    /// Changes a member's election priority, from 0 to 3. For each step below the highest priority in the group, a member waits an
+    /// additional <c>raft.priority-delay</c> before it starts an election. The current leader is not affected; see
+    /// <see cref="TransferLeadership"/>.
     /// </summary>
     public Task<SmrResult<bool>> ChangePriority(string name, int priority, CancellationToken cancellationToken = default)
     {
@@ -225,39 +254,39 @@ public sealed partial class SmrClient
         return Administer<bool>(new ChangeMembership(MembershipStep.ChangePriority, name, "") { Priority = priority }, cancellationToken);
     }
 
-    /// <summary>Makes a learner count.</summary>
+    /// <summary>Promotes a learner to a voter.</summary>
     public Task<SmrResult<bool>> PromoteMember(string name, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.Promote, name, "", force: false, cancellationToken);
 
     /// <summary>
-    /// Takes a member out for ever. Rejected with <see cref="SmrRejection.InvalidChange"/> if the remaining voters have no live majority.
+    /// Removes a member permanently. Rejected with <see cref="SmrRejection.InvalidChange"/> if the remaining voters have no live majority.
     /// </summary>
     public Task<SmrResult<bool>> RemoveMember(string name, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.Remove, name, "", force: false, cancellationToken);
 
-    /// <summary>Takes a member out for ever.</summary>
+    /// <summary>Removes a member permanently.</summary>
     /// <param name="name">The member's name.</param>
     /// <param name="force">
     /// Removes the member even if the remaining voters have no live majority. The group then stops until enough of them are back, and the
     /// outcome is usually <see cref="SmrOutcome.Unknown"/>. It does not help a group that has already lost its majority.
     /// </param>
-    /// <param name="cancellationToken">Ends the waiting, not the change.</param>
+    /// <param name="cancellationToken">Stops waiting, but does not cancel the change.</param>
     public Task<SmrResult<bool>> RemoveMember(string name, bool force, CancellationToken cancellationToken = default) =>
         Change(MembershipStep.Remove, name, "", force, cancellationToken);
 
     /// <summary>
-    /// Has the group agree on leases for reads, on other terms of them, or, with null, on none (§6.4.1). From then on queries of
-    /// <see cref="ReadConsistency.Lease"/> need no round while the leader's lease holds, and a leader that is lost is replaced no sooner
-    /// than a lease ends. Rejected for terms that <see cref="LeaseTerms.AreValid"/> denies or that a heartbeat could not renew in time.
+    /// Enables read leases, changes their parameters or, with null, disables them (§6.4.1). While the leader's lease is valid, queries with
+    /// <see cref="ReadConsistency.Lease"/> need no heartbeat round. In return, a lost leader is not replaced until its lease has expired.
+    /// Rejected if the parameters fail <see cref="LeaseTerms.AreValid"/>, or if heartbeats could not renew the lease in time.
     /// </summary>
     public Task<SmrResult<bool>> ChangeLease(LeaseTerms? terms, CancellationToken cancellationToken = default) =>
         Administer<bool>(new ChangeLease(terms), cancellationToken);
 
     /// <summary>
-    /// Has the group agree on other limits of sessions; <see cref="GroupStatus.Sessions"/> says which are in force. They decide what is
-    /// applied, so that all members keep to them from the same place in the log on, whatever their own settings say. Narrower ones forget
-    /// at once what they have no room for. Rejected for what <c>akka.smr.group.sessions</c> does not allow, for a shorter
-    /// <see cref="SessionOptions.MaxNameBytes"/>, and while a member runs a version that can't read them.
+    /// Changes the group's session limits; <see cref="GroupStatus.Sessions"/> reports the active ones. The limits determine which commands
+    /// are applied, so all members adopt them at the same log index, regardless of their own settings. Lower limits immediately evict
+    /// whatever no longer fits. Rejected for values that <c>akka.smr.group.sessions</c> does not allow, for a lower
+    /// <see cref="SessionOptions.MaxNameBytes"/>, and while a member runs a version that cannot read the limits.
     /// </summary>
     public Task<SmrResult<bool>> ChangeSessions(SessionOptions limits, CancellationToken cancellationToken = default)
     {
@@ -301,7 +330,7 @@ public sealed partial class SmrClient
         if (result.IsDone)
             return result.Value!;
 
-        // Whoever makes a backup goes on without a leader, if need be.
+        // The backup writer needs the real reason, so that it can continue without a leader.
         var reason = message is ReadBackup && result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable;
         throw new SmrRejectedException(reason, result.Detail ?? "");
     }

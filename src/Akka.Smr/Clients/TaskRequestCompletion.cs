@@ -1,11 +1,11 @@
 namespace Akka.Smr.Clients;
 
-/// <summary>A task that waits. Whoever cancels it stops waiting; the request goes its way.</summary>
+/// <summary>Completes a request through a task. Cancellation only stops the wait; the request itself continues.</summary>
 internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations) : RequestCompletion
 {
     private readonly TaskCompletionSource<SmrResult<T>> _completion = new(continuations);
 
-    // Set before the request is told to the proxy, read by whatever completes the task.
+    // Set before the request is sent to the proxy, and read by the thread that completes the task.
     private CancellationTokenRegistration _cancellation;
     private CancellationTokenRegistration _termination;
 
@@ -13,7 +13,7 @@ internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations
 
     public override Type Expected => typeof(T);
 
-    /// <summary>The caller, or the end of the actor system, may end the waiting.</summary>
+    /// <summary>Stops the wait when the caller cancels or the actor system terminates.</summary>
     public void StopWaitingWith(CancellationToken cancellation, CancellationToken termination)
     {
         _cancellation = cancellation.Register(static caller => ((TaskRequestCompletion<T>)caller!).Stop(UnknownReason.Canceled, "The caller stopped waiting before the answer came."), this);

@@ -9,15 +9,15 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Clients;
 
 /// <summary>
-/// The mailbox of a proxy. Akka.NET takes no span from a sender to an actor, and only here does anything run on the sender's thread: so
-/// the message is put into a <see cref="TracedMessage"/>, if somebody traces.
+/// The mailbox of a proxy. Akka.NET does not propagate a sender's span to an actor, and the mailbox is the only code that runs on the
+/// sender's thread. It therefore wraps the message in a <see cref="TracedMessage"/> when tracing is active.
 /// </summary>
 internal sealed class TracedMailbox : MailboxType, IProducesMessageQueue<UnboundedMessageQueue>
 {
-    /// <summary>Where the configuration has it.</summary>
+    /// <summary>The mailbox's configuration path.</summary>
     public const string Id = "akka.actor.mailbox.smr-proxy";
 
-    /// <summary>Called by Akka.NET with the section.</summary>
+    /// <summary>Called by Akka.NET with the mailbox's configuration section.</summary>
     public TracedMailbox(Actor.Settings settings, Config config)
         : base(settings, config)
     {

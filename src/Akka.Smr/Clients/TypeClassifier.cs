@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>What the state machine does with messages of a type.</summary>
+/// <summary>The way in which the state machine handles a message type: as a command, as a query, or not at all.</summary>
 [ExtensionApi]
 internal enum MessageKind : byte
 {
@@ -14,8 +14,8 @@ internal enum MessageKind : byte
 }
 
 /// <summary>
-/// Tells commands from queries by what the state machine has declared: the first declared type that a message's type is, derives
-/// from or implements decides. By names, for the state machine may live where the proxy does not.
+/// Classifies messages as commands or queries by the state machine's declarations. The first declared type that the message's type equals,
+/// derives from or implements decides. Types are compared by name, because the state machine may run on another node than the proxy.
 /// </summary>
 internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
 {

@@ -7,16 +7,21 @@ using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Node;
 
-/// <summary>What a group's settings must obey in the actor system that uses them. What can't work throws; what works badly is warned of.</summary>
+/// <summary>
+/// Validates a group's settings against the actor system that uses them. Settings that cannot work throw, and settings that work badly
+/// cause a warning.
+/// </summary>
 internal static class ActorSystemValidator
 {
-    /// <summary>As many ticks of the scheduler must election timeouts spread over, or members often stand at once.</summary>
+    /// <summary>
+    /// Election timeouts must spread over at least this many scheduler ticks, or members often start elections simultaneously.
+    /// </summary>
     private const int JitterTicks = 15;
 
     private static readonly TimeSpan LongestDeafness = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestSilence = TimeSpan.FromDays(30);
 
-    /// <summary>Checks settings that are complete; see <see cref="NodeSettingsResolver"/>.</summary>
+    /// <summary>Validates settings that have been completed; see <see cref="NodeSettingsResolver"/>.</summary>
     public static void Check(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica)
     {
         var complaints = new ValidationErrors($"akka.smr.groups.{settings.Name}");
@@ -33,7 +38,7 @@ internal static class ActorSystemValidator
         {
             complaints.Require(
                 settings.Members.Count > 0 || settings.BootstrapExpect > 0, "members", "[]",
-                "a proxy must know where to ask: list the group's members, as in [\"n1=akka.tcp://store@10.0.0.1:4051\"]");
+                "a proxy needs the addresses of the replicas: list the group's members, as in [\"n1=akka.tcp://store@10.0.0.1:4051\"]");
         }
 
         complaints.Throw();
@@ -50,38 +55,38 @@ internal static class ActorSystemValidator
             system.Log.Warning(shortage);
     }
 
-    /// <summary>What works, and will be regretted.</summary>
+    /// <summary>Returns warnings about settings that work but are likely to cause problems.</summary>
     public static IEnumerable<string> Warnings(Config config, GroupSettings settings, bool isOnTheWire)
     {
         var gate = config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero);
         if (isOnTheWire && gate > settings.Raft.ElectionTimeoutMin)
-            yield return $"akka.remote.retry-gate-closed-for = {ValidationErrors.Show(gate)} exceeds akka.smr.groups.{settings.Name}.raft.election-timeout-min, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMin)}: one reset connection between healthy nodes costs an election. 500 ms would be right.";
+            yield return $"akka.remote.retry-gate-closed-for = {ValidationErrors.Show(gate)} exceeds akka.smr.groups.{settings.Name}.raft.election-timeout-min, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMin)}: a single connection reset between healthy nodes causes an election. Set it to 500 ms.";
         if (isOnTheWire && config.GetBoolean("akka.remote.use-passive-connections", false))
-            yield return "akka.remote.use-passive-connections = on: a node that is killed and started again at once may hear nothing of another one until one of them is restarted, since both connect at the same time and one goes on writing where the other has stopped reading. off would be right, unless clients behind NAT or a firewall connect to this node: they get replies only with on.";
+            yield return "akka.remote.use-passive-connections = on: a node that is killed and restarted immediately may receive nothing from another node until one of them is restarted, because both connect at the same time and one keeps writing to a connection that the other no longer reads. Set it to off, unless clients behind NAT or a firewall connect to this node: they get replies only with on.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (isOnTheWire && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
-            yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool holds up the heartbeats between nodes, and costs elections. {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }} would be right.";
+            yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool delays the heartbeats between nodes and causes elections. Set {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }}.";
 
         var pause = config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", TimeSpan.Zero);
         if (isOnTheWire && pause > LongestDeafness)
-            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds {ValidationErrors.Show(LongestDeafness)}: a node that vanishes without a word, and comes back under its address, may not be heard for so long. 10 s, with a heartbeat-interval of 2 s, would be right.";
+            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds {ValidationErrors.Show(LongestDeafness)}: a node that disappears without closing its connections and returns at the same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
         var silence = config.GetTimeSpan("akka.remote.quarantine-after-silence", TimeSpan.MaxValue);
         if (isOnTheWire && silence < LongestSilence && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
-            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in use: two members whose connection was lost, and who had nothing to say to each other for so long, refuse each other until one is restarted. 365 d would be right.";
+            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in use: two members that lose their connection and exchange no messages for that long quarantine each other until one is restarted. Set it to 365 d.";
 
         if (settings.RequestTimeout <= settings.Raft.ElectionTimeoutMax)
-            yield return $"akka.smr.groups.{settings.Name}.request-timeout = {ValidationErrors.Show(settings.RequestTimeout)} does not exceed raft.election-timeout-max, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMax)}: requests may not outlive a fail-over.";
+            yield return $"akka.smr.groups.{settings.Name}.request-timeout = {ValidationErrors.Show(settings.RequestTimeout)} does not exceed raft.election-timeout-max, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMax)}: requests may time out during a failover.";
         if (settings.Sessions.ExpireAfter < 10 * settings.RequestTimeout)
-            yield return $"akka.smr.groups.{settings.Name}.sessions.expire-after = {ValidationErrors.Show(settings.Sessions.ExpireAfter)} is less than ten times request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: a repeated command may find its session gone.";
+            yield return $"akka.smr.groups.{settings.Name}.sessions.expire-after = {ValidationErrors.Show(settings.Sessions.ExpireAfter)} is less than ten times request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: the session of a retried command may already have expired.";
 
         var ask = config.GetTimeSpan("akka.actor.ask-timeout", TimeSpan.Zero);
         if (ask > TimeSpan.Zero && ask <= settings.RequestTimeout)
-            yield return $"akka.actor.ask-timeout = {ValidationErrors.Show(ask)} does not exceed akka.smr.groups.{settings.Name}.request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: askers give up before the group answers.";
+            yield return $"akka.actor.ask-timeout = {ValidationErrors.Show(ask)} does not exceed akka.smr.groups.{settings.Name}.request-timeout, {ValidationErrors.Show(settings.RequestTimeout)}: an Ask may time out before the group replies.";
 
         var replayed = settings.ReplayRecords * (long)settings.Raft.MaxRecordBytes;
         if (replayed > settings.Raft.MaxLogBytes)
-            yield return $"akka.smr.groups.{settings.Name}.replay-records = {settings.ReplayRecords}, times raft.max-record-bytes, {settings.Raft.MaxRecordBytes}, exceeds raft.max-log-bytes, {settings.Raft.MaxLogBytes}: a recovery may take that much memory beside the log. {Math.Max(1, settings.Raft.MaxLogBytes / settings.Raft.MaxRecordBytes)} would be right.";
+            yield return $"akka.smr.groups.{settings.Name}.replay-records = {settings.ReplayRecords}, times raft.max-record-bytes, {settings.Raft.MaxRecordBytes}, exceeds raft.max-log-bytes, {settings.Raft.MaxLogBytes}: a recovery may take that much memory in addition to the log. Set it to {Math.Max(1, settings.Raft.MaxLogBytes / settings.Raft.MaxRecordBytes)}.";
     }
 
     private static bool IsOnTheSharedPool(Config config, string dispatcher) =>
@@ -112,11 +117,11 @@ internal static class ActorSystemValidator
         var room = $"{FrameBudget.Key}, {frame.FrameBytes}, leaves";
         var batch = frame.Room - (settings.MaxBatchRequests * (long)FrameBudget.BytesPerRequest);
         complaints.Require(
-            settings.MaxBatchBytes <= batch, "max-batch-bytes", settings.MaxBatchBytes, $"{room} {batch} bytes beside max-batch-requests, {settings.MaxBatchRequests}");
+            settings.MaxBatchBytes <= batch, "max-batch-bytes", settings.MaxBatchBytes, $"{room} {batch} bytes after the overhead of max-batch-requests, {settings.MaxBatchRequests}");
         var append = frame.Room - (settings.Raft.MaxAppendEntries * (long)FrameBudget.BytesPerEntry);
         complaints.Require(
             settings.Raft.MaxAppendBytes <= append, "raft.max-append-bytes", settings.Raft.MaxAppendBytes,
-            $"{room} {append} bytes beside raft.max-append-entries, {settings.Raft.MaxAppendEntries}");
+            $"{room} {append} bytes after the overhead of raft.max-append-entries, {settings.Raft.MaxAppendEntries}");
         complaints.Require(
             settings.SnapshotChunkBytes <= frame.Room, "snapshot-chunk-bytes", settings.SnapshotChunkBytes, $"{room} {frame.Room} bytes");
         var command = frame.LargestCommand(settings.Sessions);
@@ -131,7 +136,7 @@ internal static class ActorSystemValidator
         var span = settings.Raft.ElectionTimeoutMax - settings.Raft.ElectionTimeoutMin;
         complaints.Require(
             span >= JitterTicks * tick, "raft.election-timeout-max", settings.Raft.ElectionTimeoutMax,
-            $"it must exceed raft.election-timeout-min by at least {JitterTicks} times {key}, {ValidationErrors.Show(JitterTicks * tick)}, or members often stand at once");
+            $"it must exceed raft.election-timeout-min by at least {JitterTicks} times {key}, {ValidationErrors.Show(JitterTicks * tick)}, or members often start elections at the same time");
         complaints.Require(
             settings.Raft.HeartbeatInterval >= tick, "raft.heartbeat-interval", settings.Raft.HeartbeatInterval, $"it must be at least {key}, {ValidationErrors.Show(tick)}");
     }
@@ -152,7 +157,7 @@ internal static class ActorSystemValidator
             if (!isAddress)
                 continue;
             complaints.Require(
-                address.Protocol == protocol, "members", member.Address, $"its protocol must be {protocol}, as this node's own");
+                address.Protocol == protocol, "members", member.Address, $"its protocol must be {protocol}, the same as this node's");
             complaints.Require(
                 system.Provider.DefaultAddress.Host is null || address is { Host: not null, Port: > 0 }, "members", member.Address, "it must have host and port");
         }

@@ -7,9 +7,10 @@ using static Akka.Cluster.ClusterEvent;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Groups need no cluster, but what else runs on their nodes may, and without its first seed node a cluster does not form. So when a
-/// group has had one leader for a while and this node is in no cluster, the leader's node is taken for the first seed node: it asks the
-/// others for a cluster and founds one if there is none, and they ask it. Whoever has joined once leaves the cluster to itself.
+/// Forms the Akka.Cluster when its first seed node is absent. Groups need no cluster, but other code on their nodes may. When a group has
+/// had a stable leader for a while and this node is in no cluster, the leader's node is used as the first seed node. That node asks the
+/// others for an existing cluster and creates one if there is none, and the others join through it. The actor stops once this node has
+/// joined.
 /// </summary>
 internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeSpan formAfter) : UntypedActor, IWithTimers
 {
@@ -56,10 +57,11 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
 
     private void Judge(GroupStatus status)
     {
-        // Twice the same leader: one that is cut off has stepped down by then, so that two can't each found a cluster.
+        // Require the same leader in two checks. A partitioned leader has stepped down by then, so two leaders cannot each create a
+        // cluster.
         var isSteady = status.Leader is not null && _seen == (status.Leader, status.Term);
         _seen = (status.Leader, status.Term);
-        // Joining must not be begun anew before the first seed node has had the time to look for a cluster.
+        // Do not restart joining before the first seed node has had time to look for an existing cluster.
         if (isSteady && !(Now - _triedAt < 3 * _cluster.Settings.SeedNodeTimeout))
             Form(status);
     }

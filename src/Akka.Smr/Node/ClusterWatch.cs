@@ -8,9 +8,10 @@ using static Akka.Cluster.ClusterEvent;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Tells a group that has no static list what the cluster knows: its replica here, which nodes are to found the group (the oldest so
-/// many with the role) and which are up, where another group might live under its name; and its proxy, where to ask. Nothing of it
-/// ever changes the group's configuration: a node that is downed, or has left, is a member still until an operator removes it.
+/// Passes cluster membership to a group that has no static member list. The local replica learns which nodes bootstrap the group (the
+/// expected number of oldest nodes with the role), and which nodes are up and might host another group of the same name. The proxy learns
+/// which nodes to try. This never changes the group's configuration: a node that is downed or has left remains a member until an operator
+/// removes it.
 /// </summary>
 internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
 {
@@ -35,7 +36,7 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
                 Tell();
                 break;
             case IMemberEvent changed:
-                // Whoever joins is not in the list yet, and whoever leaves founds nothing any more.
+                // A joining node is not in the list yet, and a leaving node no longer takes part in a bootstrap.
                 Forget(changed.Member);
                 Tell();
                 break;
@@ -53,7 +54,7 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         _members.Sort(Member.AgeOrdering);
         group.Replica?.Tell(new ClusterNodesKnown([.. _members.Select(member => member.Address)]));
 
-        // All of them: after restarts the oldest need not be those who have founded it.
+        // Send all nodes, because after restarts the oldest ones need not be those that bootstrapped the group.
         group.Proxy.Tell(new NodesKnown([.. _members.Select(member => member.Address.ToString())]));
         var expect = group.Settings.BootstrapExpect;
         if (_members.Count < expect)

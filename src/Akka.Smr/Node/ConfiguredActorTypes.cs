@@ -4,20 +4,20 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Node;
 
-/// <summary>The actors of a group that are named in HOCON alone.</summary>
+/// <summary>Resolves the actor types of a group that are specified only in HOCON.</summary>
 internal static class ConfiguredActorTypes
 {
-    /// <summary>The state machine.</summary>
+    /// <summary>Returns the Props of the state machine.</summary>
     public static Props StateMachine(GroupSettings settings)
     {
         var key = $"akka.smr.groups.{settings.Name}.state-machine";
         var type = Find(settings.StateMachine, key, "Bank.Account, Bank");
         if (!typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
-            throw new ConfigurationException($"{key}: {type} is no state machine: it must derive from {typeof(StateMachineActor)}, and not be abstract.");
+            throw new ConfigurationException($"{key}: {type} is not a state machine: it must derive from {typeof(StateMachineActor)} and must not be abstract.");
         return Make(type, key);
     }
 
-    /// <summary>The actor that does what the state machine has done outside; null if none is named.</summary>
+    /// <summary>Returns the Props of the actor that executes effects; null if none is configured.</summary>
     public static Props? Effects(GroupSettings settings)
     {
         if (settings.Effects.Actor.Length == 0)
@@ -25,7 +25,7 @@ internal static class ConfiguredActorTypes
         var key = $"akka.smr.groups.{settings.Name}.effects.actor";
         var type = Find(settings.Effects.Actor, key, "Bank.Outside, Bank");
         if (!typeof(ActorBase).IsAssignableFrom(type) || typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
-            throw new ConfigurationException($"{key}: {type} is no ordinary actor: it must derive from {typeof(ReceiveActor)} or the like, and not be abstract.");
+            throw new ConfigurationException($"{key}: {type} is not an ordinary actor: it must derive from {typeof(ReceiveActor)} or a similar base class and must not be abstract.");
         return Make(type, key);
     }
 
@@ -33,6 +33,6 @@ internal static class ConfiguredActorTypes
         ?? throw new ConfigurationException($"{key}: there is no type \"{name}\". Write its full name and assembly, as in \"{example}\".");
 
     private static Props Make(Type type, string key) => type.GetConstructor(Type.EmptyTypes) is null
-        ? throw new ConfigurationException($"{key}: {type} has no public constructor without parameters. Start the group by code, with Props that give them.")
+        ? throw new ConfigurationException($"{key}: {type} has no public constructor without parameters. Start the group in code, with Props that supply the arguments.")
         : Props.Create(type);
 }

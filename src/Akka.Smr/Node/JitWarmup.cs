@@ -14,8 +14,9 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Has .NET compile the way of a command while the first replica of a process reads its disk: three cores in memory elect a leader and commit one, through
-/// the bytes of wire and journal. So only what will run is compiled, and a follower has a leader's code before it needs it. It shares nothing with any group.
+/// JIT-compiles the command path while the first replica of a process recovers from storage. Three in-memory Raft cores elect a leader and
+/// commit one command, using the real wire and journal formats. This compiles only code that will run, and gives a follower the leader's
+/// code before it needs it. It shares no state with any group.
 /// </summary>
 internal sealed class JitWarmup
 {
@@ -27,12 +28,15 @@ internal sealed class JitWarmup
     private readonly DigestChain _chain = new();
     private int _applied;
 
-    /// <summary>Runs it on a thread of its own, once in a process. With one core nothing is gained, and a simulation has no threads.</summary>
+    /// <summary>
+    /// Runs the warm-up on its own thread, once per process. It is skipped on a single CPU core, where it gains nothing, and in
+    /// simulations, which have no threads.
+    /// </summary>
     public static void Begin(ActorSystem system)
     {
         if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler || Interlocked.Exchange(ref _hasBegun, 1) == 1)
             return;
-#pragma warning disable RS0030 // The threads of replicas are busy with recovery, and .NET's pool is the application's.
+#pragma warning disable RS0030 // The replicas' threads are busy with recovery, and the .NET thread pool belongs to the application.
         new Thread(TryRun) { IsBackground = true, Name = "smr-rehearsal" }.Start();
 #pragma warning restore RS0030
 
@@ -44,12 +48,12 @@ internal sealed class JitWarmup
             }
             catch (Exception failure)
             {
-                system.Log.Warning(failure, "Akka.Smr could not compile its code ahead. The first command takes longer; nothing else follows from it.");
+                system.Log.Warning(failure, "Akka.Smr could not complete its JIT warm-up. The only consequence is that the first command takes longer.");
             }
         }
     }
 
-    /// <summary>Returns on how many members the command was applied.</summary>
+    /// <summary>Runs the warm-up and returns the number of members that applied the command.</summary>
     public int Run()
     {
         var options = new RaftOptions();
@@ -71,7 +75,7 @@ internal sealed class JitWarmup
         return _applied;
     }
 
-    /// <summary>An input, and all that follows from it at once.</summary>
+    /// <summary>Processes an input and all inputs that result from it.</summary>
     private void Play(Identity to, in Input input, TimeSpan now)
     {
         _inputs.Enqueue((to, input));

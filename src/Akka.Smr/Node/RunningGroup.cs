@@ -8,7 +8,7 @@ using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Node;
 
-/// <summary>A group as it runs on this node, with a replica or without.</summary>
+/// <summary>A group that was started on this node, with or without a replica.</summary>
 internal sealed class RunningGroup
 {
     private readonly ExtendedActorSystem _system;
@@ -29,12 +29,12 @@ internal sealed class RunningGroup
 
     public SmrClient Client { get; }
 
-    /// <summary>What users are told of it.</summary>
+    /// <summary>The public description of the group.</summary>
     public StartedGroup Description { get; private set; }
 
     /// <summary>
-    /// Validates the settings and makes the actors: directly below the system guardian, which restarts them, and from this very
-    /// thread, so that nobody has to wait for anybody.
+    /// Validates the settings and creates the actors. They are created directly under the system guardian, which restarts them, and on the
+    /// calling thread, so that no caller has to wait for another actor.
     /// </summary>
     public static RunningGroup Start(ExtendedActorSystem system, GroupSettings asked, Props? stateMachine, Props? effects, IActorRef guardian)
     {
@@ -47,8 +47,9 @@ internal sealed class RunningGroup
     }
 
     /// <summary>
-    /// Has a replica of a group that has run here as a proxy; the proxy goes on. The actor is made once, for other nodes keep their refs to it: when the
-    /// replica was ended and comes back, it begins another life, with the state machine that it was made with. One caller at a time.
+    /// Starts a replica of a group that so far ran here only as a proxy. The proxy keeps running. The replica actor is created only once,
+    /// because other nodes keep their refs to it. A replica that was stopped starts a new incarnation with its original state machine. This
+    /// method is not thread-safe.
     /// </summary>
     public void BeginReplica(GroupSettings asked, Props stateMachine, Props? effects)
     {
@@ -69,8 +70,8 @@ internal sealed class RunningGroup
         Proxy.Tell(new ReplicaMoved(_replica, [.. settings.Members.Select(static member => member.Address)]), ActorRefs.NoSender);
     }
 
-    /// <summary>Ends this node's replica, which its group counts no more, and leaves the proxy. What it has stored stays.</summary>
-    /// <param name="addresses">Where the group's members are.</param>
+    /// <summary>Stops this node's replica, which is no longer a member, and keeps the proxy. The stored data remains.</summary>
+    /// <param name="addresses">The addresses of the group's members.</param>
     public void EndReplica(IReadOnlyList<string> addresses)
     {
         Description = Description with { HasReplica = false };
@@ -78,10 +79,10 @@ internal sealed class RunningGroup
         _replica?.Tell(DeactivateReplica.Instance, ActorRefs.NoSender);
     }
 
-    /// <summary>Tells this node's replica where the members are now.</summary>
+    /// <summary>Sends the current member addresses to this node's replica.</summary>
     public void Relist(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
 
-    /// <summary>Throws if the group was started here in another way than is asked for now.</summary>
+    /// <summary>Throws if the group was already started here in a way that conflicts with this request.</summary>
     public void MustFit(GroupSettings settings, Props? stateMachine)
     {
         if (stateMachine is null)
@@ -89,7 +90,7 @@ internal sealed class RunningGroup
         if (!Description.HasReplica)
             throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node as a proxy: start it with its state machine first, or not at all.");
         if (!settings.IsSameAs(_asked))
-            throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node with other settings. It is started once, with the settings that hold until the actor system ends.");
+            throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node with other settings. A group is started once, and its settings apply until the actor system terminates.");
     }
 
     private static GroupSettings Checked(ExtendedActorSystem system, GroupSettings asked, bool hostsReplica)

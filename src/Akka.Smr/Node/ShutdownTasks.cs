@@ -2,7 +2,10 @@ using Akka.Actor;
 
 namespace Akka.Smr.Node;
 
-/// <summary>The plugin's part in the coordinated shutdown: leadership is handed over before the node leaves its cluster, and the group's actors stop while everything they need is still there.</summary>
+/// <summary>
+/// Registers the plugin's CoordinatedShutdown tasks. Leadership is transferred before the node leaves its cluster, and the groups' actors
+/// stop while their dependencies are still running.
+/// </summary>
 internal static class ShutdownTasks
 {
     public static void Arrange(ExtendedActorSystem system, IActorRef guardian)
@@ -12,8 +15,8 @@ internal static class ShutdownTasks
     }
 
     /// <summary>
-    /// Has a phase wait until an actor answers with <see cref="Done"/>. The phase's own time-out bounds that, by the scheduler; one of the question would
-    /// go by the real clock, also in a simulation.
+    /// Makes a phase wait until an actor replies with <see cref="Done"/>. Only the phase's own timeout, which uses the scheduler, limits
+    /// the wait. A timeout on the Ask would use the real clock, even in a simulation.
     /// </summary>
     public static void AskIn(string phase, string task, ActorSystem system, IActorRef actor, object question) =>
         CoordinatedShutdown.Get(system).AddTask(phase, task, () => actor.Ask<Done>(question, Timeout.InfiniteTimeSpan));

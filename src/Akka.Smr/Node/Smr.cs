@@ -12,8 +12,9 @@ using Akka.Smr.Transport.Liveness;
 namespace Akka.Smr;
 
 /// <summary>
-/// The entry to the plugin, one for each actor system: <c>Smr.Get(system).Start("accounts", Props.Create&lt;Account&gt;())</c> runs a
-/// replica of a group on this node and returns the group's ref, <see cref="StartProxy(string)"/> only the ref. Any thread may call.
+/// The entry point of the plugin, with one instance per actor system. <c>Smr.Get(system).Start("accounts",
+/// Props.Create&lt;Account&gt;())</c> runs a replica of a group on this node and returns the group's ref. <see cref="StartProxy(string)"/>
+/// returns the ref without running a replica. All members are thread-safe.
 /// </summary>
 public sealed class Smr : IExtension
 {
@@ -45,33 +46,38 @@ public sealed class Smr : IExtension
         .. _running.Values.Where(group => group.IsValueCreated).Select(group => group.Value.Description).OrderBy(group => group.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>The extension of an actor system, loaded if need be. Throws <see cref="ConfigurationException"/>, naming the key, when the configuration makes no sense.</summary>
+    /// <summary>
+    /// Returns the extension of an actor system, loading it if necessary. Throws a <see cref="ConfigurationException"/> that names the key
+    /// if the configuration is invalid.
+    /// </summary>
     public static Smr Get(ActorSystem system) => system.WithExtension<Smr, SmrProvider>();
 
     /// <summary>
-    /// Runs a replica of a group on this node, with the settings of <c>akka.smr.groups.NAME</c>. Started again it returns the same ref.
+    /// Runs a replica of a group on this node, with the settings of <c>akka.smr.groups.NAME</c>. A repeated call returns the same ref.
     /// </summary>
     /// <param name="group">The group's name.</param>
-    /// <param name="stateMachine">Makes the state machine, an actor that derives from <c>StateMachineActor</c>.</param>
-    /// <returns>The group's ref on this node: tell or ask it commands and queries from anywhere, at once.</returns>
-    /// <exception cref="ConfigurationException">The settings make no sense; the message names the key and says what would be right.</exception>
-    /// <exception cref="InvalidOperationException">The group runs here already with other settings, or as a proxy.</exception>
+    /// <param name="stateMachine">Creates the state machine, an actor that derives from <c>StateMachineActor</c>.</param>
+    /// <returns>
+    /// The group's ref on this node. It accepts commands and queries immediately, by <c>Tell</c> or <c>Ask</c>, from any thread or actor.
+    /// </returns>
+    /// <exception cref="ConfigurationException">The settings are invalid. The message names the key and the valid values.</exception>
+    /// <exception cref="InvalidOperationException">The group already runs on this node with other settings, or as a proxy.</exception>
     public IActorRef Start(string group, Props stateMachine) => Start(GroupSettings.Create(group, _system.Settings.Config), stateMachine);
 
-    /// <summary>As <see cref="Start(string, Props)"/>, for a state machine that has things done outside of the group.</summary>
+    /// <summary>Like <see cref="Start(string, Props)"/>, for a state machine that has side effects.</summary>
     /// <param name="group">The group's name.</param>
-    /// <param name="stateMachine">Makes the state machine.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
     /// <param name="effects">
-    /// Makes an ordinary actor that is told an <see cref="EffectCall"/>, does it, and tells the sender the answer. Each call has an actor of its
-    /// own, on the node that leads, so each node names one.
+    /// Creates an ordinary actor that receives an <see cref="EffectCall"/>, executes it and replies to the sender. Each call gets its own
+    /// actor on the leader's node, so every node must supply these Props.
     /// </param>
     /// <returns>The group's ref on this node.</returns>
     public IActorRef Start(string group, Props stateMachine, Props effects) =>
         Start(GroupSettings.Create(group, _system.Settings.Config), stateMachine, effects);
 
-    /// <summary>As <see cref="Start(string, Props)"/>, with settings made by code.</summary>
+    /// <summary>Like <see cref="Start(string, Props)"/>, with settings created in code.</summary>
     /// <param name="settings">The settings.</param>
-    /// <param name="stateMachine">Makes the state machine.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
     /// <returns>The group's ref on this node.</returns>
     public IActorRef Start(GroupSettings settings, Props stateMachine)
     {
@@ -79,10 +85,10 @@ public sealed class Smr : IExtension
         return Run(settings, stateMachine).Proxy;
     }
 
-    /// <summary>As <see cref="Start(string, Props, Props)"/>, with settings made by code.</summary>
+    /// <summary>Like <see cref="Start(string, Props, Props)"/>, with settings created in code.</summary>
     /// <param name="settings">The settings.</param>
-    /// <param name="stateMachine">Makes the state machine.</param>
-    /// <param name="effects">Makes the actor that does what is to be done outside.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
+    /// <param name="effects">Creates the actor that executes side effects.</param>
     /// <returns>The group's ref on this node.</returns>
     public IActorRef Start(GroupSettings settings, Props stateMachine, Props effects)
     {
@@ -92,41 +98,45 @@ public sealed class Smr : IExtension
     }
 
     /// <summary>
-    /// Makes a group's ref on a node without a replica of it, with the settings of <c>akka.smr.groups.NAME</c>. On a node where the
-    /// group runs it returns that ref.
+    /// Creates a group's ref on a node without a replica, with the settings of <c>akka.smr.groups.NAME</c>. If the group already runs on
+    /// this node, it returns the existing ref.
     /// </summary>
     /// <param name="group">The group's name.</param>
     /// <returns>The group's ref on this node.</returns>
     public IActorRef StartProxy(string group) => StartProxy(GroupSettings.Create(group, _system.Settings.Config));
 
-    /// <summary>As <see cref="StartProxy(string)"/>, with settings made by code.</summary>
+    /// <summary>Like <see cref="StartProxy(string)"/>, with settings created in code.</summary>
     /// <param name="settings">The settings.</param>
     /// <returns>The group's ref on this node.</returns>
     public IActorRef StartProxy(GroupSettings settings) => Run(settings, stateMachine: null).Proxy;
 
-    /// <summary>Values instead of exceptions for a group that was started here.</summary>
+    /// <summary>
+    /// Returns a client for a group that was started on this node. The client returns failures as values instead of throwing.
+    /// </summary>
     /// <param name="group">The group's name.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
     public SmrClient Client(string group) => Running(group).Client;
 
-    /// <summary>One instant's view of a group that was started here: from this node's replica, or from any if this node has none.</summary>
+    /// <summary>
+    /// Returns the current status of a group that was started on this node: from the local replica, or from any replica if there is none.
+    /// </summary>
     /// <param name="group">The group's name.</param>
     /// <exception cref="InvalidOperationException">The group was not started on this node.</exception>
     public Task<GroupStatus> Status(string group) => Client(group).Status();
 
-    /// <summary>Whether a replica of the group was started here, and not its ref alone.</summary>
+    /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;
 
-    /// <summary>The actor system whose extension this is.</summary>
+    /// <summary>The actor system that this extension belongs to.</summary>
     internal ExtendedActorSystem System => _system;
 
     /// <summary>Runs a replica of a group that was started here as a proxy; see <see cref="RunningGroup.BeginReplica"/>.</summary>
     internal void BeginReplica(GroupSettings settings, Props stateMachine, Props? effects) => Running(settings.Name).BeginReplica(settings, stateMachine, effects);
 
-    /// <summary>Ends this node's replica of a group, and leaves the proxy; see <see cref="RunningGroup.EndReplica"/>.</summary>
+    /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.EndReplica"/>.</summary>
     internal void EndReplica(string group, IReadOnlyList<string> addresses) => Running(group).EndReplica(addresses);
 
-    /// <summary>Tells this node's replica of a group where the members are now.</summary>
+    /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
     internal void Relist(GroupSettings settings) => Running(settings.Name).Relist(settings.Members);
 
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
@@ -149,7 +159,7 @@ public sealed class Smr : IExtension
             ? running.Value
             : throw new InvalidOperationException($"The group \"{group}\" was not started on this node: call Start or StartProxy first.");
 
-    // The dictionary may make a lazy value twice; the value itself is made once, and actors are made within it.
+    // Concurrent callers may each create a Lazy, but only the stored one is evaluated, so the actors are created once.
     private RunningGroup Run(GroupSettings settings, Props? stateMachine, Props? effects = null)
     {
         ArgumentNullException.ThrowIfNull(settings);
@@ -165,7 +175,7 @@ public sealed class Smr : IExtension
         }
         catch when (!running.IsValueCreated)
         {
-            // What could not be started may be tried again.
+            // Remove a group that failed to start, so that it can be started again.
             _running.TryRemove(KeyValuePair.Create(settings.Name, running));
             throw;
         }

@@ -6,29 +6,34 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
 
-/// <summary>To the guardian: a group runs on this node.</summary>
+/// <summary>To the guardian: a group has started on this node.</summary>
 internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage
 {
-    /// <summary>Makes the group's calls to the outside; null for nobody.</summary>
+    /// <summary>The actor that executes the group's effects; null if there is none.</summary>
     public IActorRef? Calls { get; init; }
 }
 
-/// <summary>To the guardian: the node leaves, so its proxies take nothing new and its replicas hand leadership over. Answered by <see cref="Done"/>, within the time that the settings say.</summary>
+/// <summary>
+/// To the guardian: the node is leaving, so its proxies must reject new requests and its replicas must transfer leadership. The reply is
+/// <see cref="Done"/>, within the configured timeout.
+/// </summary>
 internal sealed record HandOver : ILocalMessage
 {
     public static HandOver Instance { get; } = new();
 }
 
-/// <summary>To the guardian: the actor system ends, so the group's actors stop. Answered by <see cref="Done"/> when all have.</summary>
+/// <summary>
+/// To the guardian: the actor system is terminating, so stop the groups' actors. The reply is <see cref="Done"/>, once all have stopped.
+/// </summary>
 internal sealed record StopGroups : ILocalMessage
 {
     public static StopGroups Instance { get; } = new();
 }
 
-/// <summary>Knows the groups of its node, and sees them off when it leaves.</summary>
+/// <summary>Tracks the groups of its node and shuts them down when the node leaves.</summary>
 internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTimers
 {
-    /// <summary>After this time a journal has made its file, if it has one.</summary>
+    /// <summary>After this time, a file-based journal has created its file.</summary>
     private static readonly TimeSpan StorageIsThere = TimeSpan.FromSeconds(10);
 
     /// <summary>A configured group or region that has not started after this time gets a warning.</summary>
@@ -115,7 +120,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             FormClusterBy(started.Settings.Name, started.Replica);
     }
 
-    // One group decides who forms a cluster, and the same on all nodes that run the same groups: the one whose name sorts first.
+    // One group decides which node forms the cluster. It is the one whose name sorts first, so that nodes with the same groups agree.
     private void FormClusterBy(string group, IActorRef replica)
     {
         if (_former is { } former)
@@ -133,7 +138,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         _isLeaving = true;
         foreach (var group in _groups.Values)
         {
-            // Proxies first: nothing new comes in while leadership is handed over.
+            // Proxies first, so that no new requests arrive while leadership is transferred.
             HandOverBy(group.Proxy);
             if (group.Replica is { } replica)
                 HandOverBy(replica);
@@ -153,21 +158,21 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     {
         if (_handingOver.Count == 0)
             return;
-        _log.Warning("{0} replicas and proxies have not handed over, or answered who waits, within {1} ms; the node leaves all the same.", _handingOver.Count, settings.HandOverTimeout.TotalMilliseconds);
+        _log.Warning("{0} replicas and proxies have not handed over leadership or completed their pending requests within {1} ms. The node leaves anyway.", _handingOver.Count, settings.HandOverTimeout.TotalMilliseconds);
         _handingOver.Clear();
         AnswerOnceDone(_handingOver);
     }
 
     private void Stop()
     {
-        // Proxies first: they answer who still waits while there is somebody to answer through.
+        // Proxies first, so that they can complete pending requests while the replica still runs.
         foreach (var group in _groups.Values)
         {
             StopOne(group.Proxy);
             if (group.Replica is { } replica)
                 StopOne(replica);
 
-            // Nobody waits for what takes long outside: it is done again, by the next leader.
+            // Do not wait for running effects. The next leader retries them.
             if (group.Calls is { } calls)
                 Context.System.Stop(calls);
         }
@@ -194,7 +199,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         Timers.Cancel(HandOverTimedOut.Instance);
     }
 
-    /// <summary>A group's files are there by now, and may be looked at.</summary>
+    /// <summary>A group's files exist by now and can be checked.</summary>
     internal sealed record LookAtStorage(GroupSettings Settings) : ILocalMessage;
 
     private sealed record StartOverdue : ILocalMessage

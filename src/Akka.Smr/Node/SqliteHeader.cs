@@ -4,15 +4,18 @@ using Akka.Configuration;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// What can be told of a journal on SQLite without SQLite: its file says by two bytes whether it has a write-ahead log. Without one a
-/// power cut may take the last commit, which was acknowledged.
+/// Checks a SQLite file without using SQLite. Two bytes of its header show whether it uses a write-ahead log. Without one, a power failure
+/// may lose the last commit, which was already acknowledged.
 /// </summary>
 internal static class SqliteHeader
 {
     private const int VersionsAt = 18;
     private const byte WriteAheadLog = 2;
 
-    /// <summary>Looks at the files of a group's journal and snapshot store. Gives a warning for each that may lose a commit; none where it can't tell.</summary>
+    /// <summary>
+    /// Checks the files of a group's journal and snapshot store. Returns a warning for each file that may lose a commit, and none if that
+    /// cannot be determined.
+    /// </summary>
     public static IEnumerable<string> Warnings(Config config, GroupSettings settings)
     {
         var plugins = new[]
@@ -23,7 +26,7 @@ internal static class SqliteHeader
         foreach (var plugin in plugins)
         {
             if (plugin.Length > 0 && FileOf(config, plugin) is { } file && HasNoLog(file))
-                yield return $"{plugin}: {file} has no write-ahead log, so that a power cut may take the last commit of SQLite, which was acknowledged. Create the actor system with DurableSqlite.Setup, in the project's folder hocon, or set PRAGMA journal_mode = WAL once.";
+                yield return $"{plugin}: {file} has no write-ahead log, so a power cut may lose SQLite's last commit, which was already acknowledged. Create the actor system with DurableSqlite.Setup from the project's hocon folder, or set PRAGMA journal_mode = WAL once.";
         }
     }
 
@@ -42,7 +45,7 @@ internal static class SqliteHeader
         }
         catch (ArgumentException)
         {
-            // The journal will say what is wrong with it.
+            // The journal itself reports an invalid connection string.
         }
 
         return null;

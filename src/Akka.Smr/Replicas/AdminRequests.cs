@@ -6,18 +6,21 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Who waits for a change or a transfer of leadership, and what they are told. A node that is about to leave is one of them.</summary>
+/// <summary>
+/// Tracks pending configuration changes and leadership transfers, and replies to their requesters. This includes the transfer that a node
+/// requests before it shuts down.
+/// </summary>
 internal sealed class AdminRequests(IReplicaIncarnation life)
 {
     private const int MaxLogLines = 1000;
-    private const string WhereToLook = "Look at the group's status: its members, and who leads, say whether it was done.";
+    private const string WhereToLook = "Check the members and the leader in the group's status to find out whether it took effect.";
 
     private readonly ReplicaContext _host = life.Host;
     private readonly SortedDictionary<long, IActorRef> _askers = [];
     private IActorRef? _leaver;
     private bool _awaitsSuccessor;
 
-    /// <summary>Somebody waits for what the core is asked next; returns the number for it.</summary>
+    /// <summary>Registers a requester for the next request to the core, and returns its correlation id.</summary>
     public long Await(IActorRef asker)
     {
         var number = life.NextNumber();
@@ -30,22 +33,22 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
     public void Transfer(TransferLeadership transfer) =>
         life.Step(Input.TransferRequested(Await(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
 
-    /// <summary>Another replica leads, or none.</summary>
+    /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
     public void SendOn()
     {
         var leader = life.Leader?.Leader;
-        var why = leader is null ? "Nobody leads the group: see that a majority of its members runs, each within reach of the others, and try again." : "This replica does not lead.";
+        var why = leader is null ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again." : "This replica is not the leader.";
         _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { TryAgain = true }, _host.Me);
     }
 
-    /// <summary>The node is about to leave: somebody else had better lead.</summary>
+    /// <summary>Transfers leadership to another member because this node is shutting down.</summary>
     public void HandOver()
     {
         _leaver = _host.Sender;
         life.Step(Input.TransferRequested(Await(_leaver), MemberId.None));
     }
 
-    /// <summary>The core says how it ended.</summary>
+    /// <summary>Replies to the requester with the outcome that the core reported.</summary>
     /// <param name="effect">The outcome of a change or a transfer.</param>
     /// <param name="isCorrecting">Whether the leader's own change is in progress. It ends soon, so a refused change may be retried.</param>
     public void Answer(in Effect effect, bool isCorrecting)
@@ -54,7 +57,8 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
             return;
         if (asker.Equals(_leaver))
         {
-            // Handed over or not, the node leaves; but whoever hands over stays to tell its proxies who takes over, as soon as it hears so.
+            // The node leaves whether or not the transfer succeeded. After a successful transfer it first waits to learn the new leader, so
+            // that it can notify its proxies.
             _awaitsSuccessor = effect.Outcome == ChangeOutcome.Succeeded && life.Core.Leader == Identity.None;
             if (!_awaitsSuccessor)
                 LetGo();
@@ -71,21 +75,21 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
                 TryAgain = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted or RefusalReason.MajorityUnconfirmed
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
-            ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was given up: {WhyAbandoned(effect)}", leader),
+            ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was abandoned: {WhyAbandoned(effect)}", leader),
             ChangeOutcome.Unknown => new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {WhereToLook}", leader),
             _ => throw new InvalidOperationException($"An unknown outcome: {effect.Outcome}."),
         };
         asker.Tell(done, _host.Me);
     }
 
-    /// <summary>It is known who leads: a node that waits to leave may go.</summary>
+    /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
     public void SuccessorKnown()
     {
         if (_awaitsSuccessor)
             LetGo();
     }
 
-    /// <summary>The life ends.</summary>
+    /// <summary>Replies to all pending requests when the incarnation ends.</summary>
     public void AnswerEverybody()
     {
         foreach (var asker in _askers.Values)
@@ -115,14 +119,14 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
 
     private string WhyRefused(in Effect effect) => effect.Reason switch
     {
-        RefusalReason.NotLeader => "this replica does not lead.",
+        RefusalReason.NotLeader => "this replica is not the leader.",
         RefusalReason.Overloaded => "the leader is overloaded; try again.",
-        RefusalReason.Transferring => "leadership is being handed over; try again when it is.",
+        RefusalReason.Transferring => "a leadership transfer is in progress; try again when it has finished.",
         RefusalReason.ChangeInProgress => "another change is under way; try again when it is done.",
         RefusalReason.TermNotCommitted => "the leader has not committed anything in its term yet; try again.",
-        RefusalReason.Invalid when effect.Kind == EffectKind.TransferDone => $"leadership goes to a voter that has caught up and is no witness; {Successors()}.",
-        RefusalReason.Invalid => "it breaks a rule: a group has one to seven voters, among them no more witnesses than raft.max-witnesses and fewer than make a quorum.",
-        RefusalReason.StorageStalled => "the leader's disk does not answer; try again when another member leads.",
+        RefusalReason.Invalid when effect.Kind == EffectKind.TransferDone => $"the new leader must be a voter that has caught up and is not a witness; {Successors()}.",
+        RefusalReason.Invalid => "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
+        RefusalReason.StorageStalled => "the leader's storage is not responding; try again when another member is the leader.",
         RefusalReason.TimedOut => "it could not be confirmed in time; try again.",
         RefusalReason.MajorityUnconfirmed => "the leader has not yet heard from a majority of the remaining voters; try again.",
         RefusalReason.NoLiveMajority =>
@@ -133,9 +137,9 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
 
     private static string WhyAbandoned(in Effect effect) => (effect.Kind, effect.Reason) switch
     {
-        (EffectKind.TransferDone, RefusalReason.TimedOut) => "nobody took over in time; see that the other member runs and is up to date, and try again.",
-        (EffectKind.TransferDone, _) => "the other member may no longer lead; choose another one.",
-        _ => "another one has taken its place.",
+        (EffectKind.TransferDone, RefusalReason.TimedOut) => "no member took over in time; make sure that the target is running and up to date, then try again.",
+        (EffectKind.TransferDone, _) => "the target is no longer eligible to be the leader; choose another member.",
+        _ => "another change has replaced it.",
     };
 
     private string UnresponsiveVoters() => string.Join(
@@ -150,6 +154,6 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
             .Where(member => member.Id != life.Self.Member && member is { IsIncomingVoter: true, IsWitness: false })
             .Select(MemberNames.NameOf)
             .ToArray() ?? [];
-        return names.Length == 0 ? "there is none beside this one: add one first" : $"choose one of {string.Join(", ", names)}";
+        return names.Length == 0 ? "there is no other such voter: add one first" : $"choose one of {string.Join(", ", names)}";
     }
 }

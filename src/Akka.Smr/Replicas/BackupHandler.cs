@@ -11,7 +11,7 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Gives backups of the group, part by part, from what is on this replica's disk and in its log. The group goes on meanwhile.</summary>
+/// <summary>Serves backups of the group, part by part, from this replica's snapshot and log. The group keeps running meanwhile.</summary>
 internal sealed class BackupHandler(IReplicaIncarnation life, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries)
 {
     private const int MostEntries = 4096;
@@ -27,20 +27,22 @@ internal sealed class BackupHandler(IReplicaIncarnation life, IActorRef store, R
         else if (question.Place.Span.SequenceEqual(BackupCursor.AsItIs.Span))
             BeginWithoutLeader(_host.Sender);
         else if (BackupCursor.TryDecode(question.Place) is not { } place)
-            Refuse("The place in the backup makes no sense.");
+            Refuse("The backup cursor is invalid.");
         else if (place.Piece >= 0)
             _host.Context.ActorBeside(Piece.Props(store, place, _host.Sender, _host.Me, _host.Address));
         else
             GiveEntries(place);
     }
 
-    /// <summary>What was acknowledged to anybody before the backup was asked for belongs to it, also if this replica lags.</summary>
+    /// <summary>
+    /// Starts the backup once it covers every command that was acknowledged before the request, even if this replica lags.
+    /// </summary>
     private void BeginWhenCurrent(IActorRef asker) => queries.WhenCurrent(index =>
     {
         if (index is { } last)
             Begin(asker, last);
         else
-            asker.Tell(new AdministrationDone(false, false, "There is no leader to say whether this replica has everything.", null) { TryAgain = true }, _host.Me);
+            asker.Tell(new AdministrationDone(false, false, "There is no leader to confirm that this replica is up to date.", null) { TryAgain = true }, _host.Me);
     });
 
     /// <summary>
@@ -59,7 +61,7 @@ internal sealed class BackupHandler(IReplicaIncarnation life, IActorRef store, R
     {
         if (snapshots.Present is not { } snapshot)
         {
-            asker.Tell(new AdministrationDone(false, false, "This replica is no member of the group yet.", null), _host.Me);
+            asker.Tell(new AdministrationDone(false, false, "This replica is not a member of the group yet.", null), _host.Me);
             return;
         }
 
@@ -77,7 +79,7 @@ internal sealed class BackupHandler(IReplicaIncarnation life, IActorRef store, R
         var entries = life.Core.Read(place.Entry, last, MostEntries);
         if (place.Entry <= last && (entries.IsEmpty || entries.Span[0].Index != place.Entry))
         {
-            Refuse("The log was trimmed while the backup was read: begin again.");
+            Refuse("The log was trimmed while the backup was read. Start the backup again.");
             return;
         }
 
@@ -120,8 +122,8 @@ internal sealed class BackupHandler(IReplicaIncarnation life, IActorRef store, R
             ISmrMessage answer = message switch
             {
                 SnapshotRead read => Part(read.Bytes, place with { Piece = read.IsLast ? -1 : place.Piece + 1 }, address),
-                SnapshotUnreadable unreadable => new AdministrationDone(false, false, $"The snapshot is not there any more: begin again. {unreadable.Failure.Reason}", null),
-                _ => throw new InvalidOperationException($"A store of snapshots has answered with {message}."),
+                SnapshotUnreadable unreadable => new AdministrationDone(false, false, $"The snapshot is no longer available. Start the backup again. {unreadable.Failure.Reason}", null),
+                _ => throw new InvalidOperationException($"The snapshot store sent the unexpected reply {message}."),
             };
             asker.Tell(answer, replica);
             Context.Stop(Self);

@@ -7,12 +7,15 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Members tell each other the digests of their states. Whoever differs is named everywhere; whoever is it, by the word of a majority, serves nobody any more.</summary>
+/// <summary>
+/// Exchanges state digests between members. Every member reports the members whose digest differs. A replica that disagrees with the
+/// majority stops serving.
+/// </summary>
 internal sealed class DigestExchange(IReplicaIncarnation life)
 {
     private readonly ReplicaContext _host = life.Host;
 
-    /// <summary>An index at which members compare is applied here.</summary>
+    /// <summary>Handles this replica's digest at an index at which the members compare.</summary>
     public void Reached(DigestReached reached)
     {
         Compare(_host.Settings.NodeName, reached.At, reached.Chain.Span);
@@ -26,7 +29,7 @@ internal sealed class DigestExchange(IReplicaIncarnation life)
         }
     }
 
-    /// <summary>Only members are heard: what strangers tell is neither kept nor believed.</summary>
+    /// <summary>Handles another member's digest. Reports from non-members are dropped.</summary>
     public void Hear(DigestReport report)
     {
         if (life.Core.Configuration is not { } configuration)
@@ -49,7 +52,7 @@ internal sealed class DigestExchange(IReplicaIncarnation life)
         foreach (var name in odd)
         {
             _host.Log.Error(
-                "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look for clocks, chance, culture, I/O or unordered collections in it.",
+                "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look for clocks, random numbers, culture, I/O or unordered collections in it.",
                 _host.Settings.Name, name, at);
             _host.Publish(new SmrDiverged(_host.Settings.Name, at.Value, name));
         }

@@ -3,19 +3,19 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// The digests that members have told for the same applied indexes. Where they differ, the state machine is not deterministic, and
-/// from then on nobody can say which answer is right; but the odd one out among three or more is named.
+/// Compares the digests that members report for the same applied index. A difference means that the state machine is not deterministic, and
+/// it is then unknown which replies are correct. With three or more reports, the member that disagrees with the majority is identified.
 /// </summary>
 internal sealed class DivergenceDetector
 {
-    // Members report at the same indexes, within moments of each other; who is further behind than this is told nothing.
+    // Members report the same indexes at almost the same time. Reports from a member that lags further than this are ignored.
     private const int KeptIndexes = 16;
 
     private readonly SortedDictionary<LogIndex, SortedDictionary<string, byte[]>> _told = new(Comparer<LogIndex>.Create(static (left, right) => left.Value.CompareTo(right.Value)));
 
     /// <summary>
-    /// A member tells its digest. Returns the members that differ at that index, if a majority of those who have told agree: or, without
-    /// one, all of them. Empty while all agree.
+    /// Records a member's digest. Returns the members that differ from the majority of the reports at that index, or all reporting members
+    /// if there is no majority. The result is empty while all agree.
     /// </summary>
     public IReadOnlyList<string> Tell(LogIndex at, string member, ReadOnlySpan<byte> digest)
     {

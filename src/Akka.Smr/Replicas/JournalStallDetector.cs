@@ -1,30 +1,30 @@
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Whether the write in flight takes too long. A journal may never answer: first leadership is given up, later the journal itself.
-/// One look at a time is scheduled while a write is in flight, none otherwise.
+/// Detects a journal write that takes too long. A journal may never respond, so the replica first gives up leadership and later abandons
+/// the journal. One check is scheduled at a time, and only while a write is in flight.
 /// </summary>
 internal sealed class JournalStallDetector(TimeSpan stallAfter, TimeSpan giveUpAfter)
 {
     /// <summary>The record in flight, or zero.</summary>
     public long InFlight { get; private set; }
 
-    /// <summary>When it began.</summary>
+    /// <summary>The time at which that write started.</summary>
     public TimeSpan StartedAt { get; private set; }
 
-    /// <summary>Whether the core was told that the disk has stalled.</summary>
+    /// <summary>True if the stall has been reported to the core.</summary>
     public bool IsStalled { get; private set; }
 
-    /// <summary>Whether a look is scheduled.</summary>
+    /// <summary>True if a check is scheduled.</summary>
     public bool IsScheduled { get; set; }
 
-    /// <summary>How often to look.</summary>
+    /// <summary>The interval between checks.</summary>
     public TimeSpan Interval => stallAfter / 2;
 
-    /// <summary>A write begins.</summary>
+    /// <summary>Records the start of a write.</summary>
     public void Started(long record, TimeSpan now) => (InFlight, StartedAt) = (record, now);
 
-    /// <summary>A write is done. Returns whether a stall has ended by it.</summary>
+    /// <summary>Records the end of a write. Returns true if that ends a stall.</summary>
     public bool Finished()
     {
         var wasStalled = IsStalled;
@@ -33,14 +33,16 @@ internal sealed class JournalStallDetector(TimeSpan stallAfter, TimeSpan giveUpA
         return wasStalled;
     }
 
-    /// <summary>The journal is given up; a look that is still scheduled belongs to it, and not to the next one.</summary>
+    /// <summary>
+    /// Resets the detector when the journal is abandoned. A check that is still scheduled does not apply to the next journal.
+    /// </summary>
     public void Ended()
     {
         Finished();
         IsScheduled = false;
     }
 
-    /// <summary>What the time says.</summary>
+    /// <summary>Checks how long the write in flight has taken.</summary>
     public Verdict Look(TimeSpan now)
     {
         if (InFlight == 0)
@@ -53,16 +55,16 @@ internal sealed class JournalStallDetector(TimeSpan stallAfter, TimeSpan giveUpA
         return Verdict.Stalled;
     }
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The action that a check requires.</summary>
     public enum Verdict
     {
         /// <summary>Nothing.</summary>
         Fine,
 
-        /// <summary>Tell the core that the disk has stalled.</summary>
+        /// <summary>Report a storage stall to the core.</summary>
         Stalled,
 
-        /// <summary>Tell the core that the write has failed.</summary>
+        /// <summary>Report the write as failed to the core.</summary>
         GivenUp,
     }
 }

@@ -7,7 +7,7 @@ using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Has the journal write the core's records, one at a time, and watches how long it takes.</summary>
+/// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
 internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck residents)
 {
     private readonly ReplicaContext _host = life.Host;
@@ -23,7 +23,9 @@ internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder
         return bytes;
     }
 
-    /// <summary>What the journal has said of its end, while the core is told of it: it knows the cause, the core does not.</summary>
+    /// <summary>
+    /// The cause of the journal's failure. It is set while the failure is reported to the core, which does not know the cause.
+    /// </summary>
     public string? Failure { get; private set; }
 
     public void Write(StorageRecord record)
@@ -56,7 +58,7 @@ internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder
         life.Step(Input.Persisted(number));
     }
 
-    /// <summary>Time to see whether the write in flight takes too long.</summary>
+    /// <summary>Checks whether the write in flight is taking too long.</summary>
     public void Look()
     {
         switch (_watch.Look(_host.Clock))
@@ -71,14 +73,17 @@ internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder
             case JournalStallDetector.Verdict.Fine:
                 break;
             default:
-                throw new InvalidOperationException("An unknown verdict of the journal's watch.");
+                throw new InvalidOperationException("The journal stall detector returned an unknown result.");
         }
 
         if (_watch.InFlight != 0)
             LookLater();
     }
 
-    /// <summary>The journal has ended. The core answers whom it can before it ends too; a journal that fails between writes tells it nothing new.</summary>
+    /// <summary>
+    /// Handles the journal's failure. If a write is in flight, the core is notified first, so that it can answer pending requests. A
+    /// failure between writes needs no input to the core.
+    /// </summary>
     public void Ended(string detail)
     {
         Failure = detail;

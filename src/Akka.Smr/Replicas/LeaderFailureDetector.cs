@@ -5,9 +5,9 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// What is noticed of the leader beside the protocol. When the connection to its node is gone, its process has most likely died, and
-/// waiting for the election timeout would be in vain; but connections also break between the living, so a moment is given for the leader
-/// to be heard again.
+/// Detects the leader's failure from signals outside the Raft protocol. If the connection to its node is lost, its process has most likely
+/// died, and waiting for the election timeout would waste time. Connections between live nodes also break, so the leader gets a short grace
+/// period to make contact again.
 /// </summary>
 internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
 {
@@ -15,7 +15,7 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
     private TimeSpan _hintDueAt;
     private TimeSpan _lostAt;
 
-    /// <summary>When the leader was heard last.</summary>
+    /// <summary>The time of the last message from the leader.</summary>
     public TimeSpan HeardAt { get; private set; }
 
     public void Heard() => HeardAt = _host.Clock;
@@ -27,7 +27,7 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
             Lost(member);
     }
 
-    /// <summary>While the group sleeps the node's vigil has noticed that the leader of this term leads no more.</summary>
+    /// <summary>Handles the liveness monitor's report that the leader of a quiesced group no longer leads in this term.</summary>
     public void Gone(long term)
     {
         if (life.Core.IsAsleep && life.Core.Term.Value == term)
@@ -38,7 +38,8 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
     {
         _lostAt = _host.Clock;
 
-        // Connections break in both directions, and again: one hint at a time. The time says so and no flag, for the hint may come in another role.
+        // Connections break in both directions, and repeatedly, so schedule one hint at a time. A time is used instead of a flag, because
+        // the hint may arrive in another role.
         if (_host.Clock < _hintDueAt)
             return;
         var jitter = _host.Chance.Next(_host.Settings.FaultHintJitter);
@@ -46,20 +47,20 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
         Later(jitter, new ReplicaSignals.HintDue(member, _host.Clock));
     }
 
-    /// <summary>The moment is over: unless it was heard again, the leader is held for dead.</summary>
+    /// <summary>Ends the grace period. The leader is reported as lost unless a message from it has arrived since.</summary>
     public void Hint(ReplicaSignals.HintDue hint)
     {
         if (hint.Member != life.Core.Leader.Member)
             return;
 
-        // The dead are heard, too, for a moment: one direction of a connection may end while the other still holds what they had sent.
-        // So there is another look. Whoever lives is heard until then.
+        // Messages from a dead leader can still arrive briefly, because one direction of a connection may close while the other has
+        // buffered data. So check once more. A live leader sends a heartbeat before then.
         if (!hint.IsLast)
             Later(2 * _host.Settings.Raft.HeartbeatInterval, new ReplicaSignals.HintDue(hint.Member, _host.Clock, IsLast: true));
         if (HeardAt <= (hint.LostAt > _lostAt ? hint.LostAt : _lostAt))
             life.Step(Input.PeerHint(hint.Member, PeerHintKind.Lost));
     }
 
-    // First and last look may both be under way.
+    // The first and the last check may both be pending, so each hint is its own timer key.
     private void Later(TimeSpan after, ReplicaSignals.HintDue hint) => _host.Timers.StartSingleTimer(hint, hint, after);
 }

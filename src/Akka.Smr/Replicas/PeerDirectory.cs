@@ -6,16 +6,16 @@ using Akka.Smr.Transport.Batching;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Where members are. Three sources, each better than the one before: the static list, the configuration in force, and the address
-/// that a member last spoke from. None of them needs a formed cluster, so any majority works by itself. Any of them may be out of
-/// date, when nodes come back at other addresses: so whoever has been silent for an election timeout is spoken to at all of its places.
-/// A place that is somebody else's does no harm by that, for every message names group, member and disk, and no other one takes it.
-/// Places are those of disks, and not of names: who comes back after its name was given to another disk does not draw the group's
-/// messages to itself.
+/// Resolves members to addresses. It uses three sources, in increasing order of precedence: the static list, the active configuration, and
+/// the address from which a member last sent a message. None of them needs a formed cluster, so any majority can work on its own. Any
+/// source may be outdated when nodes return at other addresses, so a member that has been silent for an election timeout is sent messages
+/// at all its known addresses. A wrong address is harmless: every message names the group, member and storage id, and no other replica
+/// accepts it. Addresses are tracked per storage id, not per name, so a node that returns after its name was given to new storage does not
+/// attract the group's messages.
 /// </summary>
 internal sealed class PeerDirectory
 {
-    // Whoever speaks is remembered, members or not: but no more of them than any group has members, many times over.
+    // Every sender is remembered, member or not, up to a limit that is many times the size of any group.
     private const int MaxLines = 256;
 
     private readonly ExtendedActorSystem _system;
@@ -38,7 +38,7 @@ internal sealed class PeerDirectory
         Relist(settings.Members);
     }
 
-    /// <summary>The list, or a newer one than the replica has begun with.</summary>
+    /// <summary>Applies the static member list, or a newer version of it.</summary>
     public void Relist(IReadOnlyList<MemberAddress> members)
     {
         foreach (var member in members)
@@ -52,7 +52,7 @@ internal sealed class PeerDirectory
         LookElsewhere();
     }
 
-    /// <summary>A configuration is in force.</summary>
+    /// <summary>Applies a new active configuration.</summary>
     public void Learn(Raft.Membership.Configuration configuration)
     {
         _configuration = configuration;
@@ -65,7 +65,9 @@ internal sealed class PeerDirectory
         LookElsewhere();
     }
 
-    /// <summary>The cluster says where a member of that name is, which is worth as much as a line of the list.</summary>
+    /// <summary>
+    /// Applies a member's address as reported through the cluster. It has the same precedence as an entry of the static list.
+    /// </summary>
     public void List(string name, Address address)
     {
         var id = MemberNames.IdOf(name);
@@ -75,7 +77,9 @@ internal sealed class PeerDirectory
         LookElsewhere();
     }
 
-    /// <summary>A member spoke. Returns whether it is news that it does so from elsewhere than the configuration says.</summary>
+    /// <summary>
+    /// Records the address from which a member sent a message. Returns true if it is new and differs from the configured address.
+    /// </summary>
     public bool Heard(Identity member, IActorRef from)
     {
         var address = from.Path.Address;
@@ -97,13 +101,15 @@ internal sealed class PeerDirectory
             line.Elsewhere = ElsewhereOf(member, line);
         }
 
-        // The time matters only to those who have several places, and this is done for each message.
+        // This runs for every message, so read the clock only for members that have several addresses.
         if (line.Elsewhere.Length > 0)
             line.HeardAt = _system.Scheduler.MonotonicClock;
         return !isKnown && line.Written is { } written && !written.Address.Equals(address);
     }
 
-    /// <summary>Tells a member's replica something: where it spoke from of late, or else wherever it may be.</summary>
+    /// <summary>
+    /// Sends a message to a member's replica: at its current address, and also at all alternatives if it has been silent.
+    /// </summary>
     public void Tell(Identity member, object message, IActorRef sender)
     {
         var line = _lines.GetValueOrDefault(member);
@@ -116,7 +122,7 @@ internal sealed class PeerDirectory
             Tell(place, message, sender);
     }
 
-    /// <summary>The replica of a member, or null if nobody knows where it is.</summary>
+    /// <summary>The replica of a member, or null if its address is unknown.</summary>
     public IActorRef? ReplicaOf(Identity member) => Find(member)?.Replica;
 
     /// <summary>The address of a member's node.</summary>
@@ -126,7 +132,7 @@ internal sealed class PeerDirectory
     public string? NameOf(MemberId member) =>
         _names.TryGetValue(member, out var name) ? name : member == MemberId.None ? null : member.ToString();
 
-    /// <summary>Who is at an address; a member of the configuration in force before anybody who was there once.</summary>
+    /// <summary>Returns the member at an address. Members of the active configuration take precedence over former ones.</summary>
     public Identity MemberAt(Address address)
     {
         var members = _configuration is { } configuration ? configuration.Members : [];
@@ -151,8 +157,10 @@ internal sealed class PeerDirectory
         return Identity.None;
     }
 
-    /// <summary>The members of the configuration in force with the addresses that they really speak from; null if it has them right.</summary>
-    /// <param name="self">Whose node this is.</param>
+    /// <summary>
+    /// Returns the members of the active configuration with their observed addresses; null if all configured addresses are correct.
+    /// </summary>
+    /// <param name="self">This node's member.</param>
     public IReadOnlyList<Member>? Moved(Identity self)
     {
         if (_configuration is null)
@@ -177,18 +185,19 @@ internal sealed class PeerDirectory
 
     private void Tell(Place place, object message, IActorRef sender)
     {
-        // The pieces of a snapshot go straight, and are of no use before its offer.
+        // Snapshot pieces bypass the batcher and are useless before their offer, so the offer bypasses it too.
         if (message is Raft.Messages.Envelope { Body: Raft.Messages.InstallSnapshot })
             place.Replica.Tell(message, sender);
         else
             _post.Tell(place.Replica, message, sender);
     }
 
-    // As a rule all three sources say the same. A ref on this node is resolved anew: its actor may not have been there before.
+    // Reuse a resolved ref, because the three sources usually agree. A local ref is resolved again, because its actor may not have existed
+    // before.
     private Place PlaceAt(Address address) =>
         _listed.Values.FirstOrDefault(place => place.Address.Equals(address) && place.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
 
-    /// <summary>An address that was heard from is better than the one that was written down, until another one is written.</summary>
+    /// <summary>Applies a configured address. An observed address takes precedence until the configured address changes.</summary>
     private void Learn(Identity member, string written)
     {
         if (!AddressCache.TryParse(written, out var address))
@@ -207,7 +216,10 @@ internal sealed class PeerDirectory
             line.Elsewhere = ElsewhereOf(member, line);
     }
 
-    /// <summary>Where else a member may be. One whom the list does not name may be wherever the list has somebody whom the group does not know.</summary>
+    /// <summary>
+    /// Returns a member's alternative addresses. A member that is not in the static list may be at any listed address whose name the group
+    /// does not know.
+    /// </summary>
     private Place[] ElsewhereOf(Identity member, Line line)
     {
         if (_configuration?.Find(member) is null)
@@ -232,20 +244,20 @@ internal sealed class PeerDirectory
 
     private sealed record Place(Address Address, IActorRef Replica);
 
-    /// <summary>Where a disk was heard from, and where the last configuration had it.</summary>
+    /// <summary>The observed and the configured address of one member identity.</summary>
     private sealed class Line
     {
         public Place? Heard { get; set; }
 
         public Place? Written { get; set; }
 
-        /// <summary>Whether it spoke after the configuration had said something new of it.</summary>
+        /// <summary>True if the member has sent a message since its configured address last changed.</summary>
         public bool IsHeardLast { get; set; }
 
-        /// <summary>When it last spoke, kept only while it may be elsewhere too.</summary>
+        /// <summary>The time of its last message, tracked only while it has alternative addresses.</summary>
         public TimeSpan? HeardAt { get; set; }
 
-        /// <summary>Where else it may be.</summary>
+        /// <summary>Its alternative addresses.</summary>
         public Place[] Elsewhere { get; set; } = [];
 
         public Place? Present => IsHeardLast ? Heard : Written;

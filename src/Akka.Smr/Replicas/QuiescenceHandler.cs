@@ -10,8 +10,8 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Tells the node's vigil what it must know while the group sleeps: who leads here, and whom this replica relies on. While the group is
-/// awake, it has the vigil carry heartbeats to those members that are known to have one.
+/// Keeps the node's liveness monitor informed for quiescence: whether this replica is the leader, and which leader it relies on. While the
+/// group is active, it routes heartbeats through the monitor to members that are known to have one, so that they are coalesced.
 /// </summary>
 internal sealed class QuiescenceHandler(IReplicaIncarnation life)
 {
@@ -24,14 +24,17 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation life)
 
     public void Begin() => _vigil.Tell(new RegisterReplica(_host.Settings.Name), _host.Me);
 
-    /// <summary>Somebody has answered a heartbeat: whether it would have taken it from its vigil.</summary>
+    /// <summary>Records from a heartbeat response that its sender accepts coalesced heartbeats.</summary>
     public void Hear(Envelope envelope)
     {
         if (_isUsed && envelope.Body is HeartbeatResponse { MayWait: true })
             _carried[envelope.From] = _host.Clock;
     }
 
-    /// <summary>Whether a message goes by the vigil. One to somebody who is silent does not: it may be elsewhere, and is looked for.</summary>
+    /// <summary>
+    /// Sends a message through the liveness monitor if possible, and returns true if it did. Messages to a silent member are sent directly,
+    /// because it may have moved and all its addresses must be tried.
+    /// </summary>
     public bool Carry(Envelope envelope)
     {
         var mayWait = _isUsed && envelope.Body switch
@@ -46,7 +49,7 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation life)
         return true;
     }
 
-    /// <summary>After each step of the core.</summary>
+    /// <summary>Reports any change to the monitor. Called after each step of the core.</summary>
     public void Look()
     {
         if (!_isUsed)
@@ -57,7 +60,7 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation life)
         TellSleeping(core.IsAsleep && !leads);
     }
 
-    /// <summary>The life ends.</summary>
+    /// <summary>Withdraws this replica's reports when the incarnation ends.</summary>
     public void End()
     {
         TellLeading(0);

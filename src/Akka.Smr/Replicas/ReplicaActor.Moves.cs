@@ -4,22 +4,24 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>To a replica: its group counts it no more, and its node goes on without it. What it has stored stays, until it is erased.</summary>
+/// <summary>
+/// To a replica: it is no longer a member, and its node continues without it. Its stored data remains until it is erased.
+/// </summary>
 internal sealed record DeactivateReplica : ILocalMessage
 {
     public static DeactivateReplica Instance { get; } = new();
 }
 
-/// <summary>To a replica that has gone away: the group is to have it again.</summary>
-/// <param name="Settings">Complete and checked.</param>
+/// <summary>To a deactivated replica: it is to become a member again.</summary>
+/// <param name="Settings">The completed and validated settings.</param>
 internal sealed record ReactivateReplica(GroupSettings Settings) : ILocalMessage;
 
-/// <summary>To a replica: where the members are now, says somebody who knows better than the list that it has begun with.</summary>
+/// <summary>To a replica: member addresses that are more recent than the list that it started with.</summary>
 internal sealed record UpdateMemberAddresses(IReadOnlyList<MemberAddress> Members) : ILocalMessage;
 
 /// <content>
-/// Replicas that go from node to node. The actor stays, without a life, and sends everybody away who still asks here: Akka.Remote goes on delivering to an
-/// actor that has ended when another one has taken its path.
+/// Support for replicas that move between nodes. The actor stays alive without an incarnation and refuses all requests. It cannot be
+/// stopped and recreated, because Akka.Remote keeps delivering to a stopped actor after another actor has taken its path.
 /// </content>
 internal sealed partial class ReplicaActor
 {
@@ -27,7 +29,7 @@ internal sealed partial class ReplicaActor
     {
         LetLifeGo();
         _host.Health.Recover();
-        _host.Log.Info("Group {0}: member {1} has gone from this node.", _settings.Name, _settings.NodeName);
+        _host.Log.Info("Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
         Become(Stopped);
     }
 
@@ -40,7 +42,7 @@ internal sealed partial class ReplicaActor
         _otherGroups = new DuplicateGroupDetector(_host, detail => EndLife(ReplicaFault.TwoGroups, detail));
         _expected = null;
 
-        // The life before may still be on its way to end.
+        // The children of the previous incarnation may still be stopping.
         _isRested = true;
         Become(Resting);
         if (_dying.Count == 0)

@@ -14,13 +14,13 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// One member of a group on its node. It lives as long as its actor system, so that a ref to it stays good: when its storage or its state
-/// machine fails, only a <see cref="ReplicaIncarnation"/> ends, and the next begins from what is on disk. Its behaviour is its Raft role, which the
-/// life sets; here are those of a replica without one.
+/// The actor of one group member. It lives as long as its actor system, so refs to it stay valid. When its storage or state machine fails,
+/// only the current <see cref="ReplicaIncarnation"/> ends, and the next one recovers from storage. The incarnation sets the actor's
+/// behaviour according to its Raft role. This file has the behaviours for when there is no incarnation.
 /// </summary>
 internal sealed partial class ReplicaActor : UntypedActor
 {
-    /// <summary>What the children of each life are called, with its number.</summary>
+    /// <summary>The name prefixes of an incarnation's children. The incarnation number is appended.</summary>
     public const string JournalName = "journal";
 
     /// <inheritdoc cref="JournalName" />
@@ -46,7 +46,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private string? _childFailure;
     private IReadOnlyList<MemberAddress>? _expected;
 
-    // Of the last life.
+    // The status and group of the last incarnation.
     private GroupStatus _lastStatus;
     private GroupId _lastGroup;
 
@@ -59,17 +59,17 @@ internal sealed partial class ReplicaActor : UntypedActor
         _lastStatus = StatusReports.Empty(settings);
     }
 
-    /// <summary>The group on whose behalf others are met; the default for none.</summary>
+    /// <summary>The group id that is compared with those of other nodes; the default if there is none.</summary>
     private GroupId OwnGroup => _life?.OwnGroup ?? default;
 
-    /// <summary>Of a group's replica on this node.</summary>
-    /// <param name="settings">Complete and checked.</param>
-    /// <param name="stateMachine">Makes the state machine.</param>
+    /// <summary>Creates a group's replica on this node.</summary>
+    /// <param name="settings">The completed and validated settings.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
     /// <param name="calls">See <see cref="ReplicaContext.Calls"/>.</param>
     public static Props Props(GroupSettings settings, Props stateMachine, IActorRef? calls = null) =>
         Akka.Actor.Props.Create(() => new ReplicaActor(settings, stateMachine, calls));
 
-    // Whatever dies below, dies for good: its successor belongs to another life of the replica, with another name.
+    // A failed child is never restarted. Its replacement belongs to the next incarnation and has another name.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
     {
         _childFailure = cause.GetBaseException().Message;
@@ -94,7 +94,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     protected override bool AroundReceive(Receive receive, object message) =>
         !_host.Timers.Admit(ref message) || base.AroundReceive(receive, message);
 
-    /// <summary>The behaviour is set before the first message.</summary>
+    /// <summary>Never used: the behaviour is set before the first message.</summary>
     protected override void OnReceive(object message) => Unhandled(message);
 
     private void BeginLife()
@@ -124,7 +124,10 @@ internal sealed partial class ReplicaActor : UntypedActor
         _life.Start();
     }
 
-    /// <summary>The life is let go of, and with it all that it knew. What the fault is decides whether another begins by itself, unless it would be in vain.</summary>
+    /// <summary>
+    /// Ends the incarnation and discards its state. After a storage or state machine fault a new one starts automatically, unless the fault
+    /// is permanent.
+    /// </summary>
     private void EndLife(ReplicaFault fault, string detail, bool isForGood = false)
     {
         _host.Health.Report(fault, detail);
@@ -157,7 +160,9 @@ internal sealed partial class ReplicaActor : UntypedActor
         _isRested = false;
     }
 
-    /// <summary>A fault that comes back at once would keep the disk busy with recoveries, and the group with elections.</summary>
+    /// <summary>
+    /// Returns the restart backoff. A fault that recurs immediately would otherwise cause constant recoveries and elections.
+    /// </summary>
     private TimeSpan RestAfterFault()
     {
         _host.FaultsInARow = Math.Min(_host.FaultsInARow + 1, MaxFaultsInARow);
@@ -170,21 +175,21 @@ internal sealed partial class ReplicaActor : UntypedActor
             WithoutLife(message, _birth?.Stage ?? "Recovering");
     }
 
-    /// <summary>After a fault from which it recovers by itself.</summary>
+    /// <summary>The behaviour after a recoverable fault, until the restart.</summary>
     private void Resting(object message)
     {
         _isRested |= message is ReplicaSignals.BeginAnew;
         WithoutLife(message, "Resting");
 
-        // Two lives never overlap: two writers of one journal would each believe to be the only one.
+        // Incarnations must never overlap, because each journal writer assumes that it is the only one.
         if (_isRested && _dying.Count == 0)
             BeginLife();
     }
 
-    /// <summary>After a fault from which it does not.</summary>
+    /// <summary>The behaviour after an unrecoverable fault.</summary>
     private void Stopped(object message) => WithoutLife(message, "Stopped");
 
-    /// <summary>Every question is answered, also by those who can't help.</summary>
+    /// <summary>Handles messages while there is no incarnation. Every request gets a reply, even if it is a refusal.</summary>
     private void WithoutLife(object message, string state)
     {
         switch (message)
@@ -208,7 +213,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(StatusReports.Report(_lastStatus, _host.Health, state, leader: null, isRunning: false), Self);
                 break;
             case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or ResumeScheduledWork:
-                // The group may have a leader all the same.
+                // The group may still have a leader on another node.
                 Sender.Tell(new AdministrationDone(false, false, OutOf(state), null) { TryAgain = true }, Self);
                 break;
             case DemandSnapshot or GetDigest or GetLog or ReadBackup:
@@ -224,7 +229,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 _host.Answers.Follow(Sender, news: null);
                 break;
             case Envelope:
-                // Whoever needs an answer asks again.
+                // Dropped. The sender retries if it needs a reply.
                 break;
             default:
                 Always(message);
@@ -232,7 +237,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         }
     }
 
-    /// <summary>What is no matter of a life.</summary>
+    /// <summary>Handles messages that are independent of any incarnation.</summary>
     private void Always(object message)
     {
         switch (message)
@@ -269,7 +274,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Arrive(back.Settings);
                 break;
             case ILocalMessage or ISmrMessage or DisassociatedEvent:
-                // Of a life that is over, or for one that has not begun, or for another role. Whoever needs an answer asks again.
+                // Meant for a past or future incarnation, or for another role. The sender retries if it needs a reply.
                 break;
             default:
                 _host.Metrics.Drop("unknown");
@@ -278,10 +283,12 @@ internal sealed partial class ReplicaActor : UntypedActor
         }
     }
 
-    /// <summary>Why nothing can be said or done in a state without a life.</summary>
-    private string OutOf(string state) => $"The replica is {state}: {_host.Health.Detail ?? "it is on its way."}";
+    /// <summary>Explains why a replica without an incarnation cannot serve a request.</summary>
+    private string OutOf(string state) => $"The replica is {state}: {_host.Health.Detail ?? "it is not ready yet."}";
 
-    /// <summary>What stands on the disk is told also by a replica that is out, so that its whole group hears of the other one.</summary>
+    /// <summary>
+    /// Reports the stored group id even if the replica has stopped, so that all members of the other group detect the conflict.
+    /// </summary>
     private void AnswerWhichGroup(GetGroupId question)
     {
         if (_life is not null)
@@ -292,26 +299,26 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private void ChildEnded(IActorRef child)
     {
-        // Whoever has told of its end before has ended the life by that.
+        // A child that reported its failure before stopping has already ended the incarnation.
         var isExpected = _dying.Remove(child) || (_birth is null && _life is null);
         if (isExpected)
             return;
-        var cause = _childFailure ?? "nobody knows why";
+        var cause = _childFailure ?? "the cause is unknown";
         _childFailure = null;
         var name = child.Path.Name;
         if (name.StartsWith(MachineName, StringComparison.Ordinal))
             EndLife(ReplicaFault.MachineFailed, $"The state machine's actor ended: {cause}.");
         else if (name.StartsWith(FeedName, StringComparison.Ordinal))
-            EndLife(ReplicaFault.DiskFault, $"The store of published events ended: {cause}.");
+            EndLife(ReplicaFault.DiskFault, $"The event feed's actor ended: {cause}.");
         else if (name.StartsWith(StoreName, StringComparison.Ordinal))
-            EndLife(ReplicaFault.DiskFault, $"The store of snapshots ended: {cause}.");
+            EndLife(ReplicaFault.DiskFault, $"The snapshot store's actor ended: {cause}.");
         else
             EndLife(ReplicaFault.DiskFault, $"The journal's actor ended: {cause}.");
     }
 
     /// <summary>
-    /// Another actor system refuses to speak with this one ever again. That may be anybody, a client that has slept for one; a member's
-    /// refusal ends this replica, which would be of no use to it before the process is restarted.
+    /// Handles being quarantined by another actor system, which may be any node, such as a client that was suspended. A quarantine by a
+    /// member stops this replica, because it cannot reach that member until the process is restarted.
     /// </summary>
     private void ShutOutBy(Address node)
     {
@@ -319,7 +326,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             return;
         if (_life?.Core.Configuration is { } configuration && configuration.Find(_host.Book.MemberAt(node)) is null)
         {
-            _host.Log.Warning("Group {0}: {1}, where no member is, has quarantined this actor system. It hears nothing of this group until one of the two is restarted.", _settings.Name, node);
+            _host.Log.Warning("Group {0}: {1}, which hosts no member, has quarantined this actor system. It receives no messages from this replica until one of the two is restarted.", _settings.Name, node);
             return;
         }
 

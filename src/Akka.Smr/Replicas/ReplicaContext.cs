@@ -8,7 +8,9 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>What a replica keeps from one life to the next: who and where it is, its clock and timers, whom it knows, and how it is.</summary>
+/// <summary>
+/// The state and services of a replica that outlive an incarnation: its identity and address, clock, timers, peers and health.
+/// </summary>
 internal sealed class ReplicaContext
 {
     private readonly IScheduler _scheduler;
@@ -34,12 +36,12 @@ internal sealed class ReplicaContext
         Answers = new ReplySender(this);
     }
 
-    /// <summary>The actor's: for children, behaviours and the sender of the message at hand.</summary>
+    /// <summary>The actor's context, for creating children, changing behaviours and reading the current sender.</summary>
     public IUntypedActorContext Context { get; }
 
     public GroupSettings Settings { get; }
 
-    /// <summary>Makes the state machine's calls to the outside; null where the group was started without an actor for them.</summary>
+    /// <summary>The actor that executes effects; null if the group was started without an effect actor.</summary>
     public IActorRef? Calls { get; }
 
     public IActorRef Me { get; }
@@ -65,10 +67,10 @@ internal sealed class ReplicaContext
 
     public DivergenceDetector Digests { get; } = new();
 
-    /// <summary>Whether the state machine may rely on checkpoints of its state: until its own code has thrown when it was to restore one.</summary>
+    /// <summary>Whether the state machine may rely on checkpoints. Cleared once its code has thrown while restoring one.</summary>
     public bool TrustsCheckpoints { get; set; } = true;
 
-    /// <summary>Lives that have ended by a fault since entries were last applied.</summary>
+    /// <summary>The number of incarnations that have failed since entries were last applied.</summary>
     public int FaultsInARow { get; set; }
 
     public IActorRef Sender => Context.Sender;
@@ -77,7 +79,7 @@ internal sealed class ReplicaContext
 
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
-    /// <summary>The line that this member has in a configuration, by what the node's own line in the list of members says.</summary>
+    /// <summary>Builds this member's configuration entry from the node's own entry in the member list.</summary>
     public Member LineOf(Identity self)
     {
         var own = Settings.OwnLine;

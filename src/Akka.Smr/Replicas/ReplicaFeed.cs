@@ -15,14 +15,14 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// The feed of one life: between the state machine, which has it, and <see cref="FeedActor"/>, which stores and serves it and is there once the group
-/// has published something, or somebody asks. The leader has it trimmed.
+/// The event feed of one incarnation. It connects the state machine, which owns the feed's state, to <see cref="FeedActor"/>, which stores
+/// and serves the events. That actor is created on the first event or read. On the leader, this class also proposes trims.
 /// </summary>
 internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, CommandHandler requests, ReplicaSnapshots snapshots)
 {
     private const int MostChecks = 4096;
 
-    // Schedulers take no wait of more than some weeks.
+    // Schedulers do not accept delays of more than a few weeks.
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
 
     private readonly ReplicaContext _host = life.Host;
@@ -36,15 +36,15 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
     // Reads that are answered when the state machine has applied a read index, in the order of those indexes.
     private readonly Queue<(LogIndex Index, ServeEvents Reader)> _checks = [];
 
-    /// <summary>Whether it is not known yet which events of the last snapshot are missing here.</summary>
+    /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
     public bool IsCounting => _uncounted > 0 || (!life.IsWitness && _heardUpTo < life.Core.SnapshotId.Index);
 
     private IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorBeside(FeedActor.Props(_host.Settings, life.Self), name));
 
-    /// <summary>Whether a message comes from it.</summary>
+    /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 
-    /// <summary>The machine says how far it has come, and what has changed.</summary>
+    /// <summary>Handles the state machine's progress and its changes to the feed.</summary>
     public void Hear(EntriesApplied applied)
     {
         _heardUpTo = applied.UpTo;
@@ -67,7 +67,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
     /// <summary>See <see cref="EventsCounted"/>.</summary>
     public void Counted() => _uncounted--;
 
-    /// <summary>Somebody asks for events.</summary>
+    /// <summary>Handles a request for events.</summary>
     public void Read(ReadEvents question)
     {
         var reader = new ServeEvents(question, _host.Sender, life.Leader is not null && life.OwnGroup != default);
@@ -81,7 +81,10 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
             SendElsewhere(reader);
     }
 
-    /// <summary>This replica may lag, so the objection holds only after it has applied all that was committed before the read.</summary>
+    /// <summary>
+    /// Returns the error reply for a request, or null. This replica may lag, so the error is final only after it has applied everything
+    /// that was committed before the read.
+    /// </summary>
     private EventsPage? ObjectionTo(ReadEvents question)
     {
         if (question.ChecksPosition && question.After > _state.Last)
@@ -116,8 +119,8 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
         reader.Asker.Tell(new EventsPage(reader.Question.Id, EventsAnswer.NotHere, 0, default), _host.Me);
 
     /// <summary>
-    /// A snapshot is on the disk. It names chunks, and takes the place of the log, of which they could be made again: so they must be there before it
-    /// counts.
+    /// Handles a stored snapshot. It refers to chunks and replaces the log from which they could be rebuilt, so it counts as taken only
+    /// once those chunks are stored.
     /// </summary>
     public void SnapshotStored(SnapshotMeta snapshot)
     {
@@ -135,7 +138,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
             life.Step(Input.SnapshotTaken(stored.Snapshot));
     }
 
-    /// <summary>Chunks are missing here.</summary>
+    /// <summary>Sends the other replicas to the feed actor, so that it can fetch missing chunks.</summary>
     public void SayWhoElse()
     {
         var others = new List<IActorRef>();
@@ -148,7 +151,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
         Actor.Tell(new OtherReplicas(others), _host.Me);
     }
 
-    /// <summary>Has the group let go of what need not be kept, if this replica leads, and looks again when more may be due.</summary>
+    /// <summary>On the leader, proposes trimming the events that need not be retained, and schedules the next check.</summary>
     public void Trim()
     {
         if (life.Role != RoleKind.Leader || _state.Closed.IsEmpty)
@@ -157,7 +160,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
         var (upTo, nextLook) = FeedRetention.Judge(_state, _host.Settings.Feed, now);
         if (upTo > 0)
         {
-            // Should it be lost, it is proposed again after a while; twice does no harm.
+            // A lost proposal is repeated after a delay. Trimming is idempotent.
             nextLook = _host.Settings.RequestTimeout;
             if (upTo > _trimmedTo || _host.Clock >= _trimmedAt + nextLook)
             {
@@ -171,7 +174,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
             _host.Timers.StartSingleTimer(signal, signal, nextLook < LongestWait ? nextLook : LongestWait);
     }
 
-    /// <summary>This replica leads now.</summary>
+    /// <summary>Schedules a trim when this replica becomes the leader.</summary>
     public void TrimLater() => _host.Me.Tell(ReplicaSignals.TrimFeed.Instance, _host.Me);
 
     private void Propose(FeedCommand order)

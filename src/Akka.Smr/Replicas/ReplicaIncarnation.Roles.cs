@@ -14,7 +14,7 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>The behaviours, one for each role of the core: what a message is for.</summary>
+/// <summary>The actor's behaviours, one per Raft role, which dispatch each message to a component.</summary>
 internal sealed partial class ReplicaIncarnation
 {
     private void Become(RoleKind role)
@@ -31,7 +31,7 @@ internal sealed partial class ReplicaIncarnation
             case RoleKind.Halted:
                 break;
             default:
-                throw new InvalidOperationException($"A replica does not know the role {role}.");
+                throw new InvalidOperationException($"The replica has no behaviour for the role {role}.");
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed partial class ReplicaIncarnation
         }
     }
 
-    /// <summary>What every role does alike, the most frequent first.</summary>
+    /// <summary>Handles the messages that are common to all roles, the most frequent first.</summary>
     private void Any(object message)
     {
         switch (message)
@@ -205,7 +205,7 @@ internal sealed partial class ReplicaIncarnation
                 Digests.Reached(reached);
                 break;
             default:
-                // Of a life that is over.
+                // A message from an incarnation that has ended.
                 break;
         }
     }
@@ -322,7 +322,7 @@ internal sealed partial class ReplicaIncarnation
         if (HasEnded)
             return;
 
-        // Only now, for a leader's first message is what makes it the leader here.
+        // This must follow the step, because a leader's first message is what makes it the known leader.
         if (envelope.From == Core.Leader)
             LeaderWatch.Heard();
         if (Core.DroppedMessages > dropped)
@@ -332,8 +332,8 @@ internal sealed partial class ReplicaIncarnation
     }
 
     /// <summary>
-    /// Somebody of another group, under this one's name. A stranger is ignored, for a cluster's nodes are asked; see
-    /// <see cref="OtherGroups"/>. But one who stands in our own configuration believes in a group of its own.
+    /// Handles a message from another group with the same name. An unknown sender is ignored, because cluster nodes are probed separately;
+    /// see <see cref="OtherGroups"/>. A sender that is in this group's configuration proves that there are two groups.
     /// </summary>
     private void HearForeigner(Envelope envelope)
     {
@@ -366,14 +366,14 @@ internal sealed partial class ReplicaIncarnation
                 End(ReplicaFault.StorageDamaged, damage.Message);
                 break;
             case UnknownVersionException unknown:
-                // Where it is is written in the log. To go on would be to run other commands than the others do.
+                // The log determines the version. Continuing would apply commands differently from the other replicas.
                 End(ReplicaFault.MachineFailed, $"This node can't run the state machine of its group: {unknown.Message} Install a version that can, and start the node again: nothing is lost.", isForGood: true);
                 break;
             case UnknownCommandException unknown:
-                // To pass over it would be to answer without it, and another life of the same version would end at the same place.
+                // Skipping the command would yield wrong replies, and a new incarnation of the same version would stop at the same entry.
                 End(
                     ReplicaFault.MachineFailed,
-                    $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} Install a version that knows it, and start the node again: nothing is lost. A version that no longer knows a command may be installed once a snapshot of every member covers the last one.",
+                    $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} Install a version that knows it, and start the node again: nothing is lost. A command's handler may be removed only once every member has a snapshot that covers its last use.",
                     isForGood: true);
                 break;
             default:
@@ -383,10 +383,10 @@ internal sealed partial class ReplicaIncarnation
         }
     }
 
-    /// <summary>What a proxy must know.</summary>
+    /// <summary>Describes the group for proxies.</summary>
     private GroupDescription Describe()
     {
-        // Where members speak from, which the configuration may not say yet.
+        // Use the observed addresses, which may not be in the configuration yet.
         var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
         var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Book.AddressOf(member.Identity)).OfType<string>().ToList();
         return new GroupDescription(Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)

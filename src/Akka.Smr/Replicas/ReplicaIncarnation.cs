@@ -15,16 +15,22 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// A replica from what was on disk to the fault that ends it: the core, its journal, store and state machine, and all that is known only
-/// as long as they are. It feeds the core with what happens and does what the core asks for, and decides nothing of the protocol itself.
+/// One incarnation of a replica, from recovery until a fault. It owns the Raft core, the journal, the snapshot store, the state machine and
+/// all state that shares their lifetime. It passes inputs to the core and executes the effects that the core returns. It makes no protocol
+/// decisions.
 /// </summary>
 /// <remarks>
-/// The parts: <see cref="Requests"/> commands and queries; <see cref="Snapshots"/>; <see cref="Standing"/> who is a member;
-/// <see cref="MemberChanges"/> and <see cref="Operators"/> what operators want; <see cref="LeaderWatch"/> and <see cref="Sleep"/>; <see cref="Digests"/>;
-/// <see cref="Agenda"/> what the state machine wants to happen later; <see cref="Versions"/> which version of it is in force; <see cref="Past"/>;
-/// <see cref="Feed"/> what the state machine tells others; <see cref="Backups"/>, and <see cref="Restoring"/> from them.
-/// <c>ReplicaLife.Roles.cs</c> says which message goes to which of them.
-/// The parts see this object only as an <see cref="IReplicaIncarnation"/>; the constructor passes each the other parts that it uses.
+/// The components are:
+/// <list type="bullet">
+/// <item><see cref="Requests"/>: commands and queries. <see cref="Past"/>: historical queries.</item>
+/// <item><see cref="Snapshots"/>, <see cref="Backups"/> and <see cref="Restoring"/>: snapshots, backups and restores.</item>
+/// <item><see cref="Standing"/>: membership. <see cref="MemberChanges"/> and <see cref="Operators"/>: admin requests.</item>
+/// <item><see cref="LeaderWatch"/> and <see cref="Sleep"/>: failure detection and quiescence.</item>
+/// <item><see cref="Digests"/>: divergence detection. <see cref="Versions"/>: the active state machine version.</item>
+/// <item><see cref="Agenda"/>: timers and effects. <see cref="Feed"/>: published events.</item>
+/// </list>
+/// <c>ReplicaIncarnation.Roles.cs</c> dispatches messages to them. A component sees this object only as an
+/// <see cref="IReplicaIncarnation"/>, and gets the other components that it uses as constructor arguments.
 /// </remarks>
 internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 {
@@ -35,14 +41,14 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private Identity _lastLeader;
     private (HaltReason Reason, string Detail)? _halted;
 
-    /// <param name="host">The replica.</param>
-    /// <param name="beginning">What is known.</param>
-    /// <param name="core">Made of it, and not started yet.</param>
-    /// <param name="number">Of the life, for the names of its children.</param>
-    /// <param name="stateMachine">Makes the state machine.</param>
-    /// <param name="otherGroups">See there.</param>
-    /// <param name="unheard">Gets every message that is not about this life.</param>
-    /// <param name="end">Called once, with the fault that ends the life and whether another would end the same way.</param>
+    /// <param name="host">The state that outlives the incarnation.</param>
+    /// <param name="beginning">The result of recovery or bootstrap.</param>
+    /// <param name="core">The Raft core, created from that result and not started yet.</param>
+    /// <param name="number">The incarnation number, used in the names of its children.</param>
+    /// <param name="stateMachine">Creates the state machine.</param>
+    /// <param name="otherGroups">The detector of other groups with the same name.</param>
+    /// <param name="unheard">Receives every message that this incarnation does not handle.</param>
+    /// <param name="end">Called once, with the fault that ends the incarnation and whether the next one would fail in the same way.</param>
     public ReplicaIncarnation(
         ReplicaContext host, StartupResult beginning, RaftReplica core, long number, Props stateMachine, DuplicateGroupDetector otherGroups,
         Action<object> unheard, Action<ReplicaFault, string, bool> end)
@@ -89,7 +95,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     private IActorRef Store { get; }
 
-    /// <summary>The state machine; nobody where the replica is a witness, for whom the core asks nothing of it.</summary>
+    /// <summary>The state machine's actor. It is <c>ActorRefs.Nobody</c> on a witness, whose core never uses it.</summary>
     private IActorRef Machine { get; } = ActorRefs.Nobody;
 
     public bool IsWitness => Core.Kind == MemberKind.Witness;
@@ -169,7 +175,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             _end(fault, detail, isForGood);
     }
 
-    /// <summary>The replica lets go: nothing of this life is heard any more.</summary>
+    /// <summary>Ends the incarnation and answers all pending requests. No further input reaches the core.</summary>
     public void AnswerEverybody()
     {
         HasEnded = true;
@@ -197,7 +203,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             MemberChanges.CorrectAddressesLater();
     }
 
-    /// <summary>What the core asks for. Every effect stands here, or in the part that it is for; one that is not known throws.</summary>
+    /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>
     private void Do(in Effect effect)
     {
         switch (effect.Kind)
@@ -266,7 +272,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private void RoleChanged(in Effect effect)
     {
         if (Role == RoleKind.Leader && effect.Role != RoleKind.Leader)
-            MemberChanges.GiveUpAdding("Leadership was lost before the change began: it was not made.", tryAgain: true);
+            MemberChanges.GiveUpAdding("Leadership was lost before the change began, so the change was not made.", tryAgain: true);
         if (effect.Role != Role)
         {
             Become(effect.Role);
@@ -285,7 +291,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
         if (effect.Leader != Identity.None)
         {
-            // Who is sent away in this very step is answered first.
+            // Send this step's refusals first, so that the refused proxies also get the notification.
             SendAnswers();
             Host.Answers.TellWhoLeads(Leader);
             Operators.SuccessorKnown();
@@ -326,7 +332,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 End(ReplicaFault.InvariantBroken, detail);
                 break;
             default:
-                throw new InvalidOperationException($"A replica does not know what to do when it stops for {reason}.");
+                throw new InvalidOperationException($"The replica cannot handle the halt reason {reason}.");
         }
     }
 }

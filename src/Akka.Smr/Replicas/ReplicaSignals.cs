@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>What a replica tells itself, now or by its timers.</summary>
+/// <summary>The messages that a replica sends to itself, directly or through timers.</summary>
 internal static class ReplicaSignals
 {
     /// <summary>The core's deadline is due.</summary>
@@ -14,84 +14,84 @@ internal static class ReplicaSignals
         public static DeadlineDue Instance { get; } = new();
     }
 
-    /// <summary>All requests that were in the mailbox have been seen: put them to the core together.</summary>
+    /// <summary>All requests that were in the mailbox have been received. Pass them to the core as one batch.</summary>
     public sealed record Flush : ILocalMessage
     {
         public static Flush Instance { get; } = new();
     }
 
-    /// <summary>Time to see whether the write in flight takes too long.</summary>
+    /// <summary>Check whether the journal write in flight is taking too long.</summary>
     public sealed record WatchJournal : ILocalMessage
     {
         public static WatchJournal Instance { get; } = new();
     }
 
-    /// <summary>Time to introduce oneself again.</summary>
+    /// <summary>Send the bootstrap hello again.</summary>
     public sealed record IntroduceAgain : ILocalMessage
     {
         public static IntroduceAgain Instance { get; } = new();
     }
 
-    /// <summary>A learner looks whether its leader still speaks to it.</summary>
+    /// <summary>On a learner: check whether the leader is still in contact.</summary>
     public sealed record LookForLeader : ILocalMessage
     {
         public static LookForLeader Instance { get; } = new();
     }
 
-    /// <summary>Time for the configuration to say where members are that have moved.</summary>
+    /// <summary>Record the new addresses of moved members in the configuration.</summary>
     public sealed record CorrectAddresses : ILocalMessage
     {
         public static CorrectAddresses Instance { get; } = new();
     }
 
-    /// <summary>A leader looks whether all members can read the limits of sessions by now.</summary>
+    /// <summary>On the leader: check whether all members can read session limits by now.</summary>
     public sealed record AgreeOnSessions : ILocalMessage
     {
         public static AgreeOnSessions Instance { get; } = new();
     }
 
-    /// <summary>It may be time for one of the state machine's timers.</summary>
+    /// <summary>One of the state machine's timers may be due.</summary>
     public sealed record TimerDue : ILocalMessage
     {
         public static TimerDue Instance { get; } = new();
     }
 
-    /// <summary>A leader looks whether all members can run a newer version of the state machine by now.</summary>
+    /// <summary>On the leader: check whether all members can run a newer state machine version by now.</summary>
     public sealed record LookAtVersions : ILocalMessage
     {
         public static LookAtVersions Instance { get; } = new();
     }
 
-    /// <summary>A leader looks how far the group has come with its backup.</summary>
+    /// <summary>On the leader: continue the restore from a backup.</summary>
     public sealed record GoOnRestoring : ILocalMessage
     {
         public static GoOnRestoring Instance { get; } = new();
     }
 
-    /// <summary>Some of what the group has published may be old enough to go.</summary>
+    /// <summary>Some published events may be old enough to trim.</summary>
     public sealed record TrimFeed : ILocalMessage
     {
         public static TrimFeed Instance { get; } = new();
     }
 
-    /// <summary>The rest after a fault is over.</summary>
+    /// <summary>The backoff after a fault has ended.</summary>
     public sealed record BeginAnew : ILocalMessage
     {
         public static BeginAnew Instance { get; } = new();
     }
 
-    /// <summary>A member's connection was lost a moment ago, at this time; there is one more look after the first.</summary>
+    /// <summary>The grace period after the loss of a member's connection has ended. The first check is followed by one more.</summary>
     public sealed record HintDue(MemberId Member, TimeSpan LostAt, bool IsLast = false) : ILocalMessage;
 
-    /// <summary>Nothing was applied for as long as somebody wanted to wait for it.</summary>
+    /// <summary>A long poll for the applied index has timed out.</summary>
     public sealed record WaitedEnough(IActorRef Asker, AwaitIndex Question) : ILocalMessage;
 
-    /// <summary>Time to ask nodes outside the group which group lives there under its name.</summary>
+    /// <summary>Probe nodes outside the group for another group with the same name.</summary>
     public sealed record LookAround : ILocalMessage
     {
         public static LookAround Instance { get; } = new();
     }
 
-    /// <summary>Somebody is to be added at this address, and may not have said yet who it is: time to ask again, or to give up.</summary>
+    /// <summary>A member that is being added may not have reported its identity yet. Ask again, or give up.</summary>
     public sealed record StillAdding(ChangeMembership Change, Address Address, IActorRef Asker, TimeSpan GiveUpAt) : ILocalMessage;
 }

@@ -15,7 +15,9 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Snapshots of one life: between machine, store and peers, whose bytes pass beside the core.</summary>
+/// <summary>
+/// Coordinates the snapshots of one incarnation between the state machine, the store and peers. Snapshot data bypasses the core.
+/// </summary>
 internal sealed class ReplicaSnapshots(
     IReplicaIncarnation life, SnapshotMeta? present, IActorRef store, IActorRef machine, IActorRef recorder, MembershipStatus standing,
     QueryHandler queries)
@@ -23,18 +25,18 @@ internal sealed class ReplicaSnapshots(
     private readonly ReplicaContext _host = life.Host;
     private readonly List<IActorRef> _askers = [];
 
-    // What the journal points to.
+    // The snapshot that the journal refers to.
     private SnapshotMeta? _durable = present;
     private EntryId _taking;
     private TimeSpan _takingSince;
 
-    /// <summary>The last one that is certain to be here; the founding where there is no other.</summary>
+    /// <summary>The latest durable snapshot; the group's initial snapshot if there is no other.</summary>
     public SnapshotMeta? Present => _durable;
 
-    /// <summary>Those from which past states can be made.</summary>
+    /// <summary>The snapshots from which historical states can be rebuilt.</summary>
     public KeptSnapshots Kept { get; } = new(life.Host.Settings, present);
 
-    /// <summary>What the core asks for.</summary>
+    /// <summary>Executes a snapshot effect of the core.</summary>
     public void Do(in Effect effect)
     {
         switch (effect.Kind)
@@ -64,11 +66,11 @@ internal sealed class ReplicaSnapshots(
                 DeleteOlder();
                 break;
             default:
-                throw new InvalidOperationException($"A replica does not know what to do for {effect.Kind}.");
+                throw new InvalidOperationException($"The replica cannot execute the effect {effect.Kind}.");
         }
     }
 
-    /// <summary>What a newer snapshot covers is not needed any more.</summary>
+    /// <summary>Deletes the snapshots that a newer one has made unnecessary.</summary>
     public void DeleteOlder()
     {
         Kept.Forget(life.Core.LogBase.Index);
@@ -76,14 +78,14 @@ internal sealed class ReplicaSnapshots(
             store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Select(SnapshotName.Of)] }, _host.Me);
     }
 
-    /// <summary>Pieces on their way between a peer and the store.</summary>
+    /// <summary>Forwards a peer's snapshot piece or acknowledgement to the store.</summary>
     public void Hear(ISmrMessage message)
     {
         var (group, from, to) = message switch
         {
             SnapshotChunk chunk => (chunk.Group, chunk.From, chunk.To),
             SnapshotChunkReceived received => (received.Group, received.From, received.To),
-            _ => throw new InvalidOperationException($"{message} is not about a snapshot's pieces."),
+            _ => throw new InvalidOperationException($"{message} is not a snapshot transfer message."),
         };
         if (group != life.Core.Group || to != life.Self)
         {
@@ -95,7 +97,7 @@ internal sealed class ReplicaSnapshots(
         store.Tell(new FromPeer(_host.Sender, message), _host.Me);
     }
 
-    /// <summary>An operator wants one now.</summary>
+    /// <summary>Handles an operator's request to take a snapshot now.</summary>
     public void Demand()
     {
         if (life.Core.AppliedIndex <= life.Core.SnapshotId.Index)
@@ -108,10 +110,10 @@ internal sealed class ReplicaSnapshots(
         life.Step(Input.SnapshotWanted());
     }
 
-    /// <summary>The store has sent one to a peer, or has not.</summary>
+    /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>
     public void Sent(SnapshotSent sent)
     {
-        // The damage first, or the same bytes would be offered once more.
+        // Report the corruption first, or the same bytes would be offered again.
         if (sent.IsDamaged)
             life.Step(Input.SnapshotDamaged(sent.Transfer));
         life.Step(Input.SnapshotSendEnded(sent.To, sent.Transfer, sent.Succeeded));
@@ -119,19 +121,19 @@ internal sealed class ReplicaSnapshots(
 
     public void Failed(SnapshotNotStored failed)
     {
-        // One that a newer one, installed meanwhile, has covered is nobody's loss.
+        // Ignore the failure of a snapshot that a newer, installed snapshot has superseded.
         if (failed.Id != _taking)
             return;
         _taking = default;
         if (failed.Reason != _host.Health.SnapshotFault)
-            _host.Log.Warning("Group {0}: no snapshot at {1}, so that the log keeps growing: {2}", _host.Settings.Name, failed.Id, failed.Reason);
+            _host.Log.Warning("Group {0}: could not take a snapshot at {1}, so the log keeps growing: {2}", _host.Settings.Name, failed.Id, failed.Reason);
         _host.Health.SnapshotFault = failed.Reason;
         _host.Publish(new SmrSnapshotFailed(_host.Settings.Name, failed.Id.Index.Value, failed.Reason));
         AnswerAskers(new AdministrationDone(false, false, failed.Reason, null));
         life.Step(Input.SnapshotNotTaken());
     }
 
-    /// <summary>The journal points to this snapshot, or to the founding.</summary>
+    /// <summary>Records that the journal now refers to this snapshot, which may be the group's initial one.</summary>
     public void Durable(SnapshotMeta snapshot)
     {
         _durable = snapshot;
@@ -148,7 +150,7 @@ internal sealed class ReplicaSnapshots(
         }
         else if (snapshot.Id.Index > _taking.Index)
         {
-            // What a newer one covers may fail now.
+            // The snapshot in progress is superseded, so its failure no longer matters.
             _taking = default;
         }
 

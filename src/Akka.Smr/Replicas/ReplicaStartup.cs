@@ -13,8 +13,8 @@ using Akka.Smr.Transport.Batching;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// How a life begins: with what is on disk. Where nothing is, the replica finds its group, or founds one together with those who are
-/// expected; see <see cref="BootstrapProtocol"/>.
+/// Starts an incarnation by recovering from storage. If the storage is empty, the replica finds its group or bootstraps one with the
+/// expected members; see <see cref="BootstrapProtocol"/>.
 /// </summary>
 internal sealed class ReplicaStartup
 {
@@ -28,11 +28,11 @@ internal sealed class ReplicaStartup
     private Identity _self;
     private IActorRef _recorder = ActorRefs.Nobody;
 
-    /// <param name="host">The replica.</param>
-    /// <param name="number">Of the life.</param>
-    /// <param name="expected">Who is to found the group, if the cluster says so.</param>
-    /// <param name="begin">All is known that a life needs.</param>
-    /// <param name="fail">It can't begin.</param>
+    /// <param name="host">The state that outlives the incarnation.</param>
+    /// <param name="number">The incarnation number.</param>
+    /// <param name="expected">The members that bootstrap the group, if cluster membership determines them.</param>
+    /// <param name="begin">Called with the result when the incarnation can start.</param>
+    /// <param name="fail">Called with the fault if it cannot start.</param>
     public ReplicaStartup(ReplicaContext host, long number, IReadOnlyList<MemberAddress>? expected, Action<StartupResult> begin, Action<ReplicaFault, string> fail)
     {
         _host = host;
@@ -43,13 +43,13 @@ internal sealed class ReplicaStartup
         _residents = StorageOwnerCheck.Begin(host, number);
     }
 
-    /// <summary>Whether nothing was on disk, and the group is looked for.</summary>
+    /// <summary>True if the storage was empty and the replica is looking for its group.</summary>
     public bool IsFounding => _founding is not null;
 
-    /// <summary>What the replica does, in a word.</summary>
+    /// <summary>The name of the current stage, for status reports.</summary>
     public string Stage => IsFounding ? "Founding" : "Recovering";
 
-    /// <summary>Handles what is about the beginning; false for anything else.</summary>
+    /// <summary>Handles a start-up message. Returns false for any other message.</summary>
     public bool Receive(object message)
     {
         switch (message)
@@ -65,7 +65,7 @@ internal sealed class ReplicaStartup
         }
     }
 
-    /// <summary>The cluster says who is to found the group.</summary>
+    /// <summary>Sets the members that bootstrap the group, as determined by cluster membership.</summary>
     public void Expect(IReadOnlyList<MemberAddress> members)
     {
         _expected = members;
@@ -155,22 +155,22 @@ internal sealed class ReplicaStartup
         if (founding.TryFound(_host.Chance.NextGuid) is { } founded)
             Begin(founding, founded);
         else if (founding.Hindrance is { } hindrance && hindrance != before)
-            _host.Log.Warning("Group {0} can't be founded: {1}", _host.Settings.Name, hindrance);
+            _host.Log.Warning("Group {0} can't be bootstrapped: {1}", _host.Settings.Name, hindrance);
     }
 
     private void Begin(BootstrapProtocol founding, SnapshotMeta founded)
     {
-        _host.Log.Info("Group {0} is founded as {1} by {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
+        _host.Log.Info("Group {0} was bootstrapped as {1} with the configuration {2}.", _host.Settings.Name, founded.Group, founded.Configuration);
         Begin(founding, founded.Group, RecoveredState.Founded(founded));
     }
 
-    /// <summary>The group exists: whoever has an empty disk waits until its leader speaks to it.</summary>
+    /// <summary>Starts with empty storage in an existing group, and waits to be contacted by the leader.</summary>
     private void BeginBlank(BootstrapProtocol founding, GroupId group)
     {
         if (_host.Settings.Bootstrap == BootstrapMode.Join)
             _residents.AreExpected();
         _host.Log.Warning(
-            "Group {0} exists as {1} and does not know this disk. Member {2} takes no part until it is added, as a new member; if its disk was lost, add it again under its name. {3}",
+            "Group {0} exists as {1} and does not know this disk. Member {2} is inactive until it is added as a new member. If its storage was lost, add it again under the same name. {3}",
             _host.Settings.Name, group, _host.Settings.NodeName, _residents.Whose ?? "");
         Begin(founding, group, RecoveredState.Blank());
     }
@@ -181,10 +181,10 @@ internal sealed class ReplicaStartup
         _begin(new StartupResult(founding.Self.Identity, group, state, _journal, _recorder, _residents));
     }
 
-    /// <summary>Nobody knows of a group that this node could join, and it must not found one.</summary>
+    /// <summary>Reports a fault if no group was found and the storage's earlier use forbids bootstrapping one.</summary>
     private void RefuseToFound()
     {
         if (_residents.Whose is { } whose)
-            _host.Health.Report(ReplicaFault.NotAMember, $"No new group is founded over another one. {whose} To give up what is there, wipe the journal and the snapshots.");
+            _host.Health.Report(ReplicaFault.NotAMember, $"Cannot bootstrap a new group in storage that was already used by this group. {whose} To discard the old data, wipe the journal and the snapshots.");
     }
 }

@@ -7,8 +7,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Fills a group that is founded from a backup. Whoever leads reads its own copy of the file and puts it into the log, one part after the other,
-/// from where the group has come to.
+/// Restores a group that was bootstrapped from a backup. The current leader reads its own copy of the file and appends it to the log part
+/// by part, starting at the offset that the group has reached.
 /// </summary>
 internal sealed class RestoreDriver(IReplicaIncarnation life)
 {
@@ -20,7 +20,7 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
     private bool _isDamaged;
     private string? _lastFault;
 
-    /// <summary>The state machine says how much of the backup it has.</summary>
+    /// <summary>Handles the state machine's report of how much of the backup it has.</summary>
     public void Hear(BackupAwaited awaited)
     {
         _taken = awaited.Taken;
@@ -30,7 +30,7 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
         Look();
     }
 
-    /// <summary>The group has its state.</summary>
+    /// <summary>Called when the restore is complete.</summary>
     public void End()
     {
         if (_taken is null)
@@ -38,11 +38,11 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
         _taken = null;
         _host.Timers.Cancel(ReplicaSignals.GoOnRestoring.Instance);
 
-        // Who joins later can't be given the backup.
+        // Take a snapshot, because members that join later cannot be given the backup.
         life.Step(Input.SnapshotWanted());
     }
 
-    /// <summary>Puts the next part into the log, if this replica leads. What was lost is said again after a while.</summary>
+    /// <summary>Proposes the next part, if this replica is the leader. A lost proposal is repeated after a delay.</summary>
     public void Look()
     {
         if (life.Role != RoleKind.Leader || _taken is not { } taken || _isDamaged)
@@ -62,7 +62,7 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
             var length = RandomAccess.GetLength(file);
             if (length > _host.Settings.Raft.MaxLogBytes / 2)
             {
-                Complain($"It has {length} bytes, and passes through the log: set raft.max-log-bytes to at least twice as many on all members.");
+                Complain($"The file has {length} bytes and must pass through the log. Set raft.max-log-bytes to at least twice that size on all members.");
                 return null;
             }
 

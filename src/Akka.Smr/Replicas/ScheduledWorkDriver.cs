@@ -10,16 +10,17 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Sees to what is on the state machine's agenda, while this replica leads: says when time has come for a timer, has calls made, and tells what is
-/// to be told. All replicas have the agenda, and only the leader acts on it, from the moment on that its machine has applied everything from before.
+/// Drives the state machine's scheduled work while this replica is the leader. It proposes an entry when a timer is due, starts effects and
+/// sends pending messages. All replicas hold the scheduled work, but only the leader acts on it, and only after its state machine has
+/// applied all earlier entries.
 /// </summary>
 internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef machine)
 {
     private readonly ReplicaContext _host = life.Host;
     private ReadOnlyMemory<long> _due;
 
-    // Entries in the log that let time pass, and have not been applied yet. Should they be lost, others follow after a while; one too many lets
-    // nothing go off early.
+    // The number of timer entries that are proposed but not applied yet. Lost ones are proposed again after a delay. A surplus entry never
+    // fires a timer early.
     private int _underWay;
     private TimeSpan _proposedAt;
     private readonly List<IActorRef> _askers = [];
@@ -35,23 +36,25 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
     private long NextCheckpoint =>
         TimeCheckpoints.Next(_persistedTicks, _due.Span[0], _leaderSinceTicks, _host.Settings.TimerCheckpointInterval);
 
-    /// <summary>The leader is ready: what is on the agenda is its business now.</summary>
+    /// <summary>Takes over the scheduled work once the leader is ready.</summary>
     public void TakeOver() => machine.Tell(DescribeAgenda.Instance, _host.Me);
 
-    /// <summary>Another member leads, or nobody.</summary>
+    /// <summary>Stops driving the scheduled work when leadership is lost.</summary>
     public void LetGo()
     {
         if (!_isKept)
             return;
         (_isKept, _underWay, _due) = (false, 0, default);
         _host.Timers.Cancel(ReplicaSignals.TimerDue.Instance);
-        Answer(new AdministrationDone(false, true, "Leadership was lost: ask again.", null));
+        Answer(new AdministrationDone(false, true, "Leadership was lost. Repeat the request.", null));
         if (_hasCalls)
             _host.Calls?.Tell(StopEffects.Instance, _host.Me);
         _hasCalls = false;
     }
 
-    /// <summary>An operator lets go on what rests since the group was restored. Where nothing does, that is said, too.</summary>
+    /// <summary>
+    /// Handles an operator's request to resume the work that a restore suspended. It also succeeds if nothing is suspended.
+    /// </summary>
     public void Release(IActorRef asker)
     {
         _askers.Add(asker);
@@ -65,10 +68,10 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
         _askers.Clear();
     }
 
-    /// <summary>The machine says what has changed.</summary>
+    /// <summary>Handles an update from the state machine.</summary>
     public void Hear(ScheduledWorkChanged news)
     {
-        // What was asked for before the whole agenda is said stands in that.
+        // Ignore changes before the first full update, which includes them.
         if (life.Role != RoleKind.Leader || !(_isKept || news.IsWhole))
             return;
         if (!_isKept)
@@ -84,7 +87,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
         LookAtClock();
     }
 
-    /// <summary>It may be time for a timer.</summary>
+    /// <summary>Checks whether a timer is due.</summary>
     public void TimerDue()
     {
         if (_host.Clock >= _proposedAt + Patience)
@@ -101,7 +104,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
         while (due < _due.Length && _due.Span[due] <= now)
             due++;
 
-        // The next look: for the first one that is not due, and for those that may have been lost.
+        // Schedule the next check: for the first timer that is not due yet, and for proposals that may have been lost.
         var wait = due < _due.Length ? Longest(_due.Span[due] - now) : Patience;
         if (due > 0 && Patience < wait)
             wait = Patience;
@@ -155,7 +158,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
             if (news.Opened.Count > 0)
             {
                 _host.Log.Error(
-                    "Group {0}: the state machine asks for things to be done outside (Effects.Run), and no actor is named that does them: start the group with one, see Smr.Start. Until then they wait.",
+                    "Group {0}: the state machine has requested effects (Effects.Run), but no actor is configured to execute them. Start the group with an effect actor; see Smr.Start. The effects stay pending until then.",
                     _host.Settings.Name);
             }
 
@@ -168,7 +171,7 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
             return;
         }
 
-        // The first ones of this leadership; what is open was said with the whole agenda, or there was nothing.
+        // The first effects of this leadership. Any earlier pending effects would have come with the full update.
         _hasCalls = true;
         calls.Tell(new StartEffects(IdempotencyKeys.PrefixOf(life.Core.Group), news.Opened), _host.Me);
     }
@@ -181,6 +184,6 @@ internal sealed class ScheduledWorkDriver(IReplicaIncarnation life, IActorRef ma
             _host.Context.System.ActorSelection(told.Path!).Tell(told.Message, ActorRefs.NoSender);
     }
 
-    // Schedulers take no wait of more than some weeks, and clocks may be looked at in between.
+    // Schedulers do not accept delays of more than a few weeks, and checking early is harmless.
     private static TimeSpan Longest(long ticks) => ticks < TimeSpan.TicksPerDay ? new TimeSpan(ticks) : TimeSpan.FromDays(1);
 }

@@ -6,19 +6,22 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>What a life begins with.</summary>
-/// <param name="Self">The member, with the disk that it has.</param>
-/// <param name="Group">Its group.</param>
-/// <param name="State">What the disk says, or the founding, or nothing.</param>
-/// <param name="Journal">Has read the disk, and says what becomes of it.</param>
-/// <param name="Recorder">Writes to it.</param>
-/// <param name="Residents">Whose storage it is.</param>
+/// <summary>The result of recovery or bootstrap, with which an incarnation starts.</summary>
+/// <param name="Self">The member's identity, including its storage id.</param>
+/// <param name="Group">The member's group.</param>
+/// <param name="State">The recovered state, the group's initial state, or a blank state.</param>
+/// <param name="Journal">The actor that recovered the journal, and that reports its failures.</param>
+/// <param name="Recorder">The actor that writes to the journal.</param>
+/// <param name="Residents">The check of which members have used this storage.</param>
 internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck Residents)
 {
-    /// <summary>How the group was founded, if this disk has nothing newer.</summary>
+    /// <summary>The group's initial snapshot, if the storage has no newer one.</summary>
     public SnapshotMeta? Founding => State.Snapshot is { } snapshot && snapshot.Length == 0 ? snapshot : null;
 
-    /// <summary>What the last configuration that names this disk says it is; null if none does. A disk never becomes another kind.</summary>
+    /// <summary>
+    /// The member's kind in the last configuration that includes this storage id; null if none does. The kind of a storage id never
+    /// changes.
+    /// </summary>
     public MemberKind? Kind
     {
         get
@@ -34,6 +37,6 @@ internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredStat
         }
     }
 
-    /// <summary>Whether all that was on disk before.</summary>
+    /// <summary>True if the state was recovered from storage, and so is already durable.</summary>
     public bool IsFoundingDurable { get; init; }
 }

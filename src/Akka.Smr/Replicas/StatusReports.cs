@@ -5,10 +5,10 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>One instant of a replica, as <see cref="GroupStatus"/> has it.</summary>
+/// <summary>Builds the <see cref="GroupStatus"/> of a replica at one instant.</summary>
 internal static class StatusReports
 {
-    /// <summary>What a core says of itself.</summary>
+    /// <summary>Returns the status of a Raft core.</summary>
     public static GroupStatus Of(RaftReplica core, GroupSettings settings) => new()
     {
         Group = settings.Name,
@@ -29,17 +29,17 @@ internal static class StatusReports
         Sessions = core.Configuration?.Sessions,
     };
 
-    /// <summary>Nothing is known.</summary>
+    /// <summary>Returns the status of a replica about which nothing is known yet.</summary>
     public static GroupStatus Empty(GroupSettings settings) => new() { Group = settings.Name, Node = settings.NodeName, Role = "", Members = [] };
 
     public static IReadOnlyList<GroupMember> Of(Raft.Membership.Configuration configuration) => Of(configuration.Members.ToArray(), configuration.IsJoint);
 
-    /// <summary>The answer, with how the replica is.</summary>
-    /// <param name="status">What its core says, or said last.</param>
-    /// <param name="health">How it is.</param>
-    /// <param name="role">What it does.</param>
-    /// <param name="leader">Who leads; null where nobody is heard.</param>
-    /// <param name="isRunning">Whether it has a core.</param>
+    /// <summary>Builds the status reply, adding the replica's health.</summary>
+    /// <param name="status">The current or last status of its core.</param>
+    /// <param name="health">The replica's health.</param>
+    /// <param name="role">Its role or start-up stage.</param>
+    /// <param name="leader">The leader's name; null if none is known.</param>
+    /// <param name="isRunning">True if the replica has a running core.</param>
     public static StatusReport Report(GroupStatus status, ReplicaHealth health, string role, string? leader, bool isRunning) => new(status with
     {
         Role = role,

@@ -5,42 +5,44 @@ using Akka.Smr.Storage.Ownership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Whose storage this is. Where a member of the group has its records already, no group of this name is founded again: the node has most
-/// likely come back under another name. It still takes its place in a group that exists, if that says so.
+/// Checks which members have used this storage. If a member of the group already has records here, no group of this name is bootstrapped
+/// again, because the node has most likely returned under another name. The replica can still join an existing group that includes it.
 /// </summary>
 internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef register)
 {
     private bool _hasMovedIn;
 
-    /// <summary>Whose it is, in a sentence; null if it is nobody's, or that does not matter.</summary>
+    /// <summary>A description of the storage's owners; null if there are none or they do not matter.</summary>
     public string? Whose { get; private set; }
 
-    /// <summary>Whether no member of the group has ever lived here.</summary>
+    /// <summary>True if no member of the group has ever used this storage.</summary>
     public bool IsFree { get; private set; } = true;
 
-    /// <summary>The residents of a life that begins; each life has a register of its own.</summary>
+    /// <summary>Creates the check for a new incarnation. Each incarnation has its own registry actor.</summary>
     public static StorageOwnerCheck Begin(ReplicaContext host, long life) =>
         new(host, host.Context.ActorBeside(StorageOwnerRegistry.Props(host.Settings), $"residents-{life}"));
 
-    /// <summary>Asks the register; the answer goes to <see cref="Know"/>.</summary>
+    /// <summary>Queries the registry. Pass the reply to <see cref="Know"/>.</summary>
     public void Find() => register.Tell(FindResidents.Instance, host.Me);
 
-    /// <summary>Whether a message comes from the register.</summary>
+    /// <summary>Returns true if the sender is the registry.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(register);
 
     public void Know(IReadOnlyList<string?> names)
     {
-        // A journal that forgets leaves its member's entry behind, and was allowed to.
+        // A volatile journal loses its records but leaves the member's entry, which the settings allow.
         if (host.Settings.AllowVolatileJournal)
             names = [.. names.Where(name => name != host.Settings.NodeName)];
         IsFree = names.Count == 0;
         Whose = IsFree ? null : Describe(names);
     }
 
-    /// <summary>Whoever is to join was told so, and may share its fellow members' database.</summary>
+    /// <summary>Accepts other owners: a member that is configured to join may share a database with the other members.</summary>
     public void AreExpected() => Whose = null;
 
-    /// <summary>There are records of this member, so whoever comes without any must not found a group here.</summary>
+    /// <summary>
+    /// Registers this member as an owner once it has records, so that a replica without records does not bootstrap a group here.
+    /// </summary>
     public void MoveInOnce()
     {
         if (_hasMovedIn)
@@ -53,9 +55,9 @@ internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef register)
     {
         var own = host.Settings.NodeName;
         if (names.Contains(own))
-            return $"This storage has held records of member {own}, and its journal has none: look whether journal-plugin-id leads to the journal that it had.";
+            return $"This storage has held records of member {own}, and its journal has none: check that journal-plugin-id points to the journal that it used before.";
         var known = names.Select(name => name is null ? "one that this version can't read" : $"\"{name}\"");
         return $"This storage holds the group {host.Settings.Name} under the name {string.Join(", ", known)}, and this node is called \"{own}\". "
-            + "If it is the same member, at a new address or renamed, set akka.smr.node-name to the name that it had, and let the list of members say where it is now.";
+            + "If it is the same member, at a new address or renamed, set akka.smr.node-name to its previous name, and put its new address in the list of members.";
     }
 }

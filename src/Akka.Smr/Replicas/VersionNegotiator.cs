@@ -8,12 +8,12 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Brings the group to the newest version of its state machine that all members can run. The leader asks them, and says so in the log; there is
-/// no way back. A member that is down is waited for, unless nobody could run a command in the version in force.
+/// Switches the group to the newest state machine version that all members can run. The leader asks the members and records the switch in
+/// the log. It cannot be undone. The leader waits for a member that is down, unless its own code cannot run the active version.
 /// </summary>
 internal sealed class VersionNegotiator(IReplicaIncarnation life)
 {
-    // A log that is read as a whole is copied as a whole.
+    // The log is read in portions, because reading it at once would copy all of it.
     private const int PortionEntries = 4096;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -26,27 +26,27 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
     private bool _canRun = true;
     private TimeSpan _leadsSince;
 
-    // Where the last change of the version stands in the log that there was at the start; zero once that does not matter.
+    // The index of the last version change in the log that was recovered at start-up; zero once that no longer matters.
     private LogIndex _recorded;
 
-    /// <summary>The version in force.</summary>
+    /// <summary>The active version.</summary>
     public int InForce { get; private set; } = 1;
 
     /// <summary>
-    /// Whether another version has entered the log and is not in force here yet. Until it is, nobody can say whether a command behind it can be
-    /// run, so a leader lets none in.
+    /// True if a version change is in the log but not applied here yet. Until it is, the leader cannot tell whether a later command can be
+    /// run, so it admits none.
     /// </summary>
     public bool IsChanging => _announced > InForce;
 
     /// <summary>
-    /// Whether the log that this replica has started with holds another version, which it has not come to yet. What its state machine handles until
-    /// then is not what the group handles.
+    /// True if the recovered log contains a version change that this replica has not applied yet. Until then, its state machine's handled
+    /// types differ from the group's.
     /// </summary>
     public bool IsCatchingUp
     {
         get
         {
-            // What is no longer there was never committed.
+            // An entry that is no longer in the log was never committed.
             if (life.Core.AppliedIndex >= _recorded || life.Core.Read(_recorded, _recorded, int.MaxValue).Span is not [var entry] || entry.Kind != EntryKind.MachineVersion)
                 _recorded = LogIndex.Zero;
             return _recorded > LogIndex.Zero;
@@ -55,20 +55,20 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
 
     private int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
 
-    /// <summary>The state machine says which version is in force, and what it could run.</summary>
+    /// <summary>Handles the state machine's report of its active and newest versions.</summary>
     public void Hear(MachineStarted started)
     {
-        // What a backup brings is of a version of its own.
+        // The backup determines the version, so wait until it is restored.
         if (started.AwaitsBackup)
             return;
         (InForce, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
         Look();
     }
 
-    /// <summary>The replica starts with this log.</summary>
+    /// <summary>Scans the recovered log for version changes.</summary>
     public void Begin() => _recorded = LastChange().At;
 
-    /// <summary>This replica leads from now on: the log may hold what it has not applied yet.</summary>
+    /// <summary>Called when this replica becomes the leader. Its log may contain a version change that it has not applied yet.</summary>
     public void BeginToLead()
     {
         _newestOf.Clear();
@@ -76,7 +76,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
         _announced = Math.Max(InForce, LastChange().Version);
     }
 
-    /// <summary>The newest version that the log names behind what is applied, and where; zeros if there is none.</summary>
+    /// <summary>Returns the newest version in the unapplied part of the log, and its index; zeros if there is none.</summary>
     private (int Version, LogIndex At) LastChange()
     {
         var core = life.Core;
@@ -98,14 +98,14 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
         return last;
     }
 
-    /// <summary>A leader asks.</summary>
+    /// <summary>Answers the leader's question about the newest supported version.</summary>
     public void Answer(GetSupportedVersion question)
     {
         if (question.Group == life.Core.Group)
             _host.Sender.Tell(new VersionKnown(question.Group, life.Self, Newest), _host.Me);
     }
 
-    /// <summary>A member has answered.</summary>
+    /// <summary>Handles a member's answer.</summary>
     public void Hear(VersionKnown answer)
     {
         if (answer.Group != life.Core.Group || life.Core.Configuration?.Find(answer.From) is null)
@@ -118,7 +118,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
         Decide();
     }
 
-    /// <summary>Sees whether there is a newer version to go to, and asks who has not said yet that it can run it.</summary>
+    /// <summary>Checks whether there is a newer version, and asks the members that have not yet confirmed that they can run it.</summary>
     public void Look()
     {
         if (life.Role != RoleKind.Leader || Newest <= InForce)

@@ -3,8 +3,8 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// What a handler may know beside its message: the same on every replica, and again when the log is replayed. Use it instead of
-/// clocks, <c>Guid.NewGuid</c> and <c>new Random()</c>. It speaks while a command or query is handled, and throws
+/// Deterministic context for a handler. Its values are the same on every replica and when the log is replayed. Use it instead of clocks,
+/// <c>Guid.NewGuid</c> and <c>new Random()</c>. It is available only while a command or query is being handled, and throws
 /// <see cref="InvalidOperationException"/> at any other time.
 /// </summary>
 public sealed class ApplyContext
@@ -27,26 +27,27 @@ public sealed class ApplyContext
         Command,
     }
 
-    /// <summary>Where the command stands in the log, from 1; in a query, the last entry applied.</summary>
+    /// <summary>The log index of the command, starting at 1. In a query, the index of the last applied entry.</summary>
     public long Index => Inside._at.Index.Value + Shift.Index;
 
     /// <summary>The term in which the command was logged; in a query, the last applied entry's.</summary>
     public long Term => Inside._at.Term.Value;
 
     /// <summary>
-    /// Replicated time since the group was founded: it never goes back, passes about as real time does while a leader is there, and
-    /// stands still while there is none. In a query, as of the last entry applied.
+    /// Replicated time since the group was bootstrapped. It never goes backwards, advances at about the rate of real time while the group
+    /// has a leader, and stops while it has none. In a query, the time of the last applied entry.
     /// </summary>
     public TimeSpan ClusterTime => new(Inside._clusterTimeTicks + Shift.Ticks);
 
     /// <summary>
-    /// The wall clock of the leader that logged the command: for information only, since it may jump, also backwards. In a query, as
-    /// of the last entry applied.
+    /// The wall-clock time of the leader that logged the command. Use it for information only: it may jump, even backwards. In a query, the
+    /// time of the last applied entry.
     /// </summary>
     public DateTimeOffset UtcNow => new(Math.Clamp(Inside._utcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
 
     /// <summary>
-    /// The version of the state machine in force: see <see cref="StateMachineVersionAttribute"/>. A class that runs several looks here where they differ.
+    /// The active version of the state machine; see <see cref="StateMachineVersionAttribute"/>. A class that implements several versions
+    /// checks this property where their behaviour differs.
     /// </summary>
     public int Version
     {
@@ -58,7 +59,7 @@ public sealed class ApplyContext
         internal set;
     } = 1;
 
-    /// <summary>Random numbers, drawn from the command's log entry. Throws <see cref="InvalidOperationException"/> in a query.</summary>
+    /// <summary>Random numbers seeded from the command's log entry. Throws <see cref="InvalidOperationException"/> in a query.</summary>
     public ReplicatedRandom Random
     {
         get
@@ -69,15 +70,17 @@ public sealed class ApplyContext
         }
     }
 
-    /// <summary>Is told of every command that is run here, and in which version, also when it is run again; null but in simulations.</summary>
+    /// <summary>
+    /// Called with the entry and the active version for every command that runs here, including replays. Set only in simulations.
+    /// </summary>
     internal Action<Entry, int>? CommandEntered { get; set; }
 
-    /// <summary>Is told of the position at which every query is run here; null but in simulations.</summary>
+    /// <summary>Called with the log position of every query that runs here. Set only in simulations.</summary>
     internal Action<Position>? QueryEntered { get; set; }
 
     /// <summary>
-    /// What is added to index and cluster time until the command or query is over. A part of the state that has come from another group goes on counting from
-    /// where it was there.
+    /// Offsets added to the index and the cluster time until the current command or query ends. They let state that was moved from another
+    /// group continue from the index and time that it had there.
     /// </summary>
     internal (long Index, long Ticks) Shift { get; set; }
 
@@ -85,7 +88,9 @@ public sealed class ApplyContext
         ? this
         : throw new InvalidOperationException("Apply can be used while a command or a query is handled, and at no other time.");
 
-    /// <summary>A GUID (version 4) drawn from <see cref="Random"/>: another one at each call, the same on every replica.</summary>
+    /// <summary>
+    /// Returns a version 4 GUID drawn from <see cref="Random"/>. Each call returns a new value, and every replica gets the same values.
+    /// </summary>
     public Guid NewGuid()
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -1,4 +1,4 @@
 namespace Akka.Smr.StateMachines;
 
-/// <summary>What a handler returns that refuses its command and has changed nothing.</summary>
+/// <summary>The value that a handler returns to reject its command without having changed the state.</summary>
 internal sealed record CommandFailure(string Reason);

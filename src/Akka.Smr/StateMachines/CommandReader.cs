@@ -4,8 +4,8 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Reads what users send, and finds its handler. A replica has two: its machine's own, and one by which it judges, in its own actor,
-/// what asks to be let into the log. They share nothing that changes.
+/// Deserializes user messages and finds their handlers. A replica has two readers: one in the state machine's actor, and one in the replica
+/// actor, which validates commands before they enter the log. They share no mutable state.
 /// </summary>
 internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
 {
@@ -51,8 +51,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
     }
 
     /// <summary>
-    /// The handler of what the bytes say, or null, and a sentence that says why there is none. What it throws is this replica's failure
-    /// and not that of the bytes.
+    /// Deserializes a message and returns its handler, or null and the reason why there is none. An exception from this method is a failure
+    /// of this replica, not of the payload.
     /// </summary>
     public Handler? Read(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
     {
@@ -69,8 +69,8 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
     }
 
     /// <summary>
-    /// The handler of a command that every member has said it can run. There must be one: whatever is in the way throws, a want of memory as
-    /// it is, anything else as <see cref="UnknownCommandException"/>.
+    /// Deserializes a command that every member has confirmed it can run, and returns its handler. Any failure throws: resource exhaustion
+    /// is rethrown unchanged, and everything else becomes an <see cref="UnknownCommandException"/>.
     /// </summary>
     public Handler ReadVetted(ReadOnlyMemory<byte> payload, out object command)
     {
@@ -88,7 +88,9 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
         throw new UnknownCommandException(why);
     }
 
-    /// <summary>A moment without memory passes; bytes that ask for more than there is ask for it again.</summary>
+    /// <summary>
+    /// Retries once after resource exhaustion. A temporary shortage passes, whereas a payload that needs too much memory fails again.
+    /// </summary>
     private object? Decode(ReadOnlyMemory<byte> payload)
     {
         try

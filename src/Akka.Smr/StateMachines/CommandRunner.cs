@@ -8,33 +8,33 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Runs the user's handlers. What they throw is an outcome; what <see cref="Command"/> itself throws means that this replica can't
-/// go on.
+/// Runs the user's handlers. An exception from a handler becomes the command's outcome. An exception from <see cref="Command"/> itself
+/// means that this replica cannot continue.
 /// </summary>
 internal sealed class CommandRunner(
     MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
 {
     private readonly CommandReader _reader = new(definition.Handlers, serialization, oneSided);
 
-    // Sessions keep outcomes: a long text would be kept for each of them.
+    // Sessions store outcomes, so a long failure text would be stored once per session.
     private const int MostFailureCharacters = 1024;
 
-    /// <summary>Whether the last command's handler threw half-way, so that the state is neither as before nor as after it.</summary>
+    /// <summary>True if the last command's handler threw partway, which may have left the state partially modified.</summary>
     public bool IsSpoiled { get; private set; }
 
-    /// <summary>Whether the last command was run to its end.</summary>
+    /// <summary>True if the last command ran to completion.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>The reply of the last command, if it is streamed. The outcome of that command then lacks its body.</summary>
     public UnbuiltReply? Unbuilt { get; set; }
 
-    /// <summary>Timers, and calls to the outside.</summary>
+    /// <summary>The pending timers and effects.</summary>
     public ScheduledWork Agenda => definition.Agenda;
 
-    /// <summary>Runs a command and makes the bytes of its reply, which are part of the replicated state.</summary>
-    /// <param name="entry">Where it stands.</param>
-    /// <param name="payload">Its bytes.</param>
-    /// <param name="read">What the bytes say, if that was read already.</param>
+    /// <summary>Runs a command and serializes its reply. The reply's bytes are part of the replicated state.</summary>
+    /// <param name="entry">The command's log entry.</param>
+    /// <param name="payload">The serialized command.</param>
+    /// <param name="read">The deserialized command, if it is already available.</param>
     public Outcome Command(Entry entry, ReadOnlyMemory<byte> payload, object? read)
     {
         Forget();
@@ -70,11 +70,11 @@ internal sealed class CommandRunner(
         }
     }
 
-    /// <summary>The outcome of a command that belongs to another group; null for one that belongs here.</summary>
+    /// <summary>Returns the redirect outcome for a command that belongs to another group, or null if it belongs to this group.</summary>
     public Outcome? Redirect(ReadOnlyMemory<byte> payload, EntryId at) =>
         definition.Redirect?.Invoke(payload) is { } reply ? new Outcome(ReplyKind.Done, at, Encode(reply, payload)) : null;
 
-    /// <summary>Runs a command again that has succeeded before, to bring back the state that it made.</summary>
+    /// <summary>Replays a command that succeeded earlier, to rebuild the state that it produced.</summary>
     public void Again(Entry entry, in DoneCommand done)
     {
         var payload = done.Body;
@@ -92,7 +92,7 @@ internal sealed class CommandRunner(
         }
     }
 
-    /// <summary>Answers a query on the present state.</summary>
+    /// <summary>Runs a query against the current state.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
     {
         if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid) is not { } handler)
@@ -119,19 +119,20 @@ internal sealed class CommandRunner(
         }
     }
 
-    // An exception's message is the user's code as well, and may be null whatever its type says.
+    // User code can override Exception.Message, so it may be null despite its declared type.
     private static string SentenceOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
-    /// <summary>The last entry was none of the user's.</summary>
+    /// <summary>Clears the results of the last command, because the current entry has not run a user command.</summary>
     public void Forget() => (IsSpoiled, IsDone, Unbuilt) = (false, false, null);
 
-    /// <summary>An outcome whose payload is a sentence.</summary>
+    /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
     public static Outcome Said(ReplyKind kind, EntryId at, string sentence) =>
         new(kind, at, Encoding.UTF8.GetBytes(sentence.Length <= MostFailureCharacters ? sentence : sentence[..MostFailureCharacters]));
 
     /// <summary>
-    /// What is not vetted is treated as it always was: no replica runs what it can't read or handle, and goes on. Logs hold such entries,
-    /// and their outcome is part of the digest. What a timer runs, and what comes from outside, is as good as vetted.
+    /// Finds the handler of a logged command. If an entry is not vetted, a replica that cannot read or handle it skips it and continues.
+    /// This must not change: existing logs contain such entries, and their outcome is part of the digest. Timer commands and effect results
+    /// are treated as vetted.
     /// </summary>
     private Handler? HandlerOf(Entry entry, ReadOnlyMemory<byte> payload, object? read, out object command, out string invalid)
     {
@@ -146,7 +147,10 @@ internal sealed class CommandRunner(
         return mustBeRun ? _reader.ReadVetted(payload, out command) : _reader.Read(payload, isQuery: false, out command, out invalid);
     }
 
-    /// <summary>A reply has the form of its request: that is in the log, so all replicas make the same bytes, and whoever asked reads them.</summary>
+    /// <summary>
+    /// Serializes a reply in the format version of its request. The request is in the log, so all replicas produce the same bytes, and the
+    /// caller can read them.
+    /// </summary>
     private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true) =>
         UserPayload.Encode(serialization, Finished(reply), PayloadUse.Reply, UserPayload.FormOf(request), limitDepth);
 
@@ -155,7 +159,7 @@ internal sealed class CommandRunner(
         : reply;
 }
 
-/// <summary>A command that has succeeded, as it is run again after a rollback.</summary>
-/// <param name="Body">Its bytes.</param>
-/// <param name="TimerAnswers">What it was told about its timers; null for most.</param>
+/// <summary>A successful command, retained so that it can be replayed after a rollback.</summary>
+/// <param name="Body">The serialized command.</param>
+/// <param name="TimerAnswers">The results of its <c>IsTimerActive</c> calls; null if it made none.</param>
 internal readonly record struct DoneCommand(ReadOnlyMemory<byte> Body, IReadOnlyList<bool>? TimerAnswers);

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>What a state machine has said about the version before it.</summary>
-/// <param name="Before">Makes the state machine of that version.</param>
-/// <param name="Take">Takes the objects of its state, one by one, into a state that is as the constructor has made it.</param>
+/// <summary>A state machine's declaration of how to upgrade from its previous version.</summary>
+/// <param name="Before">Creates the state machine of the previous version.</param>
+/// <param name="Take">Imports the previous version's snapshot objects, one at a time, into the new version's initial state.</param>
 internal sealed record DeclaredUpgrade(Props Before, Action<object?> Take);

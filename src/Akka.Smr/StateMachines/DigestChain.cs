@@ -6,36 +6,39 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// A SHA-256 over everything ever applied: of each entry its id, its hash and what became of it. Entries are gathered into blocks,
-/// and each block is hashed with the digest before it; where blocks end depends on the entries alone, never on how they came in
-/// batches, so that the digest at an index is the same on every replica. It is compared between replicas and stands in snapshots:
-/// its result for given input never changes.
+/// A running SHA-256 over the id, hash and outcome of every applied entry. Entries are collected into blocks, and each block is hashed
+/// together with the previous digest. Block boundaries depend only on the entries, never on how they were batched, so the digest at an
+/// index is the same on every replica. The digest is compared between replicas and stored in snapshots, so its result for a given input
+/// must never change.
 /// </summary>
 internal sealed class DigestChain
 {
-    /// <summary>The bytes of a digest.</summary>
+    /// <summary>The size of a digest in bytes.</summary>
     public const int DigestBytes = SHA256.HashSizeInBytes;
 
     private const int BlockBytes = 4096;
 
-    // What is longer stands in the block by its own hash, so that a block has a bound.
+    // A longer payload is represented by its hash, which bounds the size of a block.
     private const int MostInline = 512;
 
-    // In the place of what became of an entry. It stands in digests, so no reply is ever of this kind.
+    // Marks a record of scheduled work in place of an outcome kind. The value enters digests, so no reply may ever use it.
     private const ReplyKind AgendaChanged = (ReplyKind)255;
     private const int RecordBytes = (3 * sizeof(long)) + 1 + sizeof(int);
 
-    // The digest of all blocks before, and behind it the entries of the block that is not full yet. It grows as it is needed: most of a thousand groups may apply little.
+    // The digest of all previous blocks, followed by the entries of the incomplete block. It grows on demand, because most of a thousand
+    // groups may apply few entries.
     private byte[] _buffer = new byte[DigestBytes];
     private int _length = DigestBytes;
 
-    /// <summary>What a snapshot must keep to go on from here.</summary>
+    /// <summary>The bytes that a snapshot must store to resume the chain.</summary>
     public ReadOnlySpan<byte> Saved => _buffer.AsSpan(0, _length);
 
-    /// <summary>Takes what an entry has put on the agenda, behind the entry itself. Most put nothing there, and leave no trace of it.</summary>
+    /// <summary>
+    /// Appends an entry's changes to the scheduled work, after the entry itself. Most entries make no such change and add no record.
+    /// </summary>
     public void AppendAgenda(Entry entry, ReadOnlySpan<byte> changes) => Append(entry, AgendaChanged, changes);
 
-    /// <summary>Takes an entry, and what became of it.</summary>
+    /// <summary>Appends an entry and its outcome.</summary>
     public void Append(Entry entry, ReplyKind kind, ReadOnlySpan<byte> payload)
     {
         if (payload.Length <= MostInline)
@@ -49,7 +52,9 @@ internal sealed class DigestChain
         AppendHashed(entry, kind, payload.Length, hash);
     }
 
-    /// <summary>Takes an entry whose payload is given by its length and its SHA-256. A short payload stands for itself.</summary>
+    /// <summary>
+    /// Appends an entry whose payload is given by its length and its SHA-256. For a short payload, pass the payload instead of the hash.
+    /// </summary>
     public void AppendHashed(Entry entry, ReplyKind kind, int length, ReadOnlySpan<byte> hash)
     {
         Reserve(_length + RecordBytes + hash.Length);
@@ -67,20 +72,20 @@ internal sealed class DigestChain
         _length = DigestBytes;
     }
 
-    /// <summary>The digest as of the last entry taken.</summary>
+    /// <summary>Returns the digest as of the last appended entry.</summary>
     public byte[] Digest() => SHA256.HashData(Saved);
 
-    /// <summary>Goes on from what was saved. Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    /// <summary>Resumes from saved bytes. Throws <see cref="InvalidDataException"/> if their length is invalid.</summary>
     public void Load(ReadOnlySpan<byte> saved)
     {
         if (saved.Length is < DigestBytes or >= DigestBytes + BlockBytes)
-            throw new InvalidDataException("The digest has an unknown form.");
+            throw new InvalidDataException($"The saved digest chain has an invalid length of {saved.Length} bytes.");
         Reserve(saved.Length);
         saved.CopyTo(_buffer);
         _length = saved.Length;
     }
 
-    /// <summary>Begins anew, as if nothing had been applied.</summary>
+    /// <summary>Resets the chain to its state before any entry was applied.</summary>
     public void Reset()
     {
         _buffer.AsSpan(0, DigestBytes).Clear();

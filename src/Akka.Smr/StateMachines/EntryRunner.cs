@@ -8,34 +8,34 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Runs entries of all kinds, one after the other: sessions before the command, its outcome into session and digest behind it. What
-/// it throws is no command's failure, which is an outcome, but means that this replica can't go on.
+/// Applies log entries of all kinds in order. It checks the session table before a command, and records the outcome in the session and the
+/// digest afterwards. A command's failure is an outcome; an exception from this class means that this replica cannot continue.
 /// </summary>
 internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions proposed)
 {
-    /// <summary>How far it has come.</summary>
+    /// <summary>The position of the last applied entry.</summary>
     public Position Position { get; private set; }
 
     public SessionTable Sessions { get; private set; } = new(proposed);
 
-    /// <summary>Whose entries they are.</summary>
+    /// <summary>The group that the entries belong to.</summary>
     public GroupId Group { get; init; }
 
     public DigestChain Chain { get; } = new();
 
-    /// <summary>The command that the last entry ran, whether to its end or not; see <see cref="CommandRunner"/>.</summary>
+    /// <summary>The command that the last entry ran, whether or not it completed; see <see cref="CommandRunner"/>.</summary>
     private ReadOnlyMemory<byte> Body { get; set; }
 
-    /// <summary>Takes a part of the backup from which the group is founded.</summary>
+    /// <summary>Applies one part of the backup from which the group is bootstrapped.</summary>
     public required Func<Entry, Outcome> TakePart { get; init; }
 
-    /// <summary>Timers, and calls to the outside.</summary>
+    /// <summary>The pending timers and effects.</summary>
     public ScheduledWork Agenda => versions.Agenda;
 
-    /// <summary>The command that the last entry ran, to be run again after a rollback.</summary>
+    /// <summary>The command that the last entry ran, in the form needed to replay it after a rollback.</summary>
     public DoneCommand Done => new(Body, Agenda.Answers);
 
-    /// <summary>Goes on from a snapshot.</summary>
+    /// <summary>Resumes from a snapshot.</summary>
     public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> agenda)
     {
         Agenda.Load(agenda);
@@ -44,7 +44,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         Position = position;
     }
 
-    /// <summary>Goes on from here with nothing, under the limits on which the group had agreed; null for the node's own.</summary>
+    /// <summary>
+    /// Resumes at a position with empty state. Uses the session limits that the group agreed on, or this node's if they are null.
+    /// </summary>
     public void Reset(Position position, SessionOptions? agreed)
     {
         Chain.Reset();
@@ -53,20 +55,21 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         Position = position;
     }
 
-    /// <summary>Runs the next entry. The command in it may have been read already.</summary>
+    /// <summary>Applies the next entry. Its command may already be deserialized.</summary>
     public Outcome Run(Entry entry, object? read = null)
     {
         if (entry.Index != Position.At.Index.Next)
-            throw new InvalidOperationException($"Entry {entry} came to be applied behind {Position.At}: there is a gap.");
+            throw new InvalidOperationException($"Cannot apply entry {entry} after {Position.At}: there is a gap in the log.");
         if (entry.IsStripped)
-            throw new InvalidOperationException($"Entry {entry} came to be applied without its bytes.");
+            throw new InvalidOperationException($"Cannot apply entry {entry} without its bytes: its payload was stripped.");
 
         versions.Present?.Commands.Forget();
         Agenda.Forget();
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         var outcome = Dispatch(entry, read);
 
-        // The words of an exception may differ from replica to replica, and what is said again was hashed when it was first said.
+        // Only new, successful replies are hashed. Exception messages may differ between replicas, and a replayed reply was hashed when it
+        // was first produced.
         var isReply = outcome.Kind == ReplyKind.Done && outcome.At == entry.Id;
         if (TakeUnbuilt() is not { } unbuilt)
             Chain.Append(entry, outcome.Kind, isReply ? outcome.Payload.Span : []);
@@ -80,7 +83,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         return outcome;
     }
 
-    /// <summary>What became of a session's command that this group can't run now; null if it was certainly not run.</summary>
+    /// <summary>
+    /// Looks up the outcome of a session command that this group cannot run now. Returns null if it was certainly never run.
+    /// </summary>
     public Outcome? Recall(ReadOnlyMemory<byte> payload)
     {
         if (!SessionCommand.TryDecode(payload, out var command))
@@ -122,7 +127,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         return versions.Current.Commands.Command(entry, body, read);
     }
 
-    /// <summary>Each entry lets one timer go off: so each command has an entry, and chance, of its own.</summary>
+    /// <summary>Fires at most one timer per entry, so that each timer command has its own entry and its own random seed.</summary>
     private Outcome Elapse(Entry entry)
     {
         if (Agenda.TakeDue(entry.ClusterTimeTicks) is not { } timer)
@@ -134,26 +139,26 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         catch (UnknownCommandException unknown)
         {
             throw new UnknownCommandException(
-                $"{unknown.Message} It is what the timer \"{timer.Key}\" runs: its type must be one that can be read back, and have a handler for as long as such timers are set.", unknown);
+                $"{unknown.Message} This is the command of the timer \"{timer.Key}\". Its type must be deserializable and must have a handler for as long as such timers are pending.", unknown);
         }
     }
 
-    /// <summary>The first answer counts. A leader that was deposed may have another.</summary>
+    /// <summary>Applies an effect's result. Only the first result counts; a deposed leader may have produced another.</summary>
     private Outcome TakeAnswer(Entry entry, object? read)
     {
         if (!EffectResult.TryDecode(entry.Payload, out var answer))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no answer to a call.");
+            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
 
-        // What the leader has read ahead lacks what the agenda adds.
+        // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return Agenda.TakeAnswer(answer) is { } command ? Run(entry, command, command.Length == answer.Command.Length ? read : null) : NothingToDo(entry);
     }
 
     private Outcome ChangeVersion(Entry entry)
     {
         if (!VersionChange.TryDecode(entry.Payload.Span, out var version))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no version.");
+            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid state machine version.");
 
-        // Two leaders may both have found that it is time.
+        // Two leaders may both have proposed the same version change.
         if (version > versions.InForce)
             versions.Switch(version);
         return NothingToDo(entry);
@@ -174,8 +179,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (!SessionCommand.TryDecode(entry.Payload, out var command))
             return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no session's command.");
 
-        // A caller's session has gone with what it speaks to, and this table must say nothing about it. A proxy's session stays, and keeps that the
-        // command was sent away: so no late copy of it is run, should its part of the state come back.
+        // A caller-named session moves with its entity, so this table must not be consulted for it. A proxy's session stays and records the
+        // redirect, so that a late duplicate is not run if the entity moves back.
         var elsewhere = versions.Present?.Commands.Redirect(command.Body, entry.Id);
         if (elsewhere is not null && command.SessionId == 0)
             return elsewhere.Value;
@@ -190,7 +195,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         return outcome;
     }
 
-    /// <summary>The outcome of a session's command that is not run at this place.</summary>
+    /// <summary>Returns the outcome of a session command that is not executed at this index.</summary>
     private static Outcome Remembered(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
     {
         return verdict switch
@@ -203,7 +208,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             SessionVerdict.OutsideWindow => Judged(ReplyKind.OutsideWindow),
             SessionVerdict.TableFull => Judged(ReplyKind.SessionTableFull),
             SessionVerdict.Invalid => CommandRunner.Said(ReplyKind.Invalid, at, "The session's name, or the number in it, breaks a rule."),
-            _ => throw new InvalidOperationException($"The session table said {verdict} to {at}."),
+            _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
         };
 
         Outcome Judged(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);

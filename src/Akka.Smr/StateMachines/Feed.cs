@@ -6,32 +6,32 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// The feed as the state machine has it. What a command publishes, or orders, comes to be when the command has succeeded, and comes to nothing
-/// otherwise.
+/// The state machine's side of the event feed. Events that a command publishes, and its changes to the feed, take effect only if the
+/// command succeeds.
 /// </summary>
 internal sealed class Feed
 {
-    // Part of what is replicated, and so the same everywhere and no setting.
+    // These limits affect replicated state. They must be the same on every node, so they are not settings.
     private const int MostSubscriptions = 1000;
     private const int MostNameBytes = 256;
 
-    // Of the command at hand.
+    // Uncommitted changes of the current command.
     private readonly List<byte[]> _published = [];
     private FeedState? _ordered;
     private long _utcTicks;
     private long _nowTicks;
 
-    // Since the last news.
+    // Changes since the last update was taken.
     private List<FilledChunk> _closed = [];
     private bool _hasNews;
     private bool _isRestored;
 
     public FeedState State { get; private set; } = FeedState.Empty;
 
-    /// <summary>What the command at hand has published so far, as bytes.</summary>
+    /// <summary>The serialized events that the current command has published so far.</summary>
     public IReadOnlyList<byte[]> Published => _published;
 
-    /// <summary>Whether the command at hand changes anything.</summary>
+    /// <summary>True if the current command changes the feed.</summary>
     public bool IsChanging => _published.Count > 0 || _ordered is not null;
 
     public void Enter(Entry entry) => (_utcTicks, _nowTicks) = (entry.UtcTicks, entry.ClusterTimeTicks);
@@ -43,7 +43,7 @@ internal sealed class Feed
         _published.Add(payload);
     }
 
-    /// <summary>Does what is ordered, and gives the answer to it.</summary>
+    /// <summary>Executes a feed command and returns its reply.</summary>
     public object Do(FeedCommand order)
     {
         if (order.Action == FeedAction.Trim)
@@ -77,7 +77,7 @@ internal sealed class Feed
         return passed;
     }
 
-    /// <summary>The command has succeeded.</summary>
+    /// <summary>Applies the changes of the current command, which has succeeded.</summary>
     public void Accept()
     {
         if (!IsChanging)
@@ -90,24 +90,24 @@ internal sealed class Feed
         TakeBack();
     }
 
-    /// <summary>The command is over. What was not accepted is gone.</summary>
+    /// <summary>Ends the current command and discards any changes that were not accepted.</summary>
     public void TakeBack()
     {
         _published.Clear();
         _ordered = null;
     }
 
-    /// <summary>Replaces all of it by what was saved.</summary>
+    /// <summary>Replaces the feed's state with a saved state.</summary>
     public void Load(FeedState state)
     {
-        // Whoever serves readers must hear of it, unless nobody has ever had anything to do with this.
+        // The component that serves readers needs an update, unless the feed has never been used.
         _hasNews = _isRestored = !state.IsUntouched || !State.IsUntouched;
         _closed = [];
         State = state;
         TakeBack();
     }
 
-    /// <summary>What has changed since the last time, or null.</summary>
+    /// <summary>Returns the changes since the last call, or null if there are none.</summary>
     public FeedUpdated? TakeNews()
     {
         if (!_hasNews)
@@ -118,11 +118,11 @@ internal sealed class Feed
     }
 }
 
-/// <summary>From the machine: how the feed is now. Every replica has a use for it.</summary>
-/// <param name="State">It.</param>
-/// <param name="Closed">The chunks that were closed since the last news, in order, to be stored.</param>
+/// <summary>From the state machine: the current state of the feed. Every replica needs it, not only the leader.</summary>
+/// <param name="State">The feed's state.</param>
+/// <param name="Closed">The chunks that were closed since the last update, in order. They must be stored.</param>
 internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> Closed) : ILocalMessage
 {
-    /// <summary>Whether it comes from a snapshot: there may be chunks whose events were never here.</summary>
+    /// <summary>True if the state comes from a snapshot. It may then refer to chunks whose events this replica never had.</summary>
     public bool IsRestored { get; init; }
 }

@@ -3,7 +3,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>What a state machine does with messages of one type.</summary>
+/// <summary>A state machine's handler for messages of one type.</summary>
 [ExtensionApi]
 internal abstract class Handler(Type type, bool isQuery)
 {
@@ -11,18 +11,20 @@ internal abstract class Handler(Type type, bool isQuery)
 
     public bool IsQuery { get; } = isQuery;
 
-    /// <summary>Its type, and the types that its messages may carry.</summary>
+    /// <summary>The handled type, and the types that its messages may wrap.</summary>
     public virtual IEnumerable<Type> MessageTypes => [Type];
 
     public abstract object? Run(object message);
 
-    /// <summary>Why a message of the type can't be run, in a sentence; null if it can. It depends on the message's own types alone.</summary>
+    /// <summary>
+    /// Returns the reason why a message cannot be run, or null if it can. The result depends only on the message's types.
+    /// </summary>
     public virtual string? ObjectionTo(object message) => null;
 
-    /// <summary>What a proxy must know: its type, and the types that messages of it may carry.</summary>
+    /// <summary>Describes the handled type, and the types that its messages may wrap, for proxies.</summary>
     public virtual IEnumerable<HandledType> Describe() => [new HandledType(HandledType.NameOf(Type), IsQuery)];
 
-    /// <summary>The same for another actor, which uses nothing of it but <see cref="ObjectionTo"/>.</summary>
+    /// <summary>Returns a copy for use by another actor, which calls only <see cref="ObjectionTo"/>.</summary>
     public virtual Handler Copy() => this;
 }
 

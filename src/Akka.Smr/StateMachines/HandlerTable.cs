@@ -4,11 +4,11 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>The handlers in the order of their declaration: the first whose type a message is an instance of decides.</summary>
+/// <summary>The handlers in declaration order. A message goes to the first handler whose type it is an instance of.</summary>
 [ExtensionApi]
 internal sealed class HandlerTable
 {
-    // Types can be constructed without end from the text of a hostile message, so the cache has a bound.
+    // A hostile message can name any number of constructed types, so the cache is bounded.
     private const int MostCached = 1024;
 
     private readonly List<Handler> _declared = [];
@@ -23,10 +23,10 @@ internal sealed class HandlerTable
     /// <summary>All declared message types.</summary>
     public IEnumerable<Type> MessageTypes => _declared.SelectMany(handler => handler.MessageTypes);
 
-    /// <summary>The same handlers, to be looked up by another actor.</summary>
+    /// <summary>Returns a copy of the table for lookups by another actor.</summary>
     public HandlerTable Copy() => new(_declared);
 
-    /// <summary>What a proxy must know about them. It knows what every state machine handles.</summary>
+    /// <summary>Describes the handlers for proxies. Omits the built-in handler that every state machine has.</summary>
     public IReadOnlyList<HandledType> Describe() =>
         [.. _declared.Where(handler => handler.Type != typeof(FeedCommand)).SelectMany(handler => handler.Describe())];
 

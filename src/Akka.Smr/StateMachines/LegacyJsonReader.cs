@@ -8,15 +8,17 @@ using Newtonsoft.Json.Serialization;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Reads what Akka's own JSON has written and does not read again: what collection expressions and LINQ have made, dictionaries that
-/// can't change, and values without a type of their own in JSON. Snapshots of earlier versions hold such states, and nothing else does.
+/// Fallback reader for values that Akka.NET's JSON serializer writes but cannot read back: results of collection expressions and LINQ,
+/// immutable dictionaries, and values that have no JSON type of their own. Only snapshots of earlier versions contain such values.
 /// </summary>
 internal static class LegacyJsonReader
 {
     private const string Number = "$id";
     private const string TypeName = "$type";
 
-    /// <summary>Reads a part of a state as the type that it should have. False if it was written by another serializer, or can't be read so either.</summary>
+    /// <summary>
+    /// Reads a snapshot part as the expected type. Returns false if another serializer wrote it or if this reader fails too.
+    /// </summary>
     public static bool TryRead(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, Type type, out object? part)
     {
         part = null;
@@ -26,7 +28,7 @@ internal static class LegacyJsonReader
             return false;
         try
         {
-            // One of its own: the settings are changed.
+            // Use a separate serializer instance, because its settings are modified.
             var settings = new NewtonSoftJsonSerializer(serialization.System).Settings;
             settings.SerializationBinder = new Binder();
             settings.DateParseHandling = DateParseHandling.None;
@@ -38,12 +40,15 @@ internal static class LegacyJsonReader
         }
         catch (Exception other) when (other is not (OutOfMemoryException or InsufficientExecutionStackException))
         {
-            // What the first reader said stands.
+            // The caller reports the error of the regular serializer.
             return false;
         }
     }
 
-    /// <summary>Objects are numbered, so that others can refer to them; but of a dictionary that only a constructor fills, a numbered one is refused.</summary>
+    /// <summary>
+    /// Removes the <c>$id</c> from immutable collections. Objects carry ids so that other objects can refer to them, but the deserializer
+    /// rejects an id on a dictionary that only a constructor can fill.
+    /// </summary>
     private static void Unnumber(JContainer root)
     {
         foreach (var numbered in root.DescendantsAndSelf().OfType<JObject>().Where(IsImmutable).ToArray())
@@ -53,7 +58,7 @@ internal static class LegacyJsonReader
     private static bool IsImmutable(JObject one) =>
         one[Number] is not null && one[TypeName]?.Value<string>()?.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal) == true;
 
-    /// <summary>Types that nobody can make, since a compiler or LINQ has made them up, are read as lists.</summary>
+    /// <summary>Binds types that the compiler or LINQ generated, and that cannot be constructed, to lists.</summary>
     private sealed class Binder : DefaultSerializationBinder
     {
         public override Type BindToType(string? assemblyName, string typeName)

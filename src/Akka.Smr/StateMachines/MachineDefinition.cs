@@ -4,7 +4,7 @@ using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>Everything that a state machine's constructor declares. Closed when the constructor has run.</summary>
+/// <summary>Everything that a state machine's constructor declares. No declarations are accepted after the constructor has run.</summary>
 internal sealed class MachineDefinition
 {
     private bool _isClosed;
@@ -13,37 +13,39 @@ internal sealed class MachineDefinition
 
     public HandlerTable Handlers { get; } = new();
 
-    /// <summary>Timers, and calls to the outside.</summary>
+    /// <summary>The pending timers and effects.</summary>
     public ScheduledWork Agenda { get; set; }
 
-    /// <summary>The version that the class is.</summary>
+    /// <summary>The version of the state machine class.</summary>
     public int Version { get; private set; } = 1;
 
-    /// <summary>The oldest version that it runs as well.</summary>
+    /// <summary>The oldest version that the class also implements.</summary>
     public int Since { get; private set; } = 1;
 
-    /// <summary>What was before it; null for the first, and for one that needs nothing from before.</summary>
+    /// <summary>The upgrade from the previous version; null for the first version, and for one that needs no earlier state.</summary>
     public DeclaredUpgrade? Upgrade { get; private set; }
 
-    /// <summary>How snapshots are taken and restored.</summary>
+    /// <summary>The declaration that takes and restores snapshots.</summary>
     public DeclaredSnapshot? Snapshot { get; private set; }
 
-    /// <summary>Writes the state in one form that is the same on every replica, or null.</summary>
+    /// <summary>Writes the state in a canonical form that is the same on every replica; null if none is declared.</summary>
     public Action<IBufferWriter<byte>>? Digest { get; private set; }
 
     /// <summary>
-    /// Makes what the last command returned the state, for a machine whose handlers do not change the state but return another; null
-    /// for one whose handlers change it, and which must be rolled back when one throws.
+    /// Makes the state that the last command returned the current state. Set only if handlers return a new state instead of mutating it.
+    /// Null if handlers mutate the state, which must then be rolled back when one throws.
     /// </summary>
     public Action? Accept { get; init; }
 
     /// <summary>
-    /// For a machine that gives parts of its state to other groups: by the bytes of a command, the reply that sends its caller elsewhere, or null for a command that
-    /// belongs here. It changes nothing, and never throws.
+    /// Set by a state machine that moves parts of its state to other groups. Given a serialized command, it returns the reply that
+    /// redirects the caller, or null if the command belongs to this group. It has no side effects and never throws.
     /// </summary>
     public Func<ReadOnlyMemory<byte>, object?>? Redirect { get; set; }
 
-    /// <summary>What runs the machine, for one whose sessions and calls go with such parts; null until it is started.</summary>
+    /// <summary>
+    /// The runner of this state machine, for one whose sessions and effects move with its parts; null until it has started.
+    /// </summary>
     public EntryRunner? Runner { get; set; }
 
     public void Add(Handler handler)
@@ -66,18 +68,18 @@ internal sealed class MachineDefinition
         if (Upgrade is not null)
             throw new InvalidOperationException("Upgrade is declared twice.");
         if (Since == 1)
-            throw new InvalidOperationException("Upgrade is declared by the first version, which has nothing before it: mark the class with [StateMachineVersion(2)] or higher.");
+            throw new InvalidOperationException("Version 1 cannot declare Upgrade, because it has no previous version: mark the class with [StateMachineVersion(2)] or higher.");
         Upgrade = upgrade;
     }
 
-    /// <summary>Takes in what the class's attribute says.</summary>
+    /// <summary>Reads the versions from the class's <see cref="StateMachineVersionAttribute"/>.</summary>
     public void Describe(Type machine)
     {
         if (machine.GetCustomAttributes(typeof(StateMachineVersionAttribute), inherit: true) is not [StateMachineVersionAttribute said, ..])
             return;
         (Version, Since) = (said.Version, said.Since == 0 ? said.Version : said.Since);
         if (Since < 1 || Version < Since)
-            throw new InvalidOperationException($"{machine} is said to be version {said.Version}, since {said.Since}: versions begin with 1, and Since is no more than the version.");
+            throw new InvalidOperationException($"{machine} declares version {said.Version} and Since = {said.Since}. Versions start at 1, and Since must not exceed the version.");
     }
 
     public void Declare(Action<IBufferWriter<byte>> digest)

@@ -11,17 +11,17 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Taking the state from a backup. It comes through the log, part by part, so that all replicas have the same; until the last one has come no
-/// command is run, and no snapshot taken.
+/// Restores the state from a backup. The backup arrives through the log in parts, so that all replicas get the same data. No command is run
+/// and no snapshot is taken until the last part has arrived.
 /// </summary>
 internal sealed partial class MachineHost
 {
     private SessionOptions? _agreedSessions;
 
-    /// <summary>The indexes that this group never has.</summary>
+    /// <summary>The range of indexes that the restore skipped, and that this group never has.</summary>
     private RestoreIndexGap _lost;
 
-    /// <summary>A group that does not begin at the first index is to be filled from a backup.</summary>
+    /// <summary>Waits for a backup if the group's log does not start at the first index.</summary>
     private void AwaitBackup(SnapshotMeta founding)
     {
         _mode = founding.Id.Index > LogIndex.Zero ? new MachineMode.AwaitingBackup(new MemoryStream()) : new MachineMode.Running();
@@ -45,7 +45,7 @@ internal sealed partial class MachineHost
             return nothingToSay;
         }
 
-        // What comes twice is passed over: another leader may have begun where this one was.
+        // Ignore duplicate parts: a new leader may have resumed at the same offset as the previous one.
         if (!RestorePart.TryDecode(entry.Payload, out var part)
             || _mode is not MachineMode.AwaitingBackup { Received: var backup } || part.Offset != backup.Length)
             return nothingToSay;
@@ -63,7 +63,7 @@ internal sealed partial class MachineHost
         }
         catch (InvalidDataException unfit)
         {
-            // All replicas come to the same, and begin anew.
+            // All replicas reach the same result and start over.
             backup.SetLength(0);
             TellBackup(unfit.Message);
             return CommandRunner.Said(ReplyKind.Failed, entry.Id, unfit.Message);
@@ -74,7 +74,7 @@ internal sealed partial class MachineHost
     {
         var (first, last) = (backup.Header.Snapshot.Id.Index.Value, at == 0 ? backup.Header.Last.Value : at);
         if (last < first || last > backup.Header.Last.Value)
-            throw new InvalidDataException($"The backup reaches from index {first} to {backup.Header.Last}, and {at} is to be restored: see restore-at.");
+            throw new InvalidDataException($"The backup covers indexes {first} to {backup.Header.Last}, but index {at} is to be restored. Set restore-at to an index in that range.");
 
         Begin(backup);
         BeginRollbackLog(TakeBase(backup.Header.Snapshot.Id.Index));
@@ -84,7 +84,7 @@ internal sealed partial class MachineHost
                 RunRestored(old);
         }
 
-        // Its own agreement on sessions holds in this group, and what was to happen later waits for an operator's word.
+        // This group's own session limits apply. Timers and effects stay suspended until an operator resumes them.
         if (_agreedSessions is { } agreed)
             _entries.Sessions.Adopt(agreed);
         _entries.Agenda.Rest(_entries.Agenda.HasPlans);
@@ -93,7 +93,7 @@ internal sealed partial class MachineHost
         _entries.Agenda.Forget();
         (_mode, _lost) = (new MachineMode.Running(), new RestoreIndexGap(last, entry.Index.Value));
         BeginRollbackLog(TakeBase(entry.Index));
-        _log.Info("Group {0} is restored as of index {1} of its backup, and goes on at {2}.", _settings.Name, last, entry.Index);
+        _log.Info("Group {0} was restored to index {1} of its backup, and continues at index {2}.", _settings.Name, last, entry.Index);
         TellVersion();
     }
 
@@ -126,7 +126,7 @@ internal sealed partial class MachineHost
             RollBack();
     }
 
-    /// <summary>A base in memory, whatever its size: nothing of before can be read from this replica's store.</summary>
+    /// <summary>Takes an in-memory rollback base of any size, because this replica's store holds no earlier snapshot to read.</summary>
     private Checkpoint? TakeBase(LogIndex at) => _versions.Current is { Definition.Accept: null } present
         ? Checkpoint.Take(present.Declared, present.Codec, at, long.MaxValue)
         : null;

@@ -5,12 +5,12 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>Snapshots out of the store.</summary>
+/// <summary>Restores snapshots from the store.</summary>
 internal sealed partial class MachineHost
 {
     private readonly Queue<object> _waiting = new();
 
-    // The batch whose last command threw, while the state that it is rolled back to is read.
+    // The batch whose last command threw. It is suspended while the rollback base is read from the store.
     private Batch? _interrupted;
 
     private void Begin(RestoreSnapshot request)
@@ -25,7 +25,7 @@ internal sealed partial class MachineHost
             return;
         }
 
-        // A group's founding: the state is what the constructor made, wherever the log begins.
+        // The empty snapshot of a new group: start from the constructor's state, at whatever index the log begins.
         var founding = request.Snapshot;
         _versions.Restore(1);
         _entries.Reset(new Position(founding.Id, founding.ClusterTimeTicks, 0), founding.Configuration.Sessions);
@@ -34,7 +34,9 @@ internal sealed partial class MachineHost
         AnswerRestored();
     }
 
-    /// <summary>Applies that wait are covered by the snapshot that comes now; queries and digests are as good behind it.</summary>
+    /// <summary>
+    /// Drops queued entries, which the incoming snapshot covers. Queued queries and digest requests are still valid after it.
+    /// </summary>
     private void ForgetApplies()
     {
         for (var count = _waiting.Count; count > 0; count--)
@@ -72,7 +74,7 @@ internal sealed partial class MachineHost
         }
         catch (Exception thrown) when (thrown is not UnknownVersionException)
         {
-            // The state is half the old one and half the new one by now: nothing can be done with it.
+            // The state is now partly old and partly new, and therefore unusable.
             throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {thrown.Message}", thrown);
         }
 
@@ -101,7 +103,7 @@ internal sealed partial class MachineHost
         if (_mode is not MachineMode.Restoring { Restorer: var restorer } || restorer.Snapshot.Id != unreadable.Id)
             return;
 
-        // What a rollback misses may be only out of date: the next life reads what it can't do without.
+        // A snapshot that a rollback cannot find may only be outdated. The next incarnation reads the snapshot that it really needs.
         throw unreadable.Failure.IsDamage && !restorer.IsRollback
             ? new CorruptSnapshotException(unreadable.Failure.Reason)
             : new InvalidDataException($"The {restorer.Snapshot} can't be read: {unreadable.Failure.Reason}");
@@ -115,7 +117,7 @@ internal sealed partial class MachineHost
         RunWaiting();
     }
 
-    /// <summary>The state is whole again: the batch that was interrupted goes on, then what came meanwhile, in order.</summary>
+    /// <summary>Resumes work once the state is complete again: first the interrupted batch, then the queued messages in order.</summary>
     private void RunWaiting()
     {
         if (_interrupted is { } batch)

@@ -4,16 +4,16 @@ using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>Bringing back the state as it was before a command whose handler threw.</summary>
+/// <summary>Rolls the state back to what it was before a command whose handler threw.</summary>
 internal sealed partial class MachineHost
 {
-    // How the state is rolled back; null for a machine whose handlers do not change it.
+    // Null for a state machine whose handlers do not mutate the state.
     private RollbackLog? _rollback;
 
-    // Whether a checkpoint of a state that has run may be relied on; see UselessCheckpointException.
+    // Whether checkpoints of a state other than the initial one can be relied on; see CheckpointRestoreException.
     private readonly bool _trustsCheckpoints;
 
-    /// <summary>Begins with nothing to run again. The base may follow.</summary>
+    /// <summary>Starts an empty rollback log. The base may be supplied later.</summary>
     private void BeginRollbackLog(Checkpoint? @base)
     {
         _rollback = _versions.Present is { Definition.Accept: null } ? new RollbackLog(_settings) : null;
@@ -28,7 +28,7 @@ internal sealed partial class MachineHost
             TakeCheckpoint();
     }
 
-    /// <summary>Rolls the state back; false if it must be read from the store first.</summary>
+    /// <summary>Rolls the state back. Returns false if the base must first be read from the store.</summary>
     private bool RollBack()
     {
         if (_rollback!.Checkpoint is { } checkpoint)
@@ -44,8 +44,8 @@ internal sealed partial class MachineHost
     }
 
     /// <summary>
-    /// The state is the base: runs what has succeeded since. Replies, sessions and digest stay as they are, for only the user's state
-    /// was touched by the command that threw. Another checkpoint saves the next exception the same work.
+    /// Replays the commands that succeeded since the base, which has just been restored. Replies, sessions and the digest stay as they are,
+    /// because the failed command touched only the user's state. A new checkpoint saves the next exception from repeating this work.
     /// </summary>
     private void RunAgain()
     {
@@ -79,9 +79,9 @@ internal sealed partial class MachineHost
         }
         catch (Exception thrown)
         {
-            // The state is good, and so is the older checkpoint: each rollback runs again what came since.
+            // The state and the older checkpoint are still valid. Each rollback replays everything since that checkpoint.
             _log.Error(
-                thrown, "The state machine of group {0} could not take a checkpoint at {1}, which makes exceptions in its handlers dear. {2}", _settings.Name, _entries.Position.At,
+                thrown, "The state machine of group {0} could not take a checkpoint at {1}, so rolling back after an exception in a handler will be slow. {2}", _settings.Name, _entries.Position.At,
                 thrown is UnreadablePartException ? $"{thrown.Message} {UnreadablePartException.WhileItLives}" : thrown.Message);
         }
 
@@ -90,8 +90,8 @@ internal sealed partial class MachineHost
 }
 
 /// <summary>
-/// The user's own code threw when it was given back a state that it had saved. The log that made the state is still there: another
-/// machine runs it again, and rolls back to nothing but what it began with.
+/// The user's code threw while restoring a state that it had saved. The log that produced the state still exists, so a new instance replays
+/// it and rolls back only to the state that it started with.
 /// </summary>
 internal sealed class UselessCheckpointException(LogIndex at, Exception cause)
     : Exception($"It could not restore its own state as of {at}: {cause.Message}", cause);

@@ -7,29 +7,29 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>Snapshots into the store.</summary>
+/// <summary>Writes snapshots to the store.</summary>
 internal sealed partial class MachineHost
 {
     private SnapshotTaker? _taker;
 
     private void Begin(TakeSnapshot request)
     {
-        AbandonTaking("Another snapshot was asked for.");
+        AbandonTaking("Another snapshot was requested.");
         if (request.Snapshot.Id != _entries.Position.At)
         {
-            Abandon(request.Store, request.Snapshot.Id, $"The state is as of {_entries.Position.At} already.");
+            Abandon(request.Store, request.Snapshot.Id, $"The state has already advanced to {_entries.Position.At}.");
             return;
         }
 
         if (_mode is MachineMode.AwaitingBackup)
         {
-            Abandon(request.Store, request.Snapshot.Id, "The group is being filled from a backup.");
+            Abandon(request.Store, request.Snapshot.Id, "The group is being restored from a backup.");
             return;
         }
 
         if (!_trustsCheckpoints)
         {
-            Abandon(request.Store, request.Snapshot.Id, "The state machine's own code has thrown when it was to restore its state. Until that is mended nothing replaces the log.");
+            Abandon(request.Store, request.Snapshot.Id, "The state machine's code threw while restoring its state. Until that is fixed, no snapshot is taken and nothing replaces the log.");
             return;
         }
 
@@ -61,7 +61,7 @@ internal sealed partial class MachineHost
         }
     }
 
-    /// <summary>The store has taken a piece, and read back what is in it.</summary>
+    /// <summary>Called when the store has accepted a piece and verified that its parts can be deserialized.</summary>
     private void Appended(EntryId id)
     {
         if (_taker is { IsComplete: true } taker && taker.Id == id && taker.Checkpoint is { } checkpoint)
@@ -70,7 +70,7 @@ internal sealed partial class MachineHost
             ContinueTaking(id);
     }
 
-    /// <summary>The state is as good as before; only this snapshot of it can't be had.</summary>
+    /// <summary>Abandons this snapshot. The state itself is unaffected.</summary>
     private void TakingThrew(IActorRef store, EntryId id, Exception thrown)
     {
         _log.Error(thrown, "The state machine of group {0} could not take its snapshot {1}", _settings.Name, id);
@@ -95,7 +95,9 @@ internal sealed partial class MachineHost
         taker.End();
     }
 
-    /// <summary>A snapshot of one's own is durable: a state that is too large for memory can be rolled back to it.</summary>
+    /// <summary>
+    /// Called when this replica's own snapshot is durable. It becomes the rollback base of a state too large for a checkpoint.
+    /// </summary>
     private void TakeAsBase(SnapshotMeta snapshot)
     {
         if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
@@ -106,7 +108,7 @@ internal sealed partial class MachineHost
         _rollback.FoundLarge();
         _rollback.Advance(snapshot, taker.Store);
 
-        // A rollback under way reads the older one, and what was to be run again upon that has just been forgotten.
+        // A rollback in progress is reading the older snapshot, but the commands to replay on it were just discarded. Restart it.
         if (_mode is MachineMode.Restoring { Restorer.IsRollback: true })
             BeginReading(snapshot, taker.Store, isRollback: true);
     }

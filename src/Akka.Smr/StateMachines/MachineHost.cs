@@ -12,8 +12,8 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// What stands between the replica and the user's handlers: takes the replica's messages in order, and answers them. While the
-/// state is being read from the store, whatever needs it waits. See <see cref="MachineMode"/>.
+/// Connects the replica to the user's handlers. It processes the replica's messages in order and replies to them. Messages that need the
+/// state are queued while the state is being read from the store. See <see cref="MachineMode"/>.
 /// </summary>
 internal sealed partial class MachineHost
 {
@@ -39,7 +39,9 @@ internal sealed partial class MachineHost
         BeginRollbackLog(versions.Present?.InitialAt(LogIndex.Zero));
     }
 
-    /// <summary>Tells the replica which version is in force, if it has not heard it, and by what its commands are read.</summary>
+    /// <summary>
+    /// Reports the active version and its command reader to the replica, unless nothing has changed since the last report.
+    /// </summary>
     public void TellVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
@@ -60,7 +62,7 @@ internal sealed partial class MachineHost
             _self);
     }
 
-    /// <summary>Handles a message of the replica or its snapshot store; false for any other.</summary>
+    /// <summary>Handles a message from the replica or its snapshot store. Returns false for any other message.</summary>
     public bool Receive(object message)
     {
         if (message is not ILocalMessage)
@@ -84,7 +86,7 @@ internal sealed partial class MachineHost
         switch (message)
         {
             case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeAgenda when _mode is MachineMode.Restoring:
-                // The replica bounds what it has under way, so this queue is as short as that.
+                // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
                 return true;
             case ApplyEntries apply:
@@ -126,7 +128,7 @@ internal sealed partial class MachineHost
         }
     }
 
-    /// <summary>Runs what is left of a batch; a rollback that must read from the store interrupts it.</summary>
+    /// <summary>Applies the rest of a batch. A rollback that must read from the store interrupts it.</summary>
     private void Continue(Batch batch)
     {
         var entries = batch.Entries.Span;
@@ -136,7 +138,7 @@ internal sealed partial class MachineHost
             var outcome = _entries.Run(entry, batch.Read);
             batch.Done(outcome);
             if (outcome.Kind == ReplyKind.Failed && entry.Kind.Unchecked == EntryKind.TimeDue)
-                _log.Warning("The state machine of group {0} has failed to run what a timer was set for, at {1}, and its state is as before: {2}", _settings.Name, entry.Id, Encoding.UTF8.GetString(outcome.Payload.Span));
+                _log.Warning("The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}", _settings.Name, entry.Id, Encoding.UTF8.GetString(outcome.Payload.Span));
             if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0)
                 _replica.Tell(new DigestReached(entry.Index, _entries.Chain.Digest()), _self);
             if (entry.Kind == EntryKind.MachineVersion)
@@ -155,7 +157,9 @@ internal sealed partial class MachineHost
         _replica.Tell(batch.Applied(_entries.Position.At.Index) with { Agenda = _entries.Agenda.TakeNews(), Feed = _entries.Agenda.Feed.TakeNews() }, _self);
     }
 
-    /// <summary>Another version is in force. What has thrown from now on is brought back to here: nothing from before is run again by other code.</summary>
+    /// <summary>
+    /// Starts a new rollback base after a version change, so that new code never replays commands from before the change.
+    /// </summary>
     private void VersionChanged()
     {
         var (present, at) = (_versions.Current, _entries.Position.At);
@@ -203,13 +207,13 @@ internal sealed partial class MachineHost
         }
         catch (Exception thrown)
         {
-            // It only reads: the state is as good as before, and the chain is a digest without it.
+            // Writing the digest only reads the state, so the state is intact. The chain still serves as a digest.
             _log.Error(thrown, "The state machine of group {0} could not write its state for a digest", _settings.Name);
             return null;
         }
     }
 
-    /// <summary>Nothing more is applied here. The replica stops, and starts another machine when what was missing is back.</summary>
+    /// <summary>Stops applying entries. The replica stops, and starts a new state machine once the missing resource is back.</summary>
     private void Fail(Exception cause)
     {
         _mode = new MachineMode.Failed();
@@ -219,7 +223,7 @@ internal sealed partial class MachineHost
         _replica.Tell(new MachineFailed(_entries.Position.At.Index.Next, cause) { BlamesCheckpoint = cause is UselessCheckpointException }, _self);
     }
 
-    /// <summary>Entries to apply, and how far they are.</summary>
+    /// <summary>A batch of entries to apply, and the progress through it.</summary>
     private sealed class Batch(ApplyEntries request)
     {
         private readonly Outcome[] _outcomes = request.WantReplies ? new Outcome[request.Entries.Length] : [];
@@ -228,7 +232,7 @@ internal sealed partial class MachineHost
 
         public int Next { get; private set; }
 
-        /// <summary>The command in the next entry, if the replica has read it.</summary>
+        /// <summary>The command of the next entry, if the replica has already deserialized it.</summary>
         public object? Read => Next < request.Read.Length ? request.Read.Span[Next] : null;
 
         public void Done(in Outcome outcome)

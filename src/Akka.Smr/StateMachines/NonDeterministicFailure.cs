@@ -4,27 +4,28 @@ using System.Runtime.CompilerServices;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Tells failures that every replica has at the same command from those that may be this one's alone: no memory, no stack, an
-/// assembly that is missing or of another version. After one of these the replica must stop, for going on would make it differ.
+/// Distinguishes failures that every replica has at the same command from failures that may be local to this replica: out of memory, out of
+/// stack, or an assembly that is missing or has another version. After a local failure the replica must stop, because continuing would make
+/// its state diverge.
 /// </summary>
 internal sealed class NonDeterministicFailure(Assembly machine)
 {
     private const int ProbeBytes = 1 << 20;
 
-    // The assemblies that the state machine's own stands on, by their simple names; looked up when a first one is missing.
+    // Simple names of the assemblies that the state machine's assembly depends on. Computed when the first one is reported missing.
     private HashSet<string>? _needed;
 
-    /// <summary>Whether what a handler threw may be this replica's alone.</summary>
+    /// <summary>Returns true if an exception from a handler may be local to this replica.</summary>
     public static bool InHandler(Exception thrown) =>
         Any(thrown, static one => IsShortageItself(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException);
 
-    /// <summary>Whether there was no memory, or no stack, when this was thrown: there may be some the next time.</summary>
+    /// <summary>Returns true if the exception reports a lack of memory or stack, which may be temporary.</summary>
     public static bool IsShortage(Exception thrown) => Any(thrown, IsShortageItself);
 
     /// <summary>
-    /// Whether what a serializer threw while it read a command may be this replica's alone. Here the bytes decide what is allocated,
-    /// how deep it nests and what types it names, and they come from outside: were each such failure taken for the replica's own,
-    /// one malicious payload would stop them all. So the replica is asked whether it is well: if it is, the bytes are to blame.
+    /// Returns true if an exception from deserializing a command may be local to this replica. The payload is untrusted, and it controls
+    /// allocation, nesting depth and type names. If every such failure counted as local, one malicious payload would stop all replicas.
+    /// This method therefore probes the replica's health, and blames the payload if the replica is healthy.
     /// </summary>
     public bool InPayload(Exception thrown, int payloadBytes) => Any(thrown, one => one switch
     {
@@ -41,7 +42,7 @@ internal sealed class NonDeterministicFailure(Assembly machine)
     private static bool IsMissingAssembly(Exception thrown) =>
         thrown is BadImageFormatException or FileLoadException || (thrown is FileNotFoundException missing && IsAssemblyName(missing.FileName));
 
-    // A handler that looks for a file of its own breaks another rule; what the runtime misses bears an assembly's full name.
+    // Only a file that the runtime misses has an assembly's full name. A handler that opens a file itself breaks a different rule.
     private static bool IsAssemblyName(string? name) => name is not null && name.Contains(", Version=", StringComparison.Ordinal);
 
     private static bool Any(Exception thrown, Func<Exception, bool> isOne)
@@ -59,7 +60,7 @@ internal sealed class NonDeterministicFailure(Assembly machine)
     {
         try
         {
-            // Objects are larger than their bytes on the wire, but not by more than this.
+            // Deserialized objects are larger than their serialized form, but not by more than this.
             return new byte[ProbeBytes + (16L * payloadBytes)].Length > 0;
         }
         catch (OutOfMemoryException)

@@ -2,5 +2,5 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>How far a state machine has come in the log, and what time it was there.</summary>
+/// <summary>A state machine's position in the log, with the times of that entry.</summary>
 internal readonly record struct Position(EntryId At, long ClusterTimeTicks, long UtcTicks);

@@ -4,7 +4,9 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>An outcome as a session remembers it, for the same command when it comes again: kind, index, term, payload.</summary>
+/// <summary>
+/// Encodes an outcome for the session table, which returns it when the command is retried. Layout: kind, index, term, payload.
+/// </summary>
 internal static class RecordedOutcome
 {
     private const int HeaderBytes = 1 + (2 * sizeof(long));
@@ -24,7 +26,7 @@ internal static class RecordedOutcome
     {
         var bytes = recorded.Span;
         if (bytes.Length < HeaderBytes)
-            throw new InvalidDataException("A session's recorded outcome ends too early.");
+            throw new InvalidDataException("A session's recorded outcome is truncated.");
         var index = BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]);
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[(1 + sizeof(long))..]);
         return new Outcome((ReplyKind)bytes[0], new EntryId(new LogIndex(index), new Term(term)), recorded[HeaderBytes..]);

@@ -4,8 +4,8 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// What a replicated actor has done outside of the group: cards charged, mails sent, other actors told. A handler only says what; it is done once
-/// the command is committed, by the member that leads, and never by all of them.
+/// Side effects of a replicated actor outside its group, such as charging a card, sending mail or messaging another actor. A handler only
+/// requests an effect. The leader alone executes it, after the command is committed.
 /// </summary>
 public sealed class ReplicatedEffects
 {
@@ -14,23 +14,23 @@ public sealed class ReplicatedEffects
     internal ReplicatedEffects(MachineDefinition machine) => _machine = machine;
 
     /// <summary>
-    /// Has something done that needs an answer. The member that leads gives it, as an <see cref="EffectCall"/>, to an ordinary actor of the
-    /// user's, which was named when the group was started; what that answers is a command of this state machine.
+    /// Requests a side effect that produces a reply. The leader sends it as an <see cref="EffectCall"/> to the ordinary actor that was
+    /// specified when the group was started. That actor's reply is submitted as a command of this state machine.
     /// </summary>
     /// <remarks>
-    /// It is done at least once: again after a failure, and by the next leader after a fail-over, until an answer is in the log, always under the
-    /// same <see cref="EffectCall.Key"/>. The answer is applied once. After <c>effects.max-attempts</c> the state machine is given
-    /// <see cref="EffectGivenUp"/> instead, which it must declare.
+    /// Execution is at least once: the effect is retried after a failure or a leader change, always with the same
+    /// <see cref="EffectCall.Key"/>, until a reply is in the log. The reply is applied once. After <c>effects.max-attempts</c> attempts the
+    /// state machine receives <see cref="EffectGivenUp"/> instead, and must declare a handler for it.
     /// </remarks>
-    /// <param name="message">What is to be done. It becomes part of the state until it is answered.</param>
+    /// <param name="message">The description of the effect. It is part of the state until a reply is applied.</param>
     public void Run(object message) => _machine.Agenda.Call(message);
 
     /// <summary>
-    /// Tells an actor something, without an answer. It may be lost, when the leader fails at that moment, and come twice: what must arrive uses
-    /// <see cref="Run"/>.
+    /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and it may be
+    /// delivered twice. Use <see cref="Run"/> for messages that must arrive.
     /// </summary>
-    /// <param name="target">The actor.</param>
-    /// <param name="message">What it is told; never changed afterwards.</param>
+    /// <param name="target">The recipient.</param>
+    /// <param name="message">The message. It must not be modified afterwards.</param>
     public void Tell(IActorRef target, object message)
     {
         ArgumentNullException.ThrowIfNull(target);
@@ -38,8 +38,8 @@ public sealed class ReplicatedEffects
     }
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
-    /// <param name="path">The actor's path, such as <c>/user/mailer</c> on the node that leads, or with an address.</param>
-    /// <param name="message">What it is told; never changed afterwards.</param>
+    /// <param name="path">The recipient's path: either local to the leader's node, such as <c>/user/mailer</c>, or with an address.</param>
+    /// <param name="message">The message. It must not be modified afterwards.</param>
     public void Tell(string path, object message)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);

@@ -4,8 +4,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Chance that is the same on every replica: drawn from the log entry that is being applied. Its numbers are part of the replicated
-/// state, so the algorithm (xoshiro256**, seeded by splitmix64) never changes. It is fit for choices, not for secrets.
+/// A random number generator that is seeded from the log entry being applied, and so yields the same numbers on every replica. The numbers
+/// become part of the replicated state, so the algorithm (xoshiro256**, seeded by splitmix64) never changes. It is not cryptographically
+/// secure: do not use it for secrets.
 /// </summary>
 public sealed class ReplicatedRandom
 {
@@ -19,23 +20,27 @@ public sealed class ReplicatedRandom
         _source = Xoshiro.From(ref seed);
     }
 
-    /// <summary>Sixty-four random bits.</summary>
+    /// <summary>Returns 64 random bits.</summary>
     public ulong NextUInt64() => _source.Next();
 
-    /// <summary>A number from 0 to <paramref name="below"/>, which is not included and must be positive. Every one is as likely.</summary>
+    /// <summary>
+    /// Returns a uniformly distributed number from 0 (inclusive) to <paramref name="below"/> (exclusive), which must be positive.
+    /// </summary>
     public long NextInt64(long below)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(below);
         return (long)_source.Below((ulong)below);
     }
 
-    /// <summary>A number from 0 to <paramref name="below"/>, which is not included and must be positive.</summary>
+    /// <summary>Returns a number from 0 (inclusive) to <paramref name="below"/> (exclusive), which must be positive.</summary>
     public int Next(int below) => (int)NextInt64(below);
 
-    /// <summary>A number from <paramref name="from"/> to <paramref name="below"/>, which is not included and must be greater.</summary>
+    /// <summary>
+    /// Returns a number from <paramref name="from"/> (inclusive) to <paramref name="below"/> (exclusive), which must be greater.
+    /// </summary>
     public int Next(int from, int below) => (int)(from + NextInt64((long)below - from));
 
-    /// <summary>A number from 0 to 1, which is not included; a multiple of 2^-53.</summary>
+    /// <summary>Returns a multiple of 2^-53 from 0 (inclusive) to 1 (exclusive).</summary>
     public double NextDouble() => (NextUInt64() >> 11) * (1.0 / (1UL << 53));
 
     /// <summary>Fills <paramref name="destination"/> with random bytes.</summary>

@@ -1,22 +1,22 @@
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Timers of a replicated actor, used in its handlers as <c>IWithTimers</c> is in an actor's. Each runs a command of the state machine's own,
-/// through the log: once for the whole group, in the order in which the timers are due, whoever leads, and after fail-over, restart and
-/// snapshot.
+/// The timers of a replicated actor, used in its handlers like <c>IWithTimers</c> in an ordinary actor. A timer runs one of the state
+/// machine's commands through the log, once for the whole group. Timers fire in order of their due time, and survive leader changes,
+/// restarts and snapshots.
 /// </summary>
 /// <remarks>
 /// <para>
-/// They go by <see cref="ApplyContext.ClusterTime"/>: never early; late by the time that the group was without a leader, and a few
-/// milliseconds. A stop of all members delays them further by at most <see cref="GroupSettings.TimerCheckpointInterval"/>.
+/// Timers use <see cref="ApplyContext.ClusterTime"/>. They never fire early. They fire late by the time that the group had no leader, plus
+/// a few milliseconds. Stopping all members delays them further, by at most <see cref="GroupSettings.TimerCheckpointInterval"/>.
 /// </para>
 /// <para>
-/// A timer belongs to the state. If the command that starts or cancels it fails, it is as it was before; once cancelled or started anew it never
-/// goes off as it was, even if its time had come. It costs its message's bytes.
+/// A timer is part of the state, and takes up the serialized size of its message. If the command that starts or cancels it fails, the timer
+/// is unchanged. A timer that was cancelled or replaced never fires, even if it was already due.
 /// </para>
 /// <para>
-/// What a timer runs is declared as any command is. Nobody waits for its reply; if its handler throws, the state stays as it was, and each
-/// replica writes a warning into its log.
+/// Declare a timer's command like any other command. Its reply is discarded. If its handler throws, the state is unchanged and each replica
+/// logs a warning.
 /// </para>
 /// </remarks>
 public sealed class ReplicatedTimers
@@ -27,35 +27,36 @@ public sealed class ReplicatedTimers
 
     internal ReplicatedTimers(MachineDefinition machine) => _machine = machine;
 
-    /// <summary>Runs a command once, after a time. A timer of the same name is replaced.</summary>
+    /// <summary>Runs a command once, after a delay. Replaces any timer with the same key.</summary>
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
-    /// <param name="timeout">From now on; zero for right after this command.</param>
+    /// <param name="timeout">The delay from now. Zero fires the timer right after the current command.</param>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) => _machine.Agenda.StartTimer(key, message, timeout, TimeSpan.Zero);
 
-    /// <summary>Runs a command again and again, the first time after one interval. A timer of the same name is replaced.</summary>
+    /// <summary>Runs a command periodically, starting after one interval. Replaces any timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />
     public void StartPeriodicTimer(string key, object message, TimeSpan interval) => StartPeriodicTimer(key, message, interval, interval);
 
     /// <summary>
-    /// Runs a command again and again, until it is cancelled. Times that were missed are made up for once. A timer of the same name is replaced.
+    /// Runs a command periodically until the timer is cancelled. If several periods were missed, the timer fires once for all of them.
+    /// Replaces any timer with the same key.
     /// </summary>
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
-    /// <param name="initialDelay">Until the first time.</param>
-    /// <param name="interval">From one time to the next, at least a millisecond.</param>
+    /// <param name="initialDelay">The delay before the first run.</param>
+    /// <param name="interval">The time between runs; at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(interval, ShortestInterval);
         _machine.Agenda.StartTimer(key, message, initialDelay, interval);
     }
 
-    /// <summary>Whether a timer of this name is still to go off. Queries may ask, too.</summary>
+    /// <summary>Returns true if a timer with this key is pending. It can also be called in a query.</summary>
     public bool IsTimerActive(string key) => _machine.Agenda.IsTimerActive(key);
 
-    /// <summary>Calls the timer of this name off, if there is one.</summary>
+    /// <summary>Cancels the timer with this key, if there is one.</summary>
     public void Cancel(string key) => _machine.Agenda.CancelTimer(key);
 
-    /// <summary>Calls all timers off.</summary>
+    /// <summary>Cancels all timers.</summary>
     public void CancelAll() => _machine.Agenda.CancelAllTimers();
 }

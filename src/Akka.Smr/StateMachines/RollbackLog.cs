@@ -6,9 +6,9 @@ using Akka.Smr.StateMachines.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// How to get back the state as it was before a command that threw: a base, and the commands that have succeeded since. The base is
-/// a checkpoint in memory, or a snapshot in the store for a state that is too large. The commands are the log's own entries, so that
-/// keeping them costs little while the log holds them as well, which it does for what no snapshot covers.
+/// Holds the data needed to undo a command that threw: a base state, and the commands that have succeeded since. The base is an in-memory
+/// checkpoint, or a stored snapshot if the state is too large. The commands are the log's own entries, so retaining them costs little while
+/// the log also holds them, which it does until a snapshot covers them.
 /// </summary>
 internal sealed class RollbackLog(GroupSettings settings)
 {
@@ -16,7 +16,7 @@ internal sealed class RollbackLog(GroupSettings settings)
     private long _bytes;
     private bool _isLarge;
 
-    /// <summary>The base, if it is in memory; else <see cref="Stored"/> is it.</summary>
+    /// <summary>The base, if it is in memory. Otherwise the base is <see cref="Stored"/>.</summary>
     public Checkpoint? Checkpoint { get; private set; }
 
     /// <summary>The base, if it is in the store.</summary>
@@ -25,20 +25,20 @@ internal sealed class RollbackLog(GroupSettings settings)
     /// <summary>The commands that succeeded since the base, in order.</summary>
     public IReadOnlyList<(Entry Entry, DoneCommand Command)> Since => _since;
 
-    /// <summary>Whether so much was run since the base that another checkpoint is worth its cost, and likely to fit.</summary>
+    /// <summary>True if enough commands have run since the base to justify a new checkpoint, and the checkpoint is likely to fit.</summary>
     public bool IsCheckpointDue => _bytes > settings.RollbackLogBytes && !_isLarge;
 
-    /// <summary>Whether a checkpoint is likely to fit in memory. A snapshot that passes by tells again.</summary>
+    /// <summary>True if the state was found too large for an in-memory checkpoint. The next snapshot re-evaluates this.</summary>
     public bool IsLarge => _isLarge;
 
-    /// <summary>A command has succeeded.</summary>
+    /// <summary>Records a successful command.</summary>
     public void Keep(Entry entry, in DoneCommand command)
     {
         _since.Add((entry, command));
         _bytes += entry.Size;
     }
 
-    /// <summary>There is another base, in memory.</summary>
+    /// <summary>Moves the base to an in-memory checkpoint.</summary>
     public void Advance(Checkpoint checkpoint)
     {
         if (checkpoint.At < Base)
@@ -49,7 +49,7 @@ internal sealed class RollbackLog(GroupSettings settings)
         ForgetUpTo(checkpoint.At);
     }
 
-    /// <summary>There is another base, in the store.</summary>
+    /// <summary>Moves the base to a stored snapshot.</summary>
     public void Advance(SnapshotMeta snapshot, IActorRef store)
     {
         if (snapshot.Id.Index <= Base)
@@ -59,10 +59,10 @@ internal sealed class RollbackLog(GroupSettings settings)
         ForgetUpTo(snapshot.Id.Index);
     }
 
-    /// <summary>The state was found to be too large for a checkpoint.</summary>
+    /// <summary>Records that the state is too large for a checkpoint.</summary>
     public void FoundLarge() => _isLarge = true;
 
-    /// <summary>Everything before is void: a snapshot was installed.</summary>
+    /// <summary>Discards the base and all commands, because a snapshot is being installed.</summary>
     public void Reset()
     {
         Checkpoint = null;

@@ -5,15 +5,14 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// The objects of a user's state as bytes, and back again. It holds nothing of the state itself, so that others than its state machine
-/// may read with it.
+/// Serializes and deserializes the objects of the user's state. It holds no state, so code outside the state machine can use it.
 /// </summary>
-/// <param name="serialization">The actor system's.</param>
-/// <param name="type">What the state machine's snapshot declares.</param>
+/// <param name="serialization">The actor system's serialization.</param>
+/// <param name="type">The type that the state machine's snapshot declares.</param>
 [ExtensionApi]
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
-    /// <summary>Makes the bytes of an object.</summary>
+    /// <summary>Serializes an object.</summary>
     public byte[] Encode(object? part, PayloadFormatVersion form)
     {
         try
@@ -22,14 +21,15 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
         }
         catch (Exception) when (form != PayloadFormatVersion.First)
         {
-            // The first form carries some odd types that the second refuses, and states of them have been saved so. It is read back like any other.
+            // Format version 1 supports some unusual types that version 2 rejects, and existing states contain them. The result is verified
+            // like any other part.
             if (TryEncodeInFirstForm(part) is { } bytes)
                 return bytes;
             throw;
         }
     }
 
-    /// <summary>Makes the object again. Throws <see cref="UnreadablePartException"/> if that can't be done, or gives one of another type.</summary>
+    /// <summary>Deserializes an object. Throws <see cref="UnreadablePartException"/> if that fails or yields another type.</summary>
     public object? Decode(ReadOnlyMemory<byte> bytes)
     {
         string trouble;
@@ -57,23 +57,26 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
-            // The caller reports the error of the second form, which has the documented limits.
+            // The caller reports the error of format version 2, which has the documented limits.
             return null;
         }
     }
 }
 
-/// <summary>A part of a user's state stands there as bytes, and its serializer does not make the object of them again.</summary>
+/// <summary>A part of the user's state was serialized, but its serializer cannot deserialize it.</summary>
 [ExtensionApi]
 internal sealed class UnreadablePartException(Type type, string trouble, Exception? cause = null)
     : Exception($"{type} can't be read back from what its serializer wrote: {trouble.TrimEnd('.')}.", cause)
 {
-    /// <summary>For a state that is there.</summary>
+    /// <summary>
+    /// The remedy while the state is still in memory. Aggregates record this text in sessions as a command's failure, so it must not
+    /// change.
+    /// </summary>
     public const string WhileItLives =
         "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that comes back, of records, List<T> and Dictionary<string, T>.";
 
-    /// <summary>For one that stands in a store, and nowhere else any more.</summary>
+    /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string OnceItIsStored =
-        "It is not damaged, and must not be wiped: it comes back as soon as its bytes can be read. Bring back the type as it was, or the serializer; " +
-        "for Akka's own JSON, give it a converter that reads this type (akka.actor.serialization-settings.json.converters).";
+        "The snapshot is not damaged and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
+        "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }

@@ -6,7 +6,7 @@ using Akka.Smr.StateMachines.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// A replicated actor, as <see cref="StateMachineActor"/>, whose handlers do not change the state but return another one:
+/// A replicated actor like <see cref="StateMachineActor"/>, whose handlers return a new state instead of mutating it:
 /// <code>
 /// public sealed class Counter : StateMachineActor&lt;long&gt;
 /// {
@@ -20,15 +20,15 @@ namespace Akka.Smr.StateMachines;
 /// </code>
 /// </summary>
 /// <remarks>
-/// An exception in a handler costs nothing: the state that it would have returned never comes to be. That holds as long as nothing
-/// that belongs to a state is ever changed, so states are best made of records and immutable collections.
+/// An exception in a handler needs no rollback, because the new state is simply never adopted. This holds only if no part of a state is
+/// ever mutated, so build states from records and immutable collections.
 /// </remarks>
 /// <typeparam name="TState">The state. Values of it must be immutable.</typeparam>
 public abstract class StateMachineActor<TState> : StateMachineBase
 {
     private readonly Cell _cell;
 
-    /// <summary>Only an actor system creates actors.</summary>
+    /// <summary>Initializes the state machine. Only an actor system can create an instance.</summary>
     /// <param name="initial">The state before the first command.</param>
     protected StateMachineActor(TState initial)
         : this(new Cell(initial))
@@ -43,8 +43,8 @@ public abstract class StateMachineActor<TState> : StateMachineBase
     }
 
     /// <summary>
-    /// Declares what a command of this type does: it returns the state that follows, and the reply, which may be null. With
-    /// <see cref="StateMachineBase.Fail"/> for a reply, the state stays as it is.
+    /// Declares the handler of a command type. It returns the next state and the reply, which may be null. If the reply is
+    /// <see cref="StateMachineBase.Fail"/>, the state is unchanged.
     /// </summary>
     protected void Command<T>(Func<TState, T, (TState Next, object? Reply)> handler)
         where T : notnull
@@ -53,7 +53,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         Definition.Add(new Handler<T>(command => _cell.Propose(handler(_cell.State, command)), isQuery: false));
     }
 
-    /// <summary>Declares what a query of this type answers.</summary>
+    /// <summary>Declares the handler of a query type.</summary>
     protected void Query<T>(Func<TState, T, object?> handler)
         where T : notnull
     {
@@ -61,7 +61,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         Definition.Add(new Handler<T>(query => handler(_cell.State, query), isQuery: true));
     }
 
-    /// <summary>Declares how the state is saved as one object, which is serialized at once while the group waits.</summary>
+    /// <summary>Declares a snapshot that consists of one object. The group waits while the object is serialized.</summary>
     protected void Snapshot<T>(Func<TState, T> take, Func<T, TState> restore)
     {
         ArgumentNullException.ThrowIfNull(take);
@@ -69,7 +69,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         Definition.Declare(new WholeSnapshot<T>(() => take(_cell.State), saved => _cell.State = restore(saved)));
     }
 
-    /// <summary>Declares how the state is saved in parts, which are asked for one by one while commands go on.</summary>
+    /// <summary>Declares a snapshot that consists of parts, which are enumerated one at a time while commands continue to run.</summary>
     /// <param name="take">Returns the parts of a state.</param>
     /// <param name="empty">The state to which parts are added.</param>
     /// <param name="add">Adds a part. The parts come in the order in which they were taken.</param>
@@ -82,14 +82,14 @@ public abstract class StateMachineActor<TState> : StateMachineBase
     }
 
     /// <summary>
-    /// Declares what the version before this one was, and how its state becomes this one's. That happens once, at the entry of the log from which on
-    /// the group runs this version; entries from before are run by the class from before. It can go as soon as no log and no snapshot is left
-    /// from its time.
+    /// Declares the previous version of the state machine and how to convert its state. The conversion runs once, at the log entry at which
+    /// the group switches to this version. Earlier entries are run by the previous class. You can remove the declaration once no log or
+    /// snapshot of the previous version remains.
     /// </summary>
-    /// <param name="before">Makes the state machine of the version before, as in <c>Props.Create&lt;AccountV1&gt;()</c>.</param>
+    /// <param name="before">Creates the state machine of the previous version, as in <c>Props.Create&lt;AccountV1&gt;()</c>.</param>
     /// <param name="add">
-    /// Is given what the <c>Snapshot</c> of that state machine takes, one object, or the parts one by one, and the state so far: at first the initial
-    /// one. It returns the next.
+    /// Receives the state so far, starting with the initial state, and what the previous version's <c>Snapshot</c> takes: one object, or
+    /// each part in turn. Returns the next state.
     /// </param>
     protected void Upgrade<TOld>(Props before, Func<TState, TOld, TState> add)
     {
@@ -99,8 +99,8 @@ public abstract class StateMachineActor<TState> : StateMachineBase
     }
 
     /// <summary>
-    /// Declares a canonical form of the state, of which a digest is made: the same bytes for the same state on every replica, however
-    /// it came to be. So collections without an order of their own must be sorted.
+    /// Declares a canonical form of the state, from which a digest is computed. Equal states must yield equal bytes on every replica,
+    /// regardless of their history, so sort unordered collections.
     /// </summary>
     protected void Digest(Action<TState, IBufferWriter<byte>> write)
     {
@@ -108,7 +108,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         DeclareDigest(destination => write(_cell.State, destination));
     }
 
-    /// <summary>The state, and the one that follows once its reply has become bytes.</summary>
+    /// <summary>Holds the current state, and the next state, which is adopted once the reply has been serialized.</summary>
     private sealed class Cell(TState initial)
     {
         private TState _next = initial;

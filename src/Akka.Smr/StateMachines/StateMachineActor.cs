@@ -6,12 +6,13 @@ using Akka.Smr.StateMachines.Snapshots;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// A replicated actor: one copy on each member of a group, all of them given the same commands in the same order, once each. Declare
-/// in the constructor what it takes:
+/// A replicated actor. Each member of a group runs one instance, and all instances apply the same commands in the same order, exactly once.
+/// Declare the handlers in the constructor:
 /// <code>
 /// public sealed class Account : StateMachineActor
 /// {
 ///     private decimal _balance;
+///
 ///     public Account()
 ///     {
 ///         Command&lt;Deposit&gt;(c => new Balance(_balance += c.Amount));
@@ -23,30 +24,32 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 /// <remarks>
 /// <para>
-/// What an exception costs. A handler that throws leaves the state as it was before its command, on every replica, and the caller
-/// gets the failure. To bring the state back, the last checkpoint is restored and the commands since are run again; then another
-/// checkpoint is taken, so that the next exception does not pay for them once more. That is, for each exception: one restore of the
-/// state, the commands since the last checkpoint (at most <c>rollback-log-bytes</c> of them, for a small state), and one capture.
-/// Checkpoints of up to <c>rollback-checkpoint-bytes</c> are kept in memory, and one is taken whenever so many bytes of commands have
-/// been run; the group waits for it. A larger state is read again from its last snapshot in the store, and what was run since then
-/// is run again: such a machine should refuse by <see cref="StateMachineBase.Fail"/>, which costs nothing, or derive from
-/// <see cref="StateMachineActor{TState}"/>, for which an exception costs nothing either.
+/// Exceptions. If a handler throws, every replica rolls the state back to before the command, and the caller gets the failure. A rollback
+/// restores the last checkpoint, replays the commands since, and takes a new checkpoint so that the next exception does not replay them
+/// again. Each exception therefore costs one restore, one replay (of at most <c>rollback-log-bytes</c> of commands, for a small state) and
+/// one checkpoint.
 /// </para>
 /// <para>
-/// An exception that may be this replica's alone (<see cref="OutOfMemoryException"/>, too little stack, an assembly that is missing
-/// or of another version) is no failure of the command: the replica stops, and the others go on. So a handler must bound by itself
-/// what it allocates for a command.
+/// Checkpoints of up to <c>rollback-checkpoint-bytes</c> are kept in memory. One is taken after every <c>rollback-log-bytes</c> of
+/// commands, and the group waits for it. A larger state is read from its last stored snapshot, and all commands since are replayed. Such a
+/// state machine should reject commands with <see cref="StateMachineBase.Fail"/> or derive from <see cref="StateMachineActor{TState}"/>.
+/// Neither needs a rollback.
 /// </para>
 /// <para>
-/// What an update may change. Members are updated one by one. A command that some of them do not know yet enters no log: its sender gets
-/// <see cref="SmrRejection.NotYetHandled"/> until the last one is updated. A command that is no longer sent is kept in the state machine
-/// until a snapshot of every member covers the last one: a replica that finds one in its log which it can't run stops, says which, and goes
-/// on with a version that knows it.
+/// An exception that may be local to one replica (<see cref="OutOfMemoryException"/>, insufficient stack, an assembly that is missing or
+/// has another version) does not fail the command. That replica stops, and the others continue. A handler must therefore limit how much it
+/// allocates for a command.
+/// </para>
+/// <para>
+/// Rolling upgrades. A command that some members do not support yet is not logged: its sender gets <see cref="SmrRejection.NotYetHandled"/>
+/// until the last member is upgraded. Keep the handler of a command that is no longer sent until every member has a snapshot that covers
+/// its last use. A replica that finds a command in its log that it cannot run stops and names the command. It continues once a version that
+/// handles the command is installed.
 /// </para>
 /// </remarks>
 public abstract class StateMachineActor : StateMachineBase
 {
-    /// <summary>Only an actor system creates actors.</summary>
+    /// <summary>Initializes the state machine. Only an actor system can create an instance.</summary>
     protected StateMachineActor()
         : base(new MachineDefinition())
     {
@@ -54,8 +57,8 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
-    /// Declares what a command of this type does: it may change the state, and returns the reply, which may be null. Commands and
-    /// queries are looked up by type in the order of declaration; the first that a message is an instance of decides.
+    /// Declares the handler of a command type. It may change the state, and returns the reply, which may be null. A message goes to the
+    /// first declared command or query handler whose type it is an instance of.
     /// </summary>
     protected void Command<T>(Func<T, object?> handler)
         where T : notnull
@@ -65,8 +68,8 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
-    /// Declares what a query of this type answers. It must not change the state: queries run on one replica only, at any time, and
-    /// nothing is rolled back when one throws.
+    /// Declares the handler of a query type. It must not change the state: a query runs on one replica only, at any time, and nothing is
+    /// rolled back if it throws.
     /// </summary>
     protected void Query<T>(Func<T, object?> handler)
         where T : notnull
@@ -76,11 +79,13 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
-    /// Declares how the state is saved as one object. A snapshot is required: without one the log could never be compacted. It takes the
-    /// log's place only when its bytes were read back; a type whose serializer can't do that keeps the whole log, see
-    /// <see cref="GroupStatus.SnapshotFault"/>.
+    /// Declares a snapshot that consists of one object. A snapshot declaration is required, because the log could not be compacted without
+    /// one. A snapshot replaces the log only after it has been deserialized successfully. If its serializer cannot do that, the whole log
+    /// is kept; see <see cref="GroupStatus.SnapshotFault"/>.
     /// </summary>
-    /// <param name="take">Returns the whole state. It is serialized at once, while the group waits: large states are better taken in parts.</param>
+    /// <param name="take">
+    /// Returns the whole state. The group waits while it is serialized, so prefer a snapshot in parts for a large state.
+    /// </param>
     /// <param name="restore">Replaces the whole state, whatever it was.</param>
     protected void Snapshot<T>(Func<T> take, Action<T> restore)
     {
@@ -89,13 +94,14 @@ public abstract class StateMachineActor : StateMachineBase
         Definition.Declare(new WholeSnapshot<T>(take, restore));
     }
 
-    /// <summary>Declares how the state is saved in parts, for states that are too large to be serialized at once.</summary>
+    /// <summary>Declares a snapshot that consists of parts, for a state that is too large to serialize at once.</summary>
     /// <param name="take">
-    /// Returns the state as of now. The parts are asked for one by one while commands go on changing the state, so this must be a view
-    /// that does not change with it, as over an immutable dictionary. If it throws on the way, the snapshot is given up and the state stays good.
+    /// Returns the current state. The parts are enumerated one at a time while commands continue to change the state, so the result must be
+    /// a stable view, for example of an immutable dictionary. If the enumeration throws, the snapshot is abandoned and the state is
+    /// unaffected.
     /// </param>
     /// <param name="clear">Empties the state.</param>
-    /// <param name="restore">Adds a part to it. The parts come in the order in which they were taken.</param>
+    /// <param name="restore">Adds a part to the state. The parts arrive in the order in which they were taken.</param>
     protected void Snapshot<TPart>(Func<IEnumerable<TPart>> take, Action clear, Action<TPart> restore)
     {
         ArgumentNullException.ThrowIfNull(take);
@@ -105,13 +111,14 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
-    /// Declares what the version before this one was, and how its state becomes this one's. That happens once, at the entry of the log from which on
-    /// the group runs this version; entries from before are run by the class from before. It can go as soon as no log and no snapshot is left
-    /// from its time.
+    /// Declares the previous version of the state machine and how to convert its state. The conversion runs once, at the log entry at which
+    /// the group switches to this version. Earlier entries are run by the previous class. You can remove the declaration once no log or
+    /// snapshot of the previous version remains.
     /// </summary>
-    /// <param name="before">Makes the state machine of the version before, as in <c>Props.Create&lt;AccountV1&gt;()</c>.</param>
+    /// <param name="before">Creates the state machine of the previous version, as in <c>Props.Create&lt;AccountV1&gt;()</c>.</param>
     /// <param name="take">
-    /// Is given what the <c>Snapshot</c> of that state machine takes: one object, or the parts one by one. The state is as this constructor has made it.
+    /// Receives what the previous version's <c>Snapshot</c> takes: one object, or each part in turn. It starts from the state that this
+    /// constructor created.
     /// </param>
     protected void Upgrade<TOld>(Props before, Action<TOld> take)
     {
@@ -121,8 +128,8 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
-    /// Declares a canonical form of the state, of which a digest is made: the same bytes for the same state on every replica, however
-    /// it came to be. So collections without an order of their own must be sorted.
+    /// Declares a canonical form of the state, from which a digest is computed. Equal states must yield equal bytes on every replica,
+    /// regardless of their history, so sort unordered collections.
     /// </summary>
     protected void Digest(Action<IBufferWriter<byte>> write) => DeclareDigest(write);
 }

@@ -35,7 +35,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
         Agenda.Calls.Select(static call => (call.Origin, call.Message));
 
-    // Not cached: the definition's agenda is replaced by the one that all versions of the state machine share.
+    // Not cached: the definition's scheduled work is replaced by the instance that all versions of the state machine share.
     private ScheduledWork Agenda => _definition.Agenda;
 
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>

@@ -1,13 +1,13 @@
 namespace Akka.Smr.StateMachines;
 
-/// <content>What a state machine tells others.</content>
+/// <content>Event publishing.</content>
 public abstract partial class StateMachineBase
 {
     /// <summary>
-    /// Puts an event on the group's feed, in a handler of a command. Whoever reads the feed gets it once, in order, when the command is
-    /// committed; if the command fails, nobody does. It is not part of the state, and costs no memory for long: see
-    /// <see cref="SmrClient.ReadEvents"/>, and the package <c>Akka.Smr.Events</c> for streams of events.
+    /// Publishes an event to the group's feed. Call it in a command handler. Readers receive the event once, in order, after the command is
+    /// committed. If the command fails, the event is discarded. Events are not part of the state and stay in memory only briefly. See
+    /// <see cref="SmrClient.ReadEvents"/>, and the <c>Akka.Smr.Events</c> package for event streams.
     /// </summary>
-    /// <param name="happened">What has happened. As bytes it has less than 64 KiB, and it must fit a frame.</param>
+    /// <param name="happened">The event. Its serialized size must be less than 64 KiB and must fit in a remoting frame.</param>
     protected void Publish(object happened) => Definition.Agenda.Publish(happened);
 }

@@ -4,7 +4,7 @@ using Akka.Actor;
 namespace Akka.Smr.StateMachines;
 
 /// <content>
-/// What looks usable in an actor and would make replicas differ. Nothing here can be overridden; what can be called throws.
+/// Disables the actor features that would make replicas diverge. Overridable members are sealed, and callable members throw.
 /// </content>
 public abstract partial class StateMachineBase
 {
@@ -19,7 +19,7 @@ public abstract partial class StateMachineBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new IActorRef Sender => throw new InvalidOperationException(NoSender);
 
-    /// <summary>Throws: do all of it in one command.</summary>
+    /// <summary>Throws: do all the work in one command, or start a timer.</summary>
     [Obsolete(NoSelf)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new IActorRef Self => throw new InvalidOperationException(NoSelf);
@@ -29,7 +29,7 @@ public abstract partial class StateMachineBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected static new IActorContext Context => throw new InvalidOperationException(NoContext);
 
-    /// <summary>Throws: keep in the state what decides.</summary>
+    /// <summary>Throws: keep the current mode in the state and check it in the handler.</summary>
     [Obsolete(NoBecome)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void Become(Receive receive) => throw new InvalidOperationException(NoBecome);
@@ -44,7 +44,7 @@ public abstract partial class StateMachineBase
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void UnbecomeStacked() => throw new InvalidOperationException(NoBecome);
 
-    /// <summary>Throws: have a command run by <see cref="Timers"/>.</summary>
+    /// <summary>Throws: use <see cref="Timers"/> to run a command later.</summary>
     [Obsolete(NoTimeout)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected new void SetReceiveTimeout(TimeSpan? timeout) => throw new InvalidOperationException(NoTimeout);
@@ -62,7 +62,7 @@ public abstract partial class StateMachineBase
     /// <summary>Sealed.</summary>
     public sealed override void AroundPreRestart(Exception cause, object message) => base.AroundPreRestart(cause, message);
 
-    /// <summary>Sealed: a new instance knows nothing of what was applied, so its replica must begin again.</summary>
+    /// <summary>Sealed: a restarted instance has lost the applied state, so its replica must recover again.</summary>
     public sealed override void AroundPostRestart(Exception cause, object message)
     {
         Definition.Close();
@@ -72,7 +72,7 @@ public abstract partial class StateMachineBase
     /// <summary>Sealed: messages come through the log.</summary>
     protected sealed override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive, message);
 
-    /// <summary>Sealed: make the state in the constructor.</summary>
+    /// <summary>Sealed: initialize the state in the constructor.</summary>
     protected sealed override void PreStart()
     {
     }
@@ -95,14 +95,14 @@ public abstract partial class StateMachineBase
     /// <summary>Sealed: a state machine has no children.</summary>
     protected sealed override SupervisorStrategy SupervisorStrategy() => base.SupervisorStrategy();
 
-    /// <summary>Interfaces that Akka asks its actors for (timers, stashes, mailboxes) would let messages come in another order, or beside the log.</summary>
+    /// <summary>Rejects Akka.NET's actor interfaces (timers, stashes, mailboxes), which would reorder messages or bypass the log.</summary>
     private static void RefuseInterfaces(Type machine)
     {
         var akka = typeof(ActorBase).Assembly;
         foreach (var demanded in machine.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
             if (demanded.Assembly == akka)
-                throw new InvalidOperationException($"A state machine can't be {demanded.Name}: {NoTimeout}");
+                throw new InvalidOperationException($"A state machine cannot implement {demanded.Name}, because it receives only commands from the log. Use Timers to run a command later.");
         }
     }
 }

@@ -5,14 +5,14 @@ using Akka.Event;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// What <see cref="StateMachineActor"/> and <see cref="StateMachineActor{TState}"/> have in common. Derive from one of those.
+/// The common base of <see cref="StateMachineActor"/> and <see cref="StateMachineActor{TState}"/>. Derive from one of those classes.
 /// </summary>
 /// <remarks>
-/// A state machine sees nothing but its commands, and must do the same on every replica: no clocks, no chance, no I/O, no threads,
-/// no order of a <c>Dictionary</c> or <c>HashSet</c> in what it answers, no culture. What an actor could otherwise do, such as speak
-/// to its sender, start timers or create children, is sealed off and throws with a sentence that says what to use instead.
-/// Messages from outside are refused and never applied. Replies are hashed, so that replicas which differ are found out: whatever
-/// serializer is bound to them must write equal objects as equal bytes, and a reply holds no collection without an order.
+/// A state machine's only input is its commands, and it must behave identically on every replica. It must not use clocks, random numbers,
+/// I/O, threads or the current culture, and its replies must not depend on the order of a <c>Dictionary</c> or <c>HashSet</c>. Ordinary
+/// actor features, such as the sender, actor timers and children, are disabled and throw an exception that names the alternative. Messages
+/// sent directly to the actor are never applied. Replies are hashed to detect diverging replicas, so their serializer must write equal
+/// objects as equal bytes, and a reply must not contain an unordered collection.
 /// </remarks>
 public abstract partial class StateMachineBase : ActorBase
 {
@@ -41,15 +41,15 @@ public abstract partial class StateMachineBase : ActorBase
     }
 
     /// <summary>
-    /// Index, term, time, chance and new GUIDs: the same on every replica. It speaks while a command or query is handled, and throws
-    /// <see cref="InvalidOperationException"/> at any other time.
+    /// The log index, term, time, random numbers and new GUIDs, all identical on every replica. It is available only while a command or
+    /// query is being handled, and throws <see cref="InvalidOperationException"/> at any other time.
     /// </summary>
     protected internal ApplyContext Apply { get; } = new();
 
-    /// <summary>Has commands run when it is time, once for the whole group.</summary>
+    /// <summary>Replicated timers, which run a command at a later time, once for the whole group.</summary>
     protected ReplicatedTimers Timers { get; }
 
-    /// <summary>Has things done outside of the group, once they are committed, and takes the answers in.</summary>
+    /// <summary>Side effects, which run outside the group after the command is committed. Their replies come back as commands.</summary>
     protected ReplicatedEffects Effects { get; }
 
     /// <summary>
@@ -60,10 +60,10 @@ public abstract partial class StateMachineBase : ActorBase
     internal MachineDefinition Definition { get; }
 
     /// <summary>
-    /// What a handler returns to refuse a command: the caller gets the reason as a failure, and nothing is rolled back, so that it
-    /// costs no more than any reply. The handler must not have changed anything before. In a query, the same without the condition.
+    /// Creates the value that a handler returns to reject a command or query. The caller gets the reason as a failure. Nothing is rolled
+    /// back, so it costs no more than a normal reply, but a command handler must not have changed the state beforehand.
     /// </summary>
-    /// <param name="reason">A sentence for the caller; of more than 1024 characters, the first.</param>
+    /// <param name="reason">The explanation for the caller. It is truncated to 1024 characters.</param>
     protected static object Fail(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);
@@ -94,7 +94,7 @@ public abstract partial class StateMachineBase : ActorBase
         {
             var versions = new StateMachineVersions(this, _actor.System.Serialization, static props => props.NewActor());
 
-            // Whoever is made an actor here becomes the behaviour.
+            // Constructing an older version's actor here replaced this actor's behaviour, so restore it.
             _actor.Become(Receive);
             _host = new MachineHost(versions, start, _actor, Log);
         }
@@ -107,13 +107,13 @@ public abstract partial class StateMachineBase : ActorBase
         _host.TellVersion();
     }
 
-    /// <summary>Sealed: what does not come through the log is never applied, or replicas would differ.</summary>
+    /// <summary>Sealed: a message that does not come through the log is never applied, because the replicas would diverge.</summary>
     protected sealed override void Unhandled(object message)
     {
         if (_refused++ % LogEvery == 0)
         {
             Log.Warning(
-                "A state machine takes commands from its group alone: {0} from {1} was not applied ({2} refused so far). Send it to the ref that Smr.Start returns.",
+                "A state machine accepts commands only through its group's log: {0} from {1} was not applied ({2} refused so far). Send it to the ref that Smr.Start returns.",
                 message.GetType(), base.Sender, _refused);
         }
 

@@ -3,10 +3,10 @@ using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>A user's state machine of one version, with all that it takes to run it.</summary>
+/// <summary>One version of the user's state machine, with everything needed to run it.</summary>
 internal sealed class StateMachineInstance
 {
-    // The state that the constructor has made is where everything begins, and where it can be brought back to.
+    // The state that the constructor created. Every group starts from it and can be reset to it.
     private readonly Checkpoint _initial;
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly NonDeterministicFailure _oneSided;
@@ -17,7 +17,7 @@ internal sealed class StateMachineInstance
         Machine = machine;
         Definition = machine.Definition;
         Declared = Definition.Snapshot ?? throw new InvalidOperationException(
-            "The state machine declares no Snapshot in its constructor. Without one its log could never be compacted.");
+            "The state machine declares no Snapshot in its constructor. Declare one: the log cannot be compacted without it.");
         Codec = new StateCodec(serialization, Declared.PartType);
         Commands = new CommandRunner(Definition, machine.Apply, serialization, oneSided);
         try
@@ -40,13 +40,13 @@ internal sealed class StateMachineInstance
 
     public CommandRunner Commands { get; }
 
-    /// <summary>By which the replica judges commands, in its own actor.</summary>
+    /// <summary>Creates the reader with which the replica actor validates commands.</summary>
     public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _oneSided);
 
-    /// <summary>The state that the constructor has made, as that of an entry.</summary>
+    /// <summary>Returns the initial state as a checkpoint at the given index.</summary>
     public Checkpoint InitialAt(LogIndex at) => _initial.MovedTo(at);
 
-    /// <summary>Brings that state back.</summary>
+    /// <summary>Resets the state machine to its initial state.</summary>
     public Checkpoint BeginAnew(LogIndex at)
     {
         var initial = InitialAt(at);
@@ -54,7 +54,7 @@ internal sealed class StateMachineInstance
         return initial;
     }
 
-    /// <summary>Takes over the state of the version before. It goes through its bytes: nothing of it is shared.</summary>
+    /// <summary>Imports the state of the previous version. The state is serialized and deserialized, so no objects are shared.</summary>
     public void TakeOver(StateMachineInstance before)
     {
         BeginAnew(LogIndex.Zero);

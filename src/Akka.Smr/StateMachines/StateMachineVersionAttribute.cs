@@ -1,10 +1,10 @@
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Says which version of a state machine a class is; without it, the first. A group goes on in a new version once all its members can run it,
-/// and all of them from the same entry of the log on: until then they run the old one. There is no way back.
+/// Declares the version of a state machine class. A class without this attribute is version 1. A group switches to a new version once all
+/// members can run it, and all members switch at the same log entry. Until then they run the old version. The switch cannot be undone.
 /// </summary>
-/// <param name="version">From 1; one more with each change of what commands do, or of the state.</param>
+/// <param name="version">The version, starting at 1. Increment it whenever the behaviour of commands or the state changes.</param>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class StateMachineVersionAttribute(int version) : Attribute
 {
@@ -12,8 +12,9 @@ public sealed class StateMachineVersionAttribute(int version) : Attribute
     public int Version { get; } = version;
 
     /// <summary>
-    /// The oldest version that this same class runs as well: its handlers look at <see cref="ApplyContext.Version"/> where the two differ. Zero for
-    /// none but its own: then <c>Upgrade</c> names the class from before, as long as logs and snapshots are there from its time.
+    /// The oldest version that this class also implements. Its handlers check <see cref="ApplyContext.Version"/> where the versions differ.
+    /// Zero means that it implements only its own version. In that case <c>Upgrade</c> must name the previous class for as long as logs or
+    /// snapshots of that version exist.
     /// </summary>
     public int Since { get; set; }
 }

@@ -4,15 +4,15 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// The versions of a state machine that this node's code can run, and the one that is in force in the group. All replicas change at the same
-/// entry of the log; entries from before are run by what was in force then.
+/// The state machine versions that this node's code can run, and the version that is active in the group. All replicas switch at the same
+/// log entry. Earlier entries are run by the version that was active at the time.
 /// </summary>
 internal sealed class StateMachineVersions
 {
     // The newest first.
     private readonly List<StateMachineInstance> _copies = [];
 
-    /// <summary>Makes the state machines of all versions. It must be called in the actor of the newest one.</summary>
+    /// <summary>Creates the state machines of all versions. It must be called inside the actor of the newest version.</summary>
     public StateMachineVersions(StateMachineBase newest, Akka.Serialization.Serialization serialization, Func<Props, ActorBase> make)
     {
         Agenda = newest.Definition.Agenda;
@@ -23,7 +23,7 @@ internal sealed class StateMachineVersions
             if (machine.Definition.Upgrade is not { } upgrade)
                 break;
             if (make(upgrade.Before) is not StateMachineBase before || before.Definition.Version >= machine.Definition.Since)
-                throw new InvalidOperationException($"{machine.GetType()} names {upgrade.Before.Type} as the version before it: that must be a state machine of a version below {machine.Definition.Since}.");
+                throw new InvalidOperationException($"{machine.GetType()} names {upgrade.Before.Type} as its previous version, but that must be a state machine with a version below {machine.Definition.Since}.");
             before.Definition.Close();
             before.Definition.Agenda = Agenda;
             (before.Apply.CommandEntered, before.Apply.QueryEntered) = (newest.Apply.CommandEntered, newest.Apply.QueryEntered);
@@ -33,30 +33,33 @@ internal sealed class StateMachineVersions
         Restore(1);
     }
 
-    /// <summary>Timers, and calls to the outside: the same for all versions.</summary>
+    /// <summary>The pending timers and effects, shared by all versions.</summary>
     public ScheduledWork Agenda { get; }
 
     /// <summary>The state machine of the newest version that this code can run.</summary>
     public StateMachineInstance Newest => _copies[0];
 
-    /// <summary>The version in force.</summary>
+    /// <summary>The active version.</summary>
     public int InForce { get; private set; }
 
-    /// <summary>The state machine that runs it; null if this code has none.</summary>
+    /// <summary>The state machine of the active version; null if this code cannot run it.</summary>
     public StateMachineInstance? Present { get; private set; }
 
-    /// <summary>The same, for whoever can't do without. Throws <see cref="UnknownVersionException"/>, which ends the replica until another version is installed.</summary>
+    /// <summary>
+    /// The state machine of the active version. Throws <see cref="UnknownVersionException"/> if this code cannot run it, which stops the
+    /// replica until another version is installed.
+    /// </summary>
     public StateMachineInstance Current => Present ?? throw new UnknownVersionException(
-        $"the group runs version {InForce} of its state machine, and the code of this node {(InForce > Newest.Definition.Version ? $"ends with version {Newest.Definition.Version}" : $"begins with version {_copies[^1].Definition.Since}")}.");
+        $"the group runs version {InForce} of its state machine, but the code on this node {(InForce > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_copies[^1].Definition.Since}")}.");
 
-    /// <summary>Tells the machines of all versions what runs them.</summary>
+    /// <summary>Gives the state machines of all versions their runner.</summary>
     public void RunBy(EntryRunner runner)
     {
         foreach (var copy in _copies)
             copy.Definition.Runner = runner;
     }
 
-    /// <summary>Everything is to be as of a time when this version was in force. The state is to be restored next.</summary>
+    /// <summary>Activates a version without converting the state. The caller must restore the state next.</summary>
     public void Restore(int version)
     {
         InForce = version;
@@ -64,8 +67,8 @@ internal sealed class StateMachineVersions
     }
 
     /// <summary>
-    /// Another version is in force from here on. The state goes through all versions in between. Where this code knows nothing from before,
-    /// nobody can have run a command yet, or it would have stopped there: so the new version begins as its constructor has made it.
+    /// Switches to a later version, upgrading the state through all versions in between. If this code lacks the previous version, no
+    /// command can have run yet, or the replica would have stopped there. The new version then starts from its initial state.
     /// </summary>
     public void Switch(int version)
     {

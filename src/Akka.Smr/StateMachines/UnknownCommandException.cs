@@ -1,7 +1,7 @@
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// The log holds a command that every member once said it can run, and this one can't: its state machine is of another version. No new
-/// life helps it, only the version that knows the command.
+/// The log contains a command that every member once confirmed it could run, but this replica's state machine version cannot. Restarting
+/// the replica does not help; a version that handles the command must be installed.
 /// </summary>
 internal sealed class UnknownCommandException(string message, Exception? cause = null) : Exception(message, cause);

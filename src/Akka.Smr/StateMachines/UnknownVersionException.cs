@@ -1,4 +1,4 @@
 namespace Akka.Smr.StateMachines;
 
-/// <summary>The group runs a version of its state machine that this node's code has not.</summary>
+/// <summary>The group runs a state machine version that this node's code does not have.</summary>
 internal sealed class UnknownVersionException(string why) : Exception(why);

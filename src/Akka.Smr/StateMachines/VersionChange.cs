@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>The payload of <see cref="EntryKind.MachineVersion"/>: the version that is in force from there on, little-endian.</summary>
+/// <summary>The payload of <see cref="EntryKind.MachineVersion"/>: the version that is active from this entry on, little-endian.</summary>
 internal static class VersionChange
 {
     public static byte[] Encode(int version)

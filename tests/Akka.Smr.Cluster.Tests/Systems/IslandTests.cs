@@ -40,14 +40,14 @@ public sealed class IslandTests
         foreach (var node in first)
         {
             var status = await node.Status();
-            Assert.Contains("two groups were founded under the name tally", status!.Fault, StringComparison.Ordinal);
+            Assert.Contains("two groups were bootstrapped under the name tally", status!.Fault, StringComparison.Ordinal);
             Assert.Contains(second[0].Address, status.Fault, StringComparison.Ordinal);
             Assert.Equal(2, status.Members.Count);
 
             // Whoever is left of the other island may lead it for a moment: what it was given then is unknown, and nothing else.
             var refused = await Patience.Until("it is refused", () => node.Client.Execute<Sum>(new Add(1)), result => result.Outcome != SmrOutcome.Unknown);
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
-            Assert.Contains("two groups were founded", refused.Detail, StringComparison.Ordinal);
+            Assert.Contains("two groups were bootstrapped", refused.Detail, StringComparison.Ordinal);
         }
     }
 

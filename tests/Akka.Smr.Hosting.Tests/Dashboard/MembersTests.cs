@@ -43,7 +43,7 @@ public sealed class MembersTests : IAsyncLifetime
         await using var beside = await Site.Start(_nodes["n1"]);
         var refused = await beside.Change("smr/store", "transfer", "{}");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        Assert.Contains("Nobody leads the group: see that a majority of its members runs", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("The group has no leader. Make sure that a majority of its members are running", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     private static JsonObject[] Members(JsonObject view) => [.. view["members"]!.AsArray().Select(member => member!.AsObject())];

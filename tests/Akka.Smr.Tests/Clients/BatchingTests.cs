@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>What waits goes together; how much, and how much at once, is bounded.</summary>
+/// <summary>Tests that queued requests are batched, and that batch size and the number of in-flight batches are bounded.</summary>
 public sealed class BatchingTests : ProxyTest
 {
     private static readonly GroupSettings WideWindow = Group with { Sessions = new SessionOptions { WindowCommands = 4096 } };
@@ -105,7 +105,7 @@ public sealed class BatchingTests : ProxyTest
 
         var rejected = Within(result);
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.TooLarge), (rejected.Outcome, rejected.Rejection));
-        Assert.Matches(@"\b2\d{3} bytes; 1000 are the most", rejected.Detail);
+        Assert.Matches(@"\b2\d{3} bytes, but the limit is 1000", rejected.Detail);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class BatchingTests : ProxyTest
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Blob(new byte[2000]));
         Assert.Null(_n1.Next(Soon));
 
-        Assert.Contains("500 are the most", Within(result).Detail, StringComparison.Ordinal);
+        Assert.Contains("the limit is 500", Within(result).Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -171,12 +171,12 @@ public sealed class BatchingTests : ProxyTest
         var sent = client.Execute<Total>(new Add(2), "s", 2);
         var waits = client.Execute<Total>(new Add(3), "s", 3);
 
-        // Nothing leaves until both have run out of time.
+        // Nothing is sent until both requests have timed out.
         _n1.Refuse(_n1.Commands(), RefusalReason.Overloaded, retryAfter: settings.RequestTimeout);
 
         Assert.Contains("overloaded", Within(sent).Detail);
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.Overloaded), (Within(waits).Outcome, Within(waits).Rejection));
-        Assert.Contains("never left", Within(waits).Detail);
+        Assert.Contains("never sent", Within(waits).Detail);
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class BatchingTests : ProxyTest
         ExpectMsg(new Total(0));
     }
 
-    // How many join the first batch is a matter of chance; they are brought to two each.
+    // The size of the first batch depends on timing, so this repeats until a batch has two requests.
     private IReadOnlyList<Request> NextFull(IActorRef proxy)
     {
         var batch = _n1.Commands();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>Queries on past states go from replica to replica until one can go back so far.</summary>
+/// <summary>Tests that a historical query tries replicas in turn until one retains the requested state.</summary>
 public sealed class PastQueryTests : ProxyTest
 {
     private static readonly StateAt Then = new(5);
@@ -37,7 +37,7 @@ public sealed class PastQueryTests : ProxyTest
         Say(_n2, ReplyKind.PastGone, at: 9);
 
         Assert.Equal((SmrRejection.StateGone, 7), (Within(result).Rejection, Within(result).Index));
-        Assert.Contains("index 7 is the first one that is left", Within(result).Detail, StringComparison.Ordinal);
+        Assert.Contains("the oldest available index is 7", Within(result).Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class PastQueryTests : ProxyTest
         var result = Client(Proxy(Impatient with { RequestTimeout = TimeSpan.FromSeconds(30) }, _n1, _n2)).Query<Total>(new Get("x"), Then);
         Question(_n1);
 
-        // However late it answers.
+        // The reply is accepted however late it arrives.
         _n2.ReplyWith(Question(_n2).Request, new Total(3));
 
         Assert.Equal(new Total(3), Within(result).Value);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Starting groups and proxies: once for each, at once, and loudly where it makes no sense.</summary>
+/// <summary>Tests starting groups and proxies: each starts once and immediately, and an invalid start throws.</summary>
 public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
 {
     private const string Storage = """
@@ -91,7 +91,7 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
 
     [Theory]
     [InlineData("No.Such, Assembly", "there is no type")]
-    [InlineData("Akka.Smr.Tests.Groups.StartTests+Increment, Akka.Smr.Tests", "is no state machine")]
+    [InlineData("Akka.Smr.Tests.Groups.StartTests+Increment, Akka.Smr.Tests", "is not a state machine")]
     [InlineData("Akka.Smr.Tests.Groups.StartTests+Needy, Akka.Smr.Tests", "constructor without parameters")]
     public async Task A_declared_machine_that_is_none_ends_the_start(string type, string complaint)
     {

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Operators' orders are answered, done or not, and what is refused says what to do.</summary>
+/// <summary>Tests that every admin request is answered, and that a refusal explains the remedy.</summary>
 public sealed class AdministrationTests : PeeredTest
 {
     [Fact]
@@ -40,7 +40,7 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     [Theory]
-    [InlineData("nobody", "leadership goes to a voter that has caught up")]
+    [InlineData("nobody", "the new leader must be a voter that has caught up")]
     [InlineData("n1", "")]
     public void Leadership_for_whom_it_is_not_is_refused_or_stays(string to, string words)
     {
@@ -68,10 +68,10 @@ public sealed class AdministrationTests : PeeredTest
     [Theory]
     [InlineData(MembershipStep.Add, "n4", "nowhere", "needs a name and the address of its node")]
     [InlineData(MembershipStep.AddLearner, "", "akka.tcp://s@127.0.0.1:1", "needs a name and the address of its node")]
-    [InlineData(MembershipStep.Add, "n4", "akka.tcp://s@127.0.0.1:1", "Nobody called n4 has answered at that address")]
+    [InlineData(MembershipStep.Add, "n4", "akka.tcp://s@127.0.0.1:1", "No replica named n4 has answered at that address")]
     [InlineData(MembershipStep.Promote, "n4", "", "No member is called n4")]
     [InlineData(MembershipStep.Remove, "n4", "", "No member is called n4")]
-    [InlineData(MembershipStep.Remove, "n1", "", "a group has one to seven voters")]
+    [InlineData(MembershipStep.Remove, "n1", "", "a group must have one to seven voters")]
     internal void What_can_not_be_done_to_a_group_of_one_is_refused_with_a_sentence(MembershipStep step, string name, string address, string words)
     {
         var replica = BeginAlone(Alone with { RequestTimeout = TimeSpan.FromMilliseconds(300) });
@@ -112,7 +112,7 @@ public sealed class AdministrationTests : PeeredTest
         Assert.Equal(3, Assert.Single(Status(replica).Members).Priority);
 
         var refused = Answer(Tell(replica, new ChangeMembership(MembershipStep.ChangePriority, "n1", "") { Priority = 4 }));
-        Assert.Equal((false, "A priority is 0 to 3, not 4."), (refused.Succeeded, refused.Error));
+        Assert.Equal((false, "The priority must be between 0 and 3, but was 4."), (refused.Succeeded, refused.Error));
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class AdministrationTests : PeeredTest
         Assert.Equal(other, Status(replica).Sessions);
         Assert.Equal(ReplyKind.OutsideWindow, ReplyToSession(replica, sequence: 1, then: 4));
 
-        // What the log and the snapshot say goes over what the node's settings say since.
+        // The log and the snapshot take precedence over later node settings.
         Assert.True(Answer(Tell(replica, DemandSnapshot.Instance)).Succeeded);
         End(replica);
         replica = BeginAlone(Alone with { Sessions = new SessionOptions() });
@@ -172,7 +172,7 @@ public sealed class AdministrationTests : PeeredTest
         var limits = new SessionOptions { WindowCommands = 99 };
         var (replica, _) = BeginReadyLeader(Settings with { Sessions = limits });
         var refused = Answer(Tell(replica, new ChangeSessions(limits)));
-        Assert.Contains("not all members have said that they can read them", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("not all members have confirmed that they can read session limits", refused.Error, StringComparison.Ordinal);
 
         foreach (var (peer, version) in new[] { (N2, 3), (N3, 2) })
             AnswerBeat(peer, version);
@@ -210,7 +210,7 @@ public sealed class AdministrationTests : PeeredTest
 
         var answer = Answer(asker);
         Assert.Equal((false, false, false), (answer.Succeeded, answer.IsUnknown, answer.TryAgain));
-        Assert.Contains($"n3 belongs to another group of this name, {theirs}, and this one is {GroupId}.", answer.Error, StringComparison.Ordinal);
+        Assert.Contains($"n3 belongs to another group of this name, {theirs}, but this group is {GroupId}.", answer.Error, StringComparison.Ordinal);
         Assert.Contains("wipe its disk, start it with bootstrap = join, and add it again", answer.Error, StringComparison.Ordinal);
         Assert.Equal((1, true), (Status(replica).LastLogIndex, Status(replica).IsHealthy));
     }
@@ -245,7 +245,7 @@ public sealed class AdministrationTests : PeeredTest
 
         var answer = Answer(asker);
         Assert.True(answer.IsUnknown);
-        Assert.Contains("Look at the group's status: its members", answer.Error, StringComparison.Ordinal);
+        Assert.Contains("Check the members and the leader in the group's status", answer.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -260,9 +260,9 @@ public sealed class AdministrationTests : PeeredTest
 
         var answer = Answer(asker);
         Assert.Equal((false, false, true), (answer.Succeeded, answer.IsUnknown, answer.TryAgain));
-        Assert.Equal(("Leadership was lost before the change began: it was not made.", N2.Place), (answer.Error, answer.Leader));
+        Assert.Equal(("Leadership was lost before the change began, so the change was not made.", N2.Place), (answer.Error, answer.Leader));
 
-        // Whoever comes too late changes nothing, and nobody is told twice.
+        // A late reply changes nothing, and the requester is not answered twice.
         N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, Group: default));
         Assert.Equal(1, Status(replica).LastLogIndex);
         Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place))).TryAgain);
@@ -282,14 +282,14 @@ public sealed class AdministrationTests : PeeredTest
         Assert.Contains("another change is under way", second.Error, StringComparison.Ordinal);
     }
 
-    /// <summary>Answers the leader's next heartbeat as a member of a version.</summary>
+    /// <summary>Answers the leader's next heartbeat as a member that supports the given version.</summary>
     private static void AnswerBeat(Peer peer, int version)
     {
         var beat = peer.FishBody<Heartbeat>(beat => beat.Round > 0);
         peer.Say(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, version));
     }
 
-    /// <summary>The answer to the second of two commands of a session by name.</summary>
+    /// <summary>Runs two commands in a named session and returns the reply kind of the second.</summary>
     private ReplyKind ReplyToSession(IActorRef replica, long sequence, long then)
     {
         Run(sequence);

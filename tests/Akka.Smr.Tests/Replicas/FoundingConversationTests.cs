@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>How replicas on empty disks become one group, and only one.</summary>
+/// <summary>Tests that replicas with empty storage bootstrap exactly one group.</summary>
 public class FoundingConversationTests
 {
     private static readonly string[] Names = ["n1", "n2", "n3"];
@@ -97,7 +97,7 @@ public class FoundingConversationTests
             founder.Hear(other.Introduce() with { Self = other.Self with { Kind = MemberKind.Witness } });
 
         Assert.Null(founder.TryFound(() => SomeGuid));
-        Assert.Contains("fewer than make a quorum", founder.Hindrance, StringComparison.Ordinal);
+        Assert.Contains("fewer witnesses than a quorum", founder.Hindrance, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Scheduling;
 
-/// <summary>Calls to the outside on the node that leads. The test is the replica, and each worker does as the test tells it.</summary>
+/// <summary>Tests the execution of effects on the leader. The test plays the replica and controls each worker.</summary>
 public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
 {
     private const int MostBytes = 2000;
@@ -57,7 +57,7 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
 
         var answer = Proposed();
         var given = Assert.IsType<EffectGivenUp>(Read(answer));
-        Assert.Equal((new Charge("a", 1), "It has ended without an answer."), (given.Message, given.Reason));
+        Assert.Equal((new Charge("a", 1), "The effect's actor stopped without replying."), (given.Message, given.Reason));
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
             Reply(Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests), ReplyKind.Invalid);
         }
 
-        // That it is given up is said until it is heard.
+        // The give-up result is proposed until it is accepted.
         for (var i = 0; i < 3; i++)
         {
             var request = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
@@ -195,10 +195,10 @@ public sealed class CallsTests : Akka.TestKit.Xunit2.TestKit
     private void Reply(in Request request, ReplyKind kind) =>
         _replica.LastSender.Tell(new ReplyBatch([new Reply(request.Id, kind, EntryId.Zero, RefusalReason.None, default)], null, null, TimeSpan.Zero), _replica);
 
-    /// <summary>The worker of the attempt that has spoken last.</summary>
+    /// <summary>Returns the worker of the attempt that sent the last message.</summary>
     private ActorSelection Worker() => Sys.ActorSelection(_work.LastSender.Path / "worker");
 
-    /// <summary>Gives its work to the test, which answers for it.</summary>
+    /// <summary>A worker that forwards its effect to the test, which replies on its behalf.</summary>
     private sealed class Hand(IActorRef test) : UntypedActor
     {
         protected override void OnReceive(object message)

@@ -141,9 +141,9 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("read", "eventual", "linearizable, lease, local")]
     [InlineData("bootstrap", "old", "new, join")]
     [InlineData("members", "[\"n1\"]", "not a member")]
-    [InlineData("members", "[{ name = n1, address = \"akka.tcp://s@h:1\" }]", "a member is one text")]
+    [InlineData("members", "[{ name = n1, address = \"akka.tcp://s@h:1\" }]", "each member must be a single string")]
     [InlineData("members", "n1", "not a member")]
-    [InlineData("members", "{ n1 = h }", "a list of texts")]
+    [InlineData("members", "{ n1 = h }", "a list of strings")]
     public void A_value_of_the_wrong_form_is_refused_by_name(string key, string value, string right)
     {
         var error = Refused(key, $"{key} = {value}");
@@ -170,12 +170,12 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("ä")]
     [InlineData("a2345678901234567890123456789012345678901234567890123456789012345")]
     public void A_bad_name_is_no_group(string name) =>
-        Assert.Contains("can't be a group's name", Assert.Throws<ConfigurationException>(() => GroupSettings.Create(name, Config.Empty)).Message);
+        Assert.Contains("is not a valid group name", Assert.Throws<ConfigurationException>(() => GroupSettings.Create(name, Config.Empty)).Message);
 
     [Theory]
-    [InlineData("membres", "Did you mean members?")]
-    [InlineData("request-timout", "Did you mean request-timeout?")]
-    [InlineData("nodes", "The settings there are: allow-local-snapshot-store, ")]
+    [InlineData("membres", "The closest valid key is members.")]
+    [InlineData("request-timout", "The closest valid key is request-timeout.")]
+    [InlineData("nodes", "The valid keys are: allow-local-snapshot-store, ")]
     public void Who_misspells_a_key_is_told_the_right_one(string key, string advice) =>
         Assert.Contains(advice, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", $"akka.smr.groups.g.{key} = 1")).Message);
 
@@ -304,7 +304,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         var forgetful = settings with { Sessions = settings.Sessions with { ExpireAfter = TimeSpan.FromSeconds(39) } };
         Assert.Contains("expire-after", Assert.Single(ActorSystemValidator.Warnings("", forgetful, isOnTheWire: true)));
 
-        Assert.Contains("256 would be right", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, isOnTheWire: true)));
+        Assert.Contains("Set it to 256.", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, isOnTheWire: true)));
         Assert.Empty(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 256 }, isOnTheWire: true));
     }
 

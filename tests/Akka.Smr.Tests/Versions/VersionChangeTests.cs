@@ -106,7 +106,7 @@ public sealed class VersionChangeTests : MachineTest
         var purse = Start(Props.Create<FirstPurse>());
         purse.Tell(new ApplyEntries(new[] { Change(2) }, WantReplies: false));
         Assert.Equal(
-            "the group runs version 2 of its state machine, and the code of this node ends with version 1.",
+            "the group runs version 2 of its state machine, but the code on this node supports only versions up to 1.",
             Assert.IsType<UnknownVersionException>(purse.ExpectFailed().Cause).Message);
     }
 
@@ -124,7 +124,7 @@ public sealed class VersionChangeTests : MachineTest
         joined.Tell(new StartMachine(Settings));
         joined.Probe.ExpectMsg<MachineStarted>();
         joined.Tell(new ApplyEntries(new[] { new LogScript(Sys).Command(new Pay(1)) }, WantReplies: false));
-        Assert.Contains("begins with version 3", joined.ExpectFailed().Cause.Message);
+        Assert.Contains("supports only versions from 3", joined.ExpectFailed().Cause.Message);
     }
 
     private Entry Change(int version) => Script.Write(EntryKind.MachineVersion, VersionChange.Encode(version));

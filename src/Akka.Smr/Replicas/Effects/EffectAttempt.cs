@@ -5,14 +5,15 @@ using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Effects;
 
-/// <summary>From an attempt: the user's actor has answered.</summary>
+/// <summary>From an attempt: the user's actor has replied.</summary>
 internal sealed record AttemptAnswered(WorkId Call, int Number, object Answer) : ILocalMessage;
 
-/// <summary>From an attempt: it has failed.</summary>
+/// <summary>From an attempt: the attempt has failed.</summary>
 internal sealed record AttemptFailed(WorkId Call, int Number, string Reason) : ILocalMessage;
 
 /// <summary>
-/// One attempt at a call to the outside, by an actor of the user's that is made for it: so one that takes long, or fails, holds up no other.
+/// One attempt to execute an effect. It creates its own instance of the user's actor, so that a slow or failing attempt does not block
+/// others.
 /// </summary>
 internal sealed class EffectAttempt : UntypedActor
 {
@@ -20,7 +21,7 @@ internal sealed class EffectAttempt : UntypedActor
     private readonly EffectCall _message;
     private readonly WorkId _call;
     private readonly TimeSpan _patience;
-    private string _failure = "It has ended without an answer.";
+    private string _failure = "The effect's actor stopped without replying.";
 
     public EffectAttempt(Props worker, EffectCall message, WorkId call, TimeSpan patience)
     {
@@ -50,13 +51,13 @@ internal sealed class EffectAttempt : UntypedActor
         switch (message)
         {
             case Status.Failure failure:
-                End(new AttemptFailed(_call, _message.Attempt, failure.Cause?.Message ?? "It has answered with a failure."));
+                End(new AttemptFailed(_call, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
                 break;
             case Terminated:
                 End(new AttemptFailed(_call, _message.Attempt, _failure));
                 break;
             case ReceiveTimeout:
-                End(new AttemptFailed(_call, _message.Attempt, $"It has not answered within {_patience.TotalSeconds:0.#} s; see effects.attempt-timeout."));
+                End(new AttemptFailed(_call, _message.Attempt, $"The effect's actor did not reply within {_patience.TotalSeconds:0.#} s; see effects.attempt-timeout."));
                 break;
             default:
                 End(new AttemptAnswered(_call, _message.Attempt, message));

@@ -11,8 +11,9 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>
-/// Makes a group's calls to the outside while the replica of its node leads: each again and again until its answer is in the log, or until it is
-/// given up, which is an answer as well. It lives beside the replica, for a user's actor that takes long to end must not hold it up.
+/// Executes a group's effects while this node's replica is the leader. Each effect is retried until its result is in the log. Running out
+/// of attempts also produces a result. The executor is separate from the replica actor, so that a user's actor that is slow to stop cannot
+/// block the replica.
 /// </summary>
 internal sealed class EffectExecutor : UntypedActor
 {
@@ -23,7 +24,7 @@ internal sealed class EffectExecutor : UntypedActor
     private readonly RandomSource _chance;
     private readonly SortedDictionary<WorkId, PendingCall> _calls = [];
 
-    // By the number under which its answer was proposed.
+    // Effects by the request id under which their result was proposed.
     private readonly Dictionary<long, PendingCall> _proposed = [];
     private IActorRef _replica = ActorRefs.Nobody;
     private string _group = "";
@@ -102,7 +103,7 @@ internal sealed class EffectExecutor : UntypedActor
         Ended(call);
     }
 
-    /// <summary>Somebody else leads. What is under way here goes on, and its answer is not heard.</summary>
+    /// <summary>Drops all effects when leadership is lost. Work that has already started may continue, but its reply is ignored.</summary>
     private void LetGo()
     {
         foreach (var origin in _calls.Keys.ToArray())
@@ -110,7 +111,7 @@ internal sealed class EffectExecutor : UntypedActor
         _replica = ActorRefs.Nobody;
     }
 
-    /// <summary>Makes the calls that can be made, the first that was asked for first.</summary>
+    /// <summary>Starts the effects that are ready, oldest first, up to the concurrency limit.</summary>
     private void Begin()
     {
         if (_running >= _settings.Effects.MaxConcurrent)
@@ -134,7 +135,7 @@ internal sealed class EffectExecutor : UntypedActor
         }
         catch (Exception unreadable)
         {
-            Failed(call, $"What is to be done can't be read here: {unreadable.Message}");
+            Failed(call, $"The effect's message cannot be deserialized on this node: {unreadable.Message}");
             return;
         }
 
@@ -163,12 +164,12 @@ internal sealed class EffectExecutor : UntypedActor
         }
         catch (Exception unfit)
         {
-            Failed(call, $"Its answer, {TypeOf(answer)}, can't be serialized: {unfit.Message}");
+            Failed(call, $"The effect's reply, {TypeOf(answer)}, can't be serialized: {unfit.Message}");
             return;
         }
 
         if (command.Length > MostAnswerBytes)
-            Failed(call, $"Its answer, {TypeOf(answer)}, has {command.Length} bytes; {MostAnswerBytes} are the most, see max-command-bytes.");
+            Failed(call, $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MostAnswerBytes}; see max-command-bytes.");
         else
             Propose(call, command);
     }
@@ -181,8 +182,8 @@ internal sealed class EffectExecutor : UntypedActor
     {
         var isLast = call.Attempts >= _settings.Effects.MaxAttempts;
         _log.Warning(
-            "Group {0}: attempt {1} at call {2} has failed{3}: {4}",
-            _settings.Name, call.Attempts, call.Open.Origin, isLast ? ", and it is given up" : "", reason);
+            "Group {0}: attempt {1} of effect {2} has failed{3}: {4}",
+            _settings.Name, call.Attempts, call.Open.Origin, isLast ? ", and the effect is given up" : "", reason);
         if (isLast)
         {
             GiveUp(call, reason);
@@ -200,7 +201,8 @@ internal sealed class EffectExecutor : UntypedActor
     }
 
     /// <summary>
-    /// The form that all versions read, so that no update is waited for; null where it does not serve. The message goes as JSON in it, whatever serializer it has.
+    /// Serializes the failure as an ordinary command, which all versions can read, so that it need not wait for an upgrade. The effect's
+    /// message is embedded as JSON regardless of its serializer. Returns null if the result is too large or does not round-trip.
     /// </summary>
     private byte[]? AsAnyCommand(EffectGivenUp givenUp)
     {
@@ -229,7 +231,9 @@ internal sealed class EffectExecutor : UntypedActor
         _replica.Tell(new CommandBatch([new Request(call.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(call.Open.Origin, answer))]), Self);
     }
 
-    /// <summary>The replica says what became of an answer. One that is in the log is heard of by <see cref="CallsChanged"/> as well.</summary>
+    /// <summary>
+    /// Handles the replica's reply to a proposed result. A result that reached the log is also reported by <see cref="CallsChanged"/>.
+    /// </summary>
     private void Proposed(in Reply reply)
     {
         if (!_proposed.Remove(reply.Id, out var call))
@@ -239,14 +243,14 @@ internal sealed class EffectExecutor : UntypedActor
             case ReplyKind.Done or ReplyKind.ReplyTooLarge:
                 break;
             case ReplyKind.Failed:
-                _log.Warning("Group {0}: the state machine has refused the answer to call {1}: {2}", _settings.Name, call.Open.Origin, Text(reply));
+                _log.Warning("Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Open.Origin, Text(reply));
                 break;
             case ReplyKind.Invalid when !call.IsGivenUp:
-                Failed(call, $"Its answer can't be taken. {Text(reply)}");
+                Failed(call, $"The effect's reply was rejected. {Text(reply)}");
                 break;
             default:
-                // It may be in the log or not. To say it again does no harm, for the first one counts. That a call is given up is said until
-                // all members can hear it.
+                // The result may or may not be in the log. Proposing it again is safe, because only the first one counts. A final failure
+                // is proposed again until all members can read it.
                 Rest(call);
                 break;
         }
@@ -254,25 +258,25 @@ internal sealed class EffectExecutor : UntypedActor
 
     private static string Text(in Reply reply) => System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
 
-    /// <summary>A call, and how far it is.</summary>
+    /// <summary>The execution state of one effect.</summary>
     private sealed class PendingCall(PendingEffect open, Backoff backoff)
     {
         public PendingEffect Open => open;
 
         public Backoff Backoff => backoff;
 
-        /// <summary>What is to be done, once it was read.</summary>
+        /// <summary>The effect's message, once it is deserialized.</summary>
         public object? Message { get; set; }
 
         public int Attempts { get; set; }
 
-        /// <summary>The attempt under way.</summary>
+        /// <summary>The attempt in progress.</summary>
         public IActorRef? Worker { get; set; }
 
-        /// <summary>What is to enter the log.</summary>
+        /// <summary>The serialized result to propose.</summary>
         public byte[]? Answer { get; set; }
 
-        /// <summary>The number under which it was proposed last.</summary>
+        /// <summary>The request id of the last proposal.</summary>
         public long Proposal { get; set; }
 
         public bool IsResting { get; set; }

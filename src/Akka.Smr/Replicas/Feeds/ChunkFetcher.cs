@@ -8,12 +8,12 @@ using Akka.Smr.Storage.Feeds;
 namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>
-/// Fetches a chunk that is missing here from whichever other replica has it, as any reader would, and believes nothing but the digest that the
-/// feed has of it.
+/// Fetches a missing chunk from any other replica that has it, using the ordinary read protocol. It accepts the data only if it matches the
+/// chunk's digest in the feed's state.
 /// </summary>
 internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, ActorTimers timers, Action<FilledChunk> fetched, Action<FeedChunk> nobodyHas)
 {
-    // Others may be starting, or be fetching it themselves.
+    // Other replicas may still be starting, or may be fetching the chunk themselves.
     private const int RoundsBeforeComplaint = 5;
 
 
@@ -25,7 +25,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     private long _next;
     private int _rounds;
 
-    /// <summary>Fetches this one next; null for none.</summary>
+    /// <summary>Sets the chunk to fetch; null for none.</summary>
     public void Want(FeedChunk? chunk)
     {
         if (chunk == _wanted)
@@ -36,7 +36,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
             Begin();
     }
 
-    /// <summary>The others are known.</summary>
+    /// <summary>Starts a round with the given peer replicas.</summary>
     public void Meet(IReadOnlyList<IActorRef> replicas)
     {
         _replicas = new ReplicaCursor<IActorRef>(replicas);
@@ -45,7 +45,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
             AskFromStart();
     }
 
-    /// <summary>Another replica has answered.</summary>
+    /// <summary>Handles a page from another replica.</summary>
     public void Hear(EventsPage page)
     {
         if (_wanted is not { } wanted || page.Id != _question)
@@ -75,7 +75,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
         fetched(new FilledChunk(wanted, _events.WrittenSpan.ToArray()));
     }
 
-    /// <summary>A rest is over, or nobody has answered.</summary>
+    /// <summary>Handles the end of a backoff delay or a reply timeout.</summary>
     public void TimeIsUp()
     {
         if (_replicas.HasCurrent)
@@ -86,7 +86,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
     private void Begin()
     {
-        // Whoever is known already is asked at once.
+        // If a round is in progress, ask its current replica immediately.
         if (_replicas.HasCurrent)
             AskFromStart();
         else
@@ -95,7 +95,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
     private void AskNext()
     {
-        // Only Meet starts a round, so that each round uses the current members.
+        // Only OnPeerReplicas starts a round, so that each round uses the current members.
         if (_replicas.HasCurrent)
             _replicas.MoveNext();
         AskFromStart();
@@ -113,7 +113,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
         WakeAfter(4 * settings.RetryInterval);
 
-        // Last, for another chunk may be wanted then.
+        // This must come last, because the callback may select another chunk.
         if (++_rounds % RoundsBeforeComplaint == 0)
             nobodyHas(_wanted.Value);
     }
@@ -127,7 +127,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     private void WakeAfter(TimeSpan time) => timers.StartSingleTimer(this, FetchAgain.Instance, time);
 }
 
-/// <summary>To oneself: see <see cref="ChunkFetcher.TimeIsUp"/>.</summary>
+/// <summary>The timer message for <see cref="ChunkFetcher.TimeIsUp"/>.</summary>
 internal sealed record FetchAgain : ILocalMessage
 {
     public static FetchAgain Instance { get; } = new();

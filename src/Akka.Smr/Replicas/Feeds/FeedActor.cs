@@ -12,15 +12,15 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>
-/// A replica's feed: stores the chunks that the state machine closes, fetches those that are missing, and serves readers. It is made when there is
-/// something to do for it.
+/// Manages a replica's event feed. It stores the chunks that the state machine closes, fetches missing chunks and serves readers. It is
+/// created on first use.
 /// </summary>
 internal sealed class FeedActor : UntypedActor
 {
     private const int MostWaiting = 4096;
     private const int MostRecent = 8;
 
-    // Whoever asks says how long; no scheduler takes any time.
+    // Caps the wait that a reader requests, because the scheduler does not accept arbitrarily long delays.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
     private readonly GroupSettings _settings;
@@ -31,18 +31,18 @@ internal sealed class FeedActor : UntypedActor
     private readonly ChunkStore _chunks;
     private readonly ChunkFetcher _fetcher;
 
-    // Closed here, and on their way to the disk. The log can make them again, and so it bounds them.
+    // Chunks that were closed here and are being stored. They can be rebuilt from the log, whose size therefore bounds them.
     private readonly SortedDictionary<long, ReadOnlyMemory<byte>> _unsaved = [];
     private readonly Queue<FilledChunk> _recent = [];
     private readonly List<ServeEvents> _waiting = [];
     private readonly List<SnapshotMeta> _confirming = [];
     private FeedState _state = FeedState.Empty;
 
-    // A chunk that was fetched, and is on its way to the disk.
+    // The number of a fetched chunk that is being stored.
     private long _fetched;
     private long _missing;
 
-    // Chunks that nobody had: the last one, behind which fetching goes on, and the highest, of which was warned.
+    // Chunks that no replica had: the last one, after which fetching continues, and the highest one that a warning was logged for.
     private long _passedOver;
     private long _warnedOf;
     private string? _lastFailure;
@@ -55,7 +55,7 @@ internal sealed class FeedActor : UntypedActor
         _fetcher = new ChunkFetcher(settings, Context, _timers, Fetched, NobodyHas);
     }
 
-    /// <summary>The feed of a replica, which must be its parent.</summary>
+    /// <summary>Creates the feed actor of a replica, which must be its parent.</summary>
     public static Props Props(GroupSettings settings, Identity self) => Actor.Props.Create(() => new FeedActor(settings, self));
 
     protected override void PreStart() => _chunks.Open();
@@ -118,11 +118,11 @@ internal sealed class FeedActor : UntypedActor
             _chunks.Put(filled, () => _unsaved.Remove(filled.Chunk.Number));
         }
 
-        // What is gone is looked for no more.
+        // Stop fetching chunks that were trimmed.
         if (isTrimmed)
             FetchMissing();
 
-        // Whoever has waited longest is served first, and may wait again.
+        // The reader that has waited longest is served first. A reader with no new events keeps waiting.
         var waiting = _waiting.ToArray();
         _waiting.Clear();
         foreach (var reader in waiting)
@@ -201,7 +201,7 @@ internal sealed class FeedActor : UntypedActor
         });
     }
 
-    /// <summary>Readers are at the same places, as a rule, and those that are far behind read a chunk in several pages.</summary>
+    /// <summary>Caches a chunk. Readers are usually at similar positions, and a lagging reader reads a chunk in several pages.</summary>
     private void Remember(in FilledChunk filled)
     {
         _recent.Enqueue(filled);
@@ -255,7 +255,7 @@ internal sealed class FeedActor : UntypedActor
         {
             _warnedOf = chunk.Number;
             _log.Warning(
-                "Group {0}: the events from {1} to {2} are missing on this node, and no other member that can be reached has them so far. Who reads them waits.",
+                "Group {0}: the events from {1} to {2} are missing on this node, and no reachable member has them so far. Readers of these events have to wait.",
                 _settings.Name, chunk.First, chunk.Last);
         }
 
@@ -272,7 +272,7 @@ internal sealed class FeedActor : UntypedActor
     private void Failed(string reason)
     {
         if (reason != _lastFailure)
-            _log.Warning("Group {0}: published events can't be stored, or what is stored of them can't be read: {1}", _settings.Name, reason);
+            _log.Warning("Group {0}: published events can't be stored or read from storage: {1}", _settings.Name, reason);
         _lastFailure = reason;
         foreach (var snapshot in _confirming.ToArray())
             Confirm(snapshot, $"Published events can't be stored: {reason}");

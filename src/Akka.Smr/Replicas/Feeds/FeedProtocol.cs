@@ -5,30 +5,39 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Feeds;
 
-/// <summary>To <see cref="FeedActor"/>, from its replica: somebody asks for events.</summary>
-/// <param name="Question">What.</param>
-/// <param name="Asker">Who.</param>
-/// <param name="IsFollowing">Whether this replica hears of new ones: it knows a leader, and is a member.</param>
+/// <summary>To <see cref="FeedActor"/>, from its replica: serve a request for events.</summary>
+/// <param name="Question">The request.</param>
+/// <param name="Asker">The recipient of the reply.</param>
+/// <param name="IsFollowing">True if this replica receives new events: it is a member and knows a leader.</param>
 internal sealed record ServeEvents(ReadEvents Question, IActorRef Asker, bool IsFollowing) : ILocalMessage;
 
-/// <summary>To <see cref="FeedActor"/>, from its replica: a snapshot is to take the place of the log. Answered by <see cref="ChunksStored"/>.</summary>
+/// <summary>
+/// To <see cref="FeedActor"/>, from its replica: a snapshot is about to replace the log. The reply is <see cref="ChunksStored"/>.
+/// </summary>
 internal sealed record StoreChunks(SnapshotMeta Snapshot) : ILocalMessage;
 
-/// <summary>From <see cref="FeedActor"/>: what the log before this snapshot has closed is on the disk, and need not be made of the log again.</summary>
-/// <param name="Snapshot">That of <see cref="StoreChunks"/>.</param>
-/// <param name="Failure">Why it is not; null if it is.</param>
+/// <summary>
+/// From <see cref="FeedActor"/>: the chunks that were closed before this snapshot are stored, and need not be rebuilt from the log.
+/// </summary>
+/// <param name="Snapshot">The snapshot of the <see cref="StoreChunks"/> request.</param>
+/// <param name="Failure">The reason why they are not stored; null on success.</param>
 internal sealed record ChunksStored(SnapshotMeta Snapshot, string? Failure) : ILocalMessage;
 
-/// <summary>From <see cref="FeedActor"/>: chunks are missing here, and who else may have them? Answered by <see cref="OtherReplicas"/>.</summary>
+/// <summary>
+/// From <see cref="FeedActor"/>: requests the other replicas, which may have chunks that are missing here. The reply is
+/// <see cref="OtherReplicas"/>.
+/// </summary>
 internal sealed record GetPeerReplicas : ILocalMessage
 {
     public static GetPeerReplicas Instance { get; } = new();
 }
 
-/// <summary>From <see cref="FeedActor"/>: so many events are to be fetched from others.</summary>
+/// <summary>From <see cref="FeedActor"/>: the number of events that must be fetched from other replicas.</summary>
 internal sealed record EventsMissing(long Count) : ILocalMessage;
 
-/// <summary>From <see cref="FeedActor"/>, once for each feed that came from a snapshot: it has said what is missing of it, if anything is.</summary>
+/// <summary>
+/// From <see cref="FeedActor"/>, once for each feed state restored from a snapshot: any missing events have been reported.
+/// </summary>
 internal sealed record EventsCounted : ILocalMessage
 {
     public static EventsCounted Instance { get; } = new();

@@ -2,10 +2,10 @@ using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Replicas.Feeds;
 
-/// <summary>What of a feed need not be kept. It is for the leader to judge; what goes is decided by the log.</summary>
+/// <summary>The retention policy of a feed. The leader evaluates it, and the resulting trim is replicated through the log.</summary>
 internal static class FeedRetention
 {
-    /// <summary>Gives the last event that may go, or zero, and after which time more may be due by age.</summary>
+    /// <summary>Returns the last event that may be trimmed, or zero, and the time after which more events may expire by age.</summary>
     public static (long UpTo, TimeSpan NextLook) Judge(FeedState state, FeedOptions options, long nowTicks)
     {
         var upTo = 0L;
@@ -18,7 +18,7 @@ internal static class FeedRetention
             var isDue = isOld || (options.MaxEvents > 0 && state.Last - chunk.Last >= options.MaxEvents) || (options.TrimPassed && slowest < long.MaxValue);
             if (bytes <= maxBytes && !(isDue && chunk.Last <= slowest))
             {
-                // One that is held up by a subscription is looked at when that goes on.
+                // A chunk that a subscription holds back is checked again when that subscription advances.
                 return (upTo, isOld || options.MaxAge == TimeSpan.Zero ? TimeSpan.MaxValue : new TimeSpan(chunk.EndedAtTicks + options.MaxAge.Ticks - nowTicks));
             }
 

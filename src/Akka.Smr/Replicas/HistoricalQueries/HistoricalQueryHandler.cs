@@ -8,7 +8,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
-/// <summary>Queries on past states, one at a time: each takes memory for another state, and the time of a start.</summary>
+/// <summary>Runs historical queries one at a time, because each needs memory for a second state and takes as long as a recovery.</summary>
 internal sealed class HistoricalQueryHandler(
     IReplicaIncarnation life, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries)
 {
@@ -30,7 +30,7 @@ internal sealed class HistoricalQueryHandler(
         life.SendAnswers();
     }
 
-    /// <summary>The copy has answered, or can't.</summary>
+    /// <summary>Handles the result or failure of the temporary state machine.</summary>
     public void Answered(PastAnswered answer)
     {
         if (!_host.Sender.Equals(_copy))
@@ -43,7 +43,7 @@ internal sealed class HistoricalQueryHandler(
         life.SendAnswers();
     }
 
-    /// <summary>The life ends.</summary>
+    /// <summary>Refuses the running query when the incarnation ends.</summary>
     public void RefuseAll()
     {
         if (_copy is not null)
@@ -51,14 +51,15 @@ internal sealed class HistoricalQueryHandler(
         _copy = null;
     }
 
-    /// <summary>The last index that belongs to the state; null if this replica does not know yet.</summary>
+    /// <summary>Returns the last index that belongs to the requested state; null if this replica does not know it yet.</summary>
     private LogIndex? IndexOf(StateAt at)
     {
         var applied = life.Core.AppliedIndex;
         if (at.Time is not { } time)
             return at.Index <= applied.Value ? new LogIndex(at.Index) : null;
 
-        // One that follows the state says that nothing more belongs to it. Without any, it must be known that none is on its way.
+        // An entry with a later time proves that the state is complete. Without one, it must be known that no earlier entry is still to
+        // come.
         var entries = life.Core.Read(LogIndex.Zero, applied, int.MaxValue).Span;
         var last = entries.Length - 1;
         while (last >= 0 && entries[last].UtcTicks > time.UtcTicks)
@@ -68,7 +69,7 @@ internal sealed class HistoricalQueryHandler(
         return last >= 0 ? entries[last].Index : new LogIndex(Math.Max(0, life.Core.LogBase.Index.Value - 1));
     }
 
-    /// <summary>The leader is asked what there is, and the asker told to come again.</summary>
+    /// <summary>Asks the leader for its progress, and tells the requester to retry.</summary>
     private void AskAgain(Waiter asker)
     {
         queries.Refresh();
@@ -90,7 +91,7 @@ internal sealed class HistoricalQueryHandler(
         var entries = life.Core.Read(snapshot.Id.Index.Next, index, int.MaxValue);
         _copy = _host.Context.ActorBeside(HistoricalStateMachine.Props(_host.Settings, stateMachine, snapshot, store, entries, query));
 
-        // A sign of life, for it may take a while.
+        // Send a keep-alive, because the query may take a while.
         asker.Proxy.Tell(new ReplyBatch([], null, null, TimeSpan.Zero), _host.Me);
     }
 }

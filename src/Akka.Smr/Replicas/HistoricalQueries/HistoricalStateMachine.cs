@@ -7,17 +7,17 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
-/// <summary>To the replica, from a <see cref="HistoricalStateMachine"/>: how the query ended. It comes once.</summary>
-/// <param name="Outcome">The outcome; null if the state could not be made.</param>
-/// <param name="Fault">Why not.</param>
+/// <summary>To the replica, from a <see cref="HistoricalStateMachine"/>: the result of the query. It is sent once.</summary>
+/// <param name="Outcome">The outcome; null if the state could not be rebuilt.</param>
+/// <param name="Fault">The reason why the state could not be rebuilt.</param>
 internal sealed record PastAnswered(Outcome? Outcome, string Fault) : ILocalMessage;
 
 /// <summary>
-/// A copy of the state machine beside the live one: it is brought to a state of the past, as at a start, answers one query on it, and is gone.
+/// A temporary copy of the state machine, next to the live one. It recovers to a historical state, answers one query and stops.
 /// </summary>
 internal sealed class HistoricalStateMachine : UntypedActor
 {
-    // How many entries the copy is given at a time.
+    // The number of entries that are sent to the copy in one message.
     private const int StepEntries = 4096;
 
     private readonly ActorTimers _timers = new(Context);
@@ -26,7 +26,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
 
     public HistoricalStateMachine(GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query)
     {
-        // It has nobody to compare itself with.
+        // Digests are disabled, because the copy has no peers to compare them with.
         var machine = Context.Watch(Context.ActorOf(stateMachine.OnThreadsOfItsOwn()));
         machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
         machine.Tell(new RestoreSnapshot(snapshot, store));
@@ -36,7 +36,7 @@ internal sealed class HistoricalStateMachine : UntypedActor
         _timers.StartSingleTimer(End.Instance, End.Instance, PastQuery.Patience);
     }
 
-    /// <summary>A copy that comes to a snapshot and the entries behind it.</summary>
+    /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
     public static Props Props(
         GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query) =>
         Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, query));
@@ -56,13 +56,13 @@ internal sealed class HistoricalStateMachine : UntypedActor
                 Answer(new PastAnswered(null, failed.Cause.Message));
                 break;
             case Terminated:
-                Answer(new PastAnswered(null, "The copy of the state machine could not be made."));
+                Answer(new PastAnswered(null, "The copy of the state machine could not be created."));
                 break;
             case End:
-                Answer(new PastAnswered(null, $"It took more than {PastQuery.Patience.TotalSeconds} s."));
+                Answer(new PastAnswered(null, $"Rebuilding the state took more than {PastQuery.Patience.TotalSeconds} s."));
                 break;
             default:
-                // How far it is, and what it wants to happen outside, which is for the live one to have done.
+                // Ignore progress reports and scheduled work. Only the live state machine has side effects.
                 break;
         }
     }

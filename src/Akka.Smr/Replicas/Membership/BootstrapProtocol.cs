@@ -10,10 +10,10 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// How a replica on an empty disk finds its group. It introduces itself to everybody expected, again and again; the founder, who has
-/// the lowest number among them, draws up one configuration when all have come; a member of a group that exists already says so. The
-/// expected are those of the static list, or the oldest nodes of the cluster: those who differ about them differ about the founder
-/// too, which is how two islands can found two groups, and why those stop when they meet.
+/// Lets a replica with empty storage find or create its group. The replica repeatedly sends a hello to all expected members. Once all have
+/// responded, the founder, which has the lowest member id, creates the initial configuration. A member of an existing group replies that
+/// the group exists. The expected members are those of the static list, or the oldest nodes of the cluster. Nodes that disagree about them
+/// also disagree about the founder, so two partitions can bootstrap two groups. Such groups stop when they meet.
 /// </summary>
 internal sealed class BootstrapProtocol
 {
@@ -22,9 +22,11 @@ internal sealed class BootstrapProtocol
     private readonly SortedDictionary<MemberId, BootstrapHello> _heard = [];
     private IReadOnlyList<MemberAddress> _expected;
 
-    /// <param name="settings">The group.</param>
-    /// <param name="self">Who speaks here.</param>
-    /// <param name="isStorageFree">Whether no member of a group of this name has ever lived in this storage: where one has, none is founded again.</param>
+    /// <param name="settings">The group's settings.</param>
+    /// <param name="self">This member.</param>
+    /// <param name="isStorageFree">
+    /// True if this storage has never held a member of a group with this name. Otherwise the replica never bootstraps a group.
+    /// </param>
     public BootstrapProtocol(GroupSettings settings, Member self, bool isStorageFree = true)
     {
         _settings = settings;
@@ -34,14 +36,14 @@ internal sealed class BootstrapProtocol
         _heard[self.Id] = Introduce();
     }
 
-    /// <summary>Who speaks here.</summary>
+    /// <summary>This member.</summary>
     public Member Self { get; }
 
-    /// <summary>Whether this replica may take part in a founding at all.</summary>
+    /// <summary>True if this replica may take part in a bootstrap.</summary>
     public bool MayFound =>
         _isStorageFree && _settings.Bootstrap == BootstrapMode.New && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
 
-    /// <summary>Whom to introduce oneself to.</summary>
+    /// <summary>The addresses to send the hello to.</summary>
     public IEnumerable<Address> Peers =>
         from member in _expected
         where Address.TryParse(member.Address, out _) && !Is(Self, member)
@@ -49,27 +51,34 @@ internal sealed class BootstrapProtocol
 
     private bool IsByCluster => _settings.BootstrapExpect > 0;
 
-    /// <summary>Why the group can't be founded though everybody has come, for the lists of the nodes may differ; null for nothing of that kind.</summary>
+    /// <summary>
+    /// The reason why the group cannot be bootstrapped although all members have responded, such as differing member lists; null if there
+    /// is none.
+    /// </summary>
     public string? Hindrance { get; private set; }
 
-    /// <summary>What this replica says of itself.</summary>
+    /// <summary>Creates this replica's hello.</summary>
     public BootstrapHello Introduce() => new(_settings.Name, Self, MayFound, default);
 
-    /// <summary>The cluster has the nodes that are waited for: the oldest so many.</summary>
+    /// <summary>Sets the expected members to the oldest nodes of the cluster, once enough have joined.</summary>
     public void Expect(IReadOnlyList<MemberAddress> oldest)
     {
         if (IsByCluster)
             _expected = oldest;
     }
 
-    /// <summary>Somebody introduces itself. Its last word counts, for a disk may be wiped meanwhile.</summary>
+    /// <summary>
+    /// Records a member's hello. The latest one counts, because the member's storage may have been wiped in the meantime.
+    /// </summary>
     public void Hear(BootstrapHello introduction)
     {
         if (introduction.MayFound)
             _heard[introduction.Self.Id] = introduction;
     }
 
-    /// <summary>The founding, if everybody expected has come and this replica is the founder; otherwise null.</summary>
+    /// <summary>
+    /// Returns the initial snapshot if all expected members have responded and this replica is the founder; otherwise null.
+    /// </summary>
     public SnapshotMeta? TryFound(Func<Guid> newGuid)
     {
         if (!MayFound || _expected.Count < Math.Max(1, _settings.BootstrapExpect))
@@ -84,7 +93,7 @@ internal sealed class BootstrapProtocol
             members.Add(member);
         }
 
-        // A member that could not read the limits of sessions could not read the founding.
+        // A member that cannot read session limits could not read an initial configuration that contains them.
         var sessions = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.SessionLimitsVersion) ? _settings.Sessions : null;
         var founding = new Founding(members.Select(member => member.Self.Id), _settings.Lease, sessions);
         if (founding.Founder != Self.Id)
@@ -95,13 +104,13 @@ internal sealed class BootstrapProtocol
         if (founding.Configuration is { } configuration)
             return _settings.RestoreFrom.Length == 0 ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration) : FoundFromBackup(newGuid, configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
-        Hindrance = $"{string.Join(", ", witnesses)} have started as witnesses, and those must be fewer than make a quorum: give all nodes the same list of members.";
+        Hindrance = $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. Give all nodes the same list of members.";
         return null;
     }
 
     /// <summary>
-    /// The log of a restored group begins far above the old one's, and its time where that one stood. Its state follows through the log; see
-    /// <see cref="RestoreDriver"/>.
+    /// Creates the initial snapshot of a restored group. Its log starts far above the old group's last index, and its cluster time
+    /// continues from the backup. The state follows through the log; see <see cref="RestoreDriver"/>.
     /// </summary>
     private SnapshotMeta? FoundFromBackup(Func<Guid> newGuid, Raft.Membership.Configuration configuration)
     {
@@ -119,7 +128,7 @@ internal sealed class BootstrapProtocol
         }
     }
 
-    // Lines without names say only where somebody is, and so does the cluster.
+    // A list entry without a name, like a cluster node, identifies a member only by its address.
     private static bool Is(Member heard, MemberAddress expected) =>
         MemberList.IsNameless(expected) ? MemberNames.AddressOf(heard) == expected.Address : MemberNames.NameOf(heard) == expected.Name;
 }

@@ -7,15 +7,15 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// Two groups under one name. Where the cluster says who founds a group, two parts of it that did not see each other have each founded
-/// one; when they meet, each may have acknowledged commands, and nobody can decide between them but an operator. So both stop.
+/// Detects two groups with the same name. If cluster membership determines who bootstraps a group, two partitions can each create one. Both
+/// may have acknowledged commands, and only an operator can choose between them, so both stop when they meet.
 /// </summary>
 internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string> stop)
 {
     private readonly DuplicateGroupProbeSchedule _encounters = new(host.Settings.IntroductionInterval, host.Settings.EncounterInterval);
     private IReadOnlyList<Address> _upNodes = [];
 
-    /// <summary>The cluster says which nodes are up; members hear each other anyway, and everybody else is asked.</summary>
+    /// <summary>Updates the list of nodes that are up. Only non-members are probed, because members communicate anyway.</summary>
     public void NodesKnown(ClusterNodesKnown known, Raft.Membership.Configuration? configuration)
     {
         _upNodes = known.Up;
@@ -32,7 +32,7 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
         LookAroundWhenDue();
     }
 
-    /// <summary>Asks whose turn it is which group lives there.</summary>
+    /// <summary>Asks the nodes that are due which group they host.</summary>
     public void LookAround(GroupId own)
     {
         var due = _encounters.TakeDue(host.Clock);
@@ -49,7 +49,9 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
         Meet(question.Group, question.Member, own);
     }
 
-    /// <summary>A node has said to which group its member belongs. Only nodes of this cluster are believed, for what they say may stop this one.</summary>
+    /// <summary>
+    /// Handles another node's group id. Only nodes of this cluster are trusted, because their report can stop this replica.
+    /// </summary>
     public void Meet(GroupId theirs, string member, GroupId own)
     {
         var address = host.Sender.Path.Address;
@@ -72,9 +74,9 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
         }
     }
 
-    /// <summary>Nobody but an operator can say which of the two is to live.</summary>
+    /// <summary>Stops this replica. Only an operator can decide which of the two groups to keep.</summary>
     public void Stop(string? member, string? address, GroupId theirs, GroupId own) => stop(
-        $"Member {member} at {address} belongs to group {theirs}, this one, {host.Settings.NodeName} at {host.Address}, to {own}: two groups were founded under the name {host.Settings.Name}, and both may have acknowledged commands. Choose one; stop the nodes of the other, wipe their disks, and add them to the one that was chosen.");
+        $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to {own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
 
     private void LookAroundWhenDue()
     {

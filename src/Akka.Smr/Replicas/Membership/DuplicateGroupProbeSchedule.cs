@@ -4,24 +4,24 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// When to ask which node of the cluster whether another group lives there under this one's name. One that has come up is asked at
-/// once, then more and more seldom; one that has answered the same group, as seldom as it gets.
+/// Schedules the probes that ask cluster nodes whether they host another group with this group's name. A new node is probed immediately,
+/// then with exponential backoff. A node that reported the same group is probed at the maximum interval.
 /// </summary>
 internal sealed class DuplicateGroupProbeSchedule(TimeSpan firstPause, TimeSpan longestPause)
 {
-    /// <summary>As many nodes are asked; further ones still ask by themselves, and are heard.</summary>
+    /// <summary>The maximum number of nodes to probe. Other nodes still send their own probes, which are handled.</summary>
     public const int MaxNodes = 256;
 
     private List<Node> _nodes = [];
 
-    /// <summary>When somebody is to be asked next; null for never.</summary>
+    /// <summary>The time of the next probe; null if there is no node to probe.</summary>
     public TimeSpan? NextDue => _nodes.Count > 0 ? _nodes.Min(node => node.AskAt) : null;
 
-    /// <summary>These are to be asked, and nobody else. Those who are known keep their turn.</summary>
+    /// <summary>Sets the nodes to probe. Nodes that are already known keep their schedule.</summary>
     public void Know(IEnumerable<Address> addresses, TimeSpan now) =>
         _nodes = [.. addresses.Take(MaxNodes).Select(address => Find(address) ?? new Node(address) { AskAt = now, Pause = firstPause })];
 
-    /// <summary>Whose turn it is. Until they answer they are asked again, after twice the time.</summary>
+    /// <summary>Returns the nodes that are due. Until a node replies, its interval doubles with each probe.</summary>
     public IReadOnlyList<Address> TakeDue(TimeSpan now)
     {
         var due = _nodes.FindAll(node => node.AskAt <= now);
@@ -34,7 +34,7 @@ internal sealed class DuplicateGroupProbeSchedule(TimeSpan firstPause, TimeSpan 
         return due.ConvertAll(node => node.Address);
     }
 
-    /// <summary>The node has answered this very group.</summary>
+    /// <summary>Records that a node reported the same group.</summary>
     public void Agreed(Address address, TimeSpan now)
     {
         if (Find(address) is { } node)

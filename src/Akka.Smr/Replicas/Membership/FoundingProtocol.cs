@@ -4,10 +4,13 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// To a replica that founds its group with the nodes of a cluster: these are the oldest so many. Told again when it changes, and heeded
-/// until the group is founded. Names are the addresses' host and port; an introduction brings the right one.
+/// To a replica that bootstraps its group from cluster membership: the expected number of oldest nodes. It is sent again when they change,
+/// and used until the group is bootstrapped. The names are placeholders made of host and port; each node's hello supplies its real name.
 /// </summary>
 internal sealed record ExpectedMembersKnown(IReadOnlyList<MemberAddress> Members) : ILocalMessage;
 
-/// <summary>To a replica that founds its group with the nodes of a cluster: these are up, itself among them. Told again when it changes.</summary>
+/// <summary>
+/// To a replica that bootstraps its group from cluster membership: the nodes that are up, including its own. It is sent again when they
+/// change.
+/// </summary>
 internal sealed record ClusterNodesKnown(IReadOnlyList<Address> Up) : ILocalMessage;

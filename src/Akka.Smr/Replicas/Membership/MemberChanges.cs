@@ -11,18 +11,19 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// Where a member is added, promoted and removed, and what the group has agreed on is changed: a leader makes of each the whole membership that is
-/// intended, and the core carries it out. Every change begins from what is intended already, so that none undoes another in passing.
+/// Handles requests to add, promote and remove members, and to change the group's replicated parameters. The leader turns each request into
+/// a complete target membership, which the core then carries out. Every change starts from the current target, so that it cannot
+/// accidentally undo another change.
 /// </summary>
 internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests operators, MembershipStatus standing)
 {
     private readonly ReplicaContext _host = life.Host;
     private readonly SortedDictionary<string, ReplicaSignals.StillAdding> _adding = new(StringComparer.Ordinal);
 
-    // The leader's own change: it says where members are that have moved, or the limits of sessions.
+    // The request id of the leader's own change, which updates the addresses of moved members or sets the session limits.
     private long _correction;
 
-    /// <summary>Whether what is under way is the leader's own, and soon done.</summary>
+    /// <summary>True if the change in progress is the leader's own, which finishes soon.</summary>
     public bool IsCorrecting => operators.IsAwaited(_correction);
 
     public void Begin(ChangeMembership change)
@@ -33,7 +34,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
             return;
         }
 
-        // A member is known by name and disk: only the one to be added can say which disk it has.
+        // A member is identified by its name and its storage id, and only the new member can report its storage id.
         if (!Address.TryParse(change.Address, out var address) || change.Name.Length == 0)
         {
             Refuse(_host.Sender, "A member to be added needs a name and the address of its node, as in akka.tcp://store@10.0.0.4:4051.");
@@ -44,13 +45,13 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         if (_adding.TryAdd(change.Name, adding))
             AskWhoItIs(adding);
         else
-            Refuse(_host.Sender, $"{change.Name} is being added already; wait until it is a member.");
+            Refuse(_host.Sender, $"{change.Name} is being added already. Wait until it is a member.");
     }
 
     public void Begin(ChangeLease change)
     {
         if (change.Terms is { } terms && GroupSettingsValidator.ComplaintAbout(terms, _host.Settings.Raft) is { } wrong)
-            Refuse(_host.Sender, $"A change of leases was refused: {wrong}.");
+            Refuse(_host.Sender, $"The lease change was refused: {wrong}.");
         else if (life.Core.Configuration is { } configuration)
             Intend(configuration.Intended with { Lease = change.Terms }, _host.Sender);
     }
@@ -60,12 +61,14 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         if (life.Core.Configuration is not { } configuration)
             return;
         if (WhatIsWrongWith(change.Limits, configuration.Sessions) is { } wrong)
-            Refuse(_host.Sender, $"A change of the limits of sessions was refused: {wrong}");
+            Refuse(_host.Sender, $"The change of the session limits was refused: {wrong}");
         else
             Intend(configuration.Intended with { Sessions = change.Limits }, _host.Sender);
     }
 
-    /// <summary>Asks until there is an answer: the node may be on its way up, and a question can be lost.</summary>
+    /// <summary>
+    /// Asks a new member for its identity until it replies, because its node may still be starting and the request can be lost.
+    /// </summary>
     public void AskWhoItIs(ReplicaSignals.StillAdding adding)
     {
         var name = adding.Change.Name;
@@ -75,7 +78,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         if (left <= TimeSpan.Zero)
         {
             _adding.Remove(name);
-            Refuse(adding.Asker, $"Nobody called {name} has answered at that address: start its node, and the group on it, or correct the address.");
+            Refuse(adding.Asker, $"No replica named {name} has answered at that address. Start its node and the group on it, or correct the address.");
             return;
         }
 
@@ -83,7 +86,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         _host.Timers.StartSingleTimer(adding, adding, left < _host.Settings.IntroductionInterval ? left : _host.Settings.IntroductionInterval);
     }
 
-    /// <summary>Somebody says who it is: perhaps whoever is to be added.</summary>
+    /// <summary>Handles a hello, which may come from a member that is being added.</summary>
     public void Hear(BootstrapHello introduction)
     {
         var name = MemberNames.NameOf(introduction.Self);
@@ -98,7 +101,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
             Refuse(adding.Asker, ForeignDisk(name, introduction.Group, own));
     }
 
-    /// <summary>Who has not said yet who it is can't be added here any more. Nothing has been done for it.</summary>
+    /// <summary>Fails all additions whose member has not reported its identity yet. No change has been made for them.</summary>
     public void GiveUpAdding(string why, bool tryAgain)
     {
         foreach (var adding in _adding.Values)
@@ -106,7 +109,10 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         _adding.Clear();
     }
 
-    /// <summary>Members have moved: the log is to say so, for those who come later and know only that. In a moment, so that several who moved at once are one change.</summary>
+    /// <summary>
+    /// Schedules a configuration change that records the new addresses of moved members, for replicas that join later and have only the
+    /// log. The delay combines several simultaneous moves into one change.
+    /// </summary>
     public void CorrectAddressesLater()
     {
         var correct = ReplicaSignals.CorrectAddresses.Instance;
@@ -119,7 +125,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         if (life.Core is not { Role: RoleKind.Leader, Configuration: { } configuration } core || _host.Book.Moved(life.Self) is not { } members)
             return;
 
-        // What is intended has lines of its own: they are corrected when it is in force.
+        // A pending change has its own member entries. Correct them once it is active.
         if (configuration is { IsJoint: true } or { Intent: not null } || standing.ConfiguredAt > core.CommitIndex)
         {
             CorrectAddressesLater();
@@ -127,14 +133,14 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         }
 
         _host.Log.Info(
-            "Group {0}: members have moved, and the configuration now says where they are: {1}.",
+            "Group {0}: members have moved, so the configuration is updated with their new addresses: {1}.",
             _host.Settings.Name, string.Join(", ", members.Select(member => member.Address)));
         _correction = Intend(configuration.Intended with { Members = members }, ActorRefs.Nobody);
     }
 
     /// <summary>
-    /// A group that was founded by an earlier version goes on with the limits of sessions that each member has in its settings, until all
-    /// members can read those of a leader in the log.
+    /// Schedules an attempt to replicate the session limits. In a group bootstrapped by an earlier version, each member uses the limits
+    /// from its own settings until all members can read the leader's limits from the log.
     /// </summary>
     public void AgreeOnSessionsLater()
     {
@@ -169,7 +175,7 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
 
         if (change.Step == MembershipStep.ChangePriority && change.Priority is < 0 or > Member.MaxPriority)
         {
-            Refuse(asker, $"A priority is 0 to {Member.MaxPriority}, not {change.Priority}.");
+            Refuse(asker, $"The priority must be between 0 and {Member.MaxPriority}, but was {change.Priority}.");
             return;
         }
 
@@ -195,15 +201,15 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
 
     private void Refuse(IActorRef asker, string why) => asker.Tell(new AdministrationDone(false, false, why, null), _host.Me);
 
-    /// <summary>What a node is stands in its own settings, and what it can read in its version.</summary>
+    /// <summary>Checks that the node's configured kind matches the request, and that its version can read this group's log.</summary>
     private string? WhatIsWrongWith(BootstrapHello introduction, MembershipStep step)
     {
         var name = MemberNames.NameOf(introduction.Self);
         if (introduction.Self.IsWitness != (step == MembershipStep.AddWitness))
         {
             return introduction.Self.IsWitness
-                ? $"{name} has started as a witness: add it as one, or take \"witness\" out of its line in members."
-                : $"{name} has started as a full member: put \"witness\" behind the address in its own line in members, and start it on an empty disk.";
+                ? $"{name} has started as a witness: add it as one, or remove \"witness\" from its entry in members."
+                : $"{name} has started as a full member: put \"witness\" after the address in its own entry in members, and start it with empty storage.";
         }
 
         if (life.Core.CommonVersion >= EntryCodec.CheckedVersion && introduction.SupportedVersion < EntryCodec.CheckedVersion)
@@ -219,13 +225,13 @@ internal sealed class MemberChanges(IReplicaIncarnation life, AdminRequests oper
         if (GroupSettingsValidator.ComplaintAbout(limits) is { } complaint)
             return complaint;
         if (limits.MaxNameBytes < inForce?.MaxNameBytes)
-            return $"max-name-bytes can't fall below {inForce.MaxNameBytes}, for there may be sessions with such names.";
+            return $"max-name-bytes can't fall below {inForce.MaxNameBytes}, because existing sessions may have names of that length.";
         return inForce is null && !(life.Core.CommonVersion >= EntryCodec.SessionLimitsVersion)
-            ? "not all members have said that they can read them. Update those of an earlier version, and start those that are down."
+            ? "not all members have confirmed that they can read session limits. Upgrade members that run an earlier version, and start those that are down."
             : null;
     }
 
-    /// <summary>It would never hear a word of this group's, and both would go on as if nothing were wrong.</summary>
+    /// <summary>A node with another group's storage would ignore all messages of this group, and neither side would notice.</summary>
     private static string ForeignDisk(string name, GroupId theirs, GroupId own) =>
-        $"The disk of {name} belongs to another group of this name, {theirs}, and this one is {own}. Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
+        $"The storage of {name} belongs to another group of this name, {theirs}, but this group is {own}. Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
 }

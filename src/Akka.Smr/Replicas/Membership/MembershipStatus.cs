@@ -12,14 +12,14 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Replicas.Membership;
 
 /// <summary>
-/// Who the group counts among its members, this replica above all. Who is removed is not told so by the protocol, which sends nothing to
-/// those who are out: so those who stay tell it, when it is done, and whenever it asks for their votes or, as a learner, whether it is
-/// known still.
+/// Tracks which replicas are members of the group, in particular this one. Raft sends nothing to a removed member, so it would never learn
+/// of its removal. The remaining members therefore notify it when the removal is committed, and again whenever it requests a vote or, as a
+/// learner, sends a hello.
 /// </summary>
 internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult beginning, DuplicateGroupDetector otherGroups, LeaderFailureDetector leaderWatch)
 {
-    private const string Unknown = "The group exists and does not know this disk: add the member, anew if its disk was lost.";
-    private const string IsRemoved = "The group's configuration does not name this member any more: it was removed. Stop its node, or add the member again.";
+    private const string Unknown = "The group exists and does not know this disk. Add the member, or add it again if its storage was lost.";
+    private const string IsRemoved = "The group's configuration no longer includes this member: it was removed. Stop its node, or add the member again.";
 
     private readonly ReplicaContext _host = life.Host;
     private readonly List<Member> _parting = [];
@@ -29,7 +29,7 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
     private LogIndex _removedAt;
     private bool _isToBeJudged;
 
-    /// <summary>Since which entry the configuration in force is.</summary>
+    /// <summary>The log index of the active configuration.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
     private bool IsLearner => life.Core.Configuration is { } configuration && IsNamed(configuration) && configuration.Find(life.Self) is { IsVoter: false };
@@ -47,7 +47,10 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
         _host.Publish(new SmrMembershipChanged(_host.Settings.Name, StatusReports.Of(configuration)));
     }
 
-    /// <summary>What is on disk when a life begins may be all that this replica will ever hear, so it counts as if it were committed.</summary>
+    /// <summary>
+    /// Checks this replica's membership after recovery. The stored configuration may be the last that it ever receives, so it is treated as
+    /// committed.
+    /// </summary>
     public void JudgeRecovered()
     {
         if (life.HasEnded)
@@ -59,7 +62,10 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
         Report(WasNamed(beginning.State) ? IsRemoved : whose is null ? Unknown : $"{Unknown} {whose}");
     }
 
-    /// <summary>Being named counts at once, as it does for the core; no longer being named does when it is committed.</summary>
+    /// <summary>
+    /// Updates this replica's membership. As in the core, being added takes effect immediately. A removal takes effect when it is
+    /// committed.
+    /// </summary>
     public void Judge()
     {
         if (!_isToBeJudged || life.HasEnded || life.Core.Configuration is not { } configuration)
@@ -80,17 +86,20 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
             TellParting(configuration);
     }
 
-    /// <summary>The founding of this group is on this disk. Told of earlier, it would be a second founding after a crash.</summary>
+    /// <summary>
+    /// Records that the group's initial snapshot is stored. Announcing the bootstrap earlier could lead to a second bootstrap after a
+    /// crash.
+    /// </summary>
     public void FoundingIsDurable() => _isFoundingDurable = true;
 
-    /// <summary>Somebody says who it is, and is told what it needs to know of the group.</summary>
+    /// <summary>Replies to a hello with what its sender needs to know about the group.</summary>
     public void Answer(BootstrapHello introduction)
     {
         if (_host.Sender.IsNobody() || introduction.Self.Identity == life.Self)
             return;
         life.Heard(introduction.Self.Identity);
 
-        // Whoever introduces itself hears no leader, and may be one who never asks for votes.
+        // The sender of a hello has no contact with a leader and may never request votes, so wake the quiesced group.
         if (life.Core.IsAsleep)
             life.Step(Input.PeerHint(introduction.Self.Identity.Member, PeerHintKind.Back));
         if (introduction.Group == life.Core.Group && TellIfRemoved(introduction.Self.Identity))
@@ -106,10 +115,13 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
             _host.Sender.Tell(new GroupExists(_host.Settings.Name, life.Core.Group, LogIndex.Zero), _host.Me);
     }
 
-    /// <summary>Says who this replica is.</summary>
+    /// <summary>Creates this replica's hello.</summary>
     public BootstrapHello Introduce() => new(_host.Settings.Name, _host.LineOf(life.Self) with { Kind = life.Core.Kind }, MayFound: false, life.Core.Group);
 
-    /// <summary>A learner never asks for votes. One that hears no leader introduces itself instead, and who does not know it any more says so.</summary>
+    /// <summary>
+    /// A learner never requests votes. If it has no contact with a leader, it sends a hello instead, and members reply if it has been
+    /// removed.
+    /// </summary>
     public void LookForLeader()
     {
         if (IsLearner && !life.Core.IsAsleep && _host.Clock - leaderWatch.HeardAt >= _host.Settings.Raft.ElectionTimeoutMax)
@@ -124,14 +136,17 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
         LookForLeaderLater();
     }
 
-    /// <summary>Somebody asks for a vote whom the group may not know any more.</summary>
+    /// <summary>Notifies the sender of a vote request if it has been removed.</summary>
     public void TellIfRemoved(Envelope envelope)
     {
         if (envelope.Body is PreVote or RequestVote)
             TellIfRemoved(envelope.From);
     }
 
-    /// <summary>A member says which configuration does not name this replica. A later one may: whatever is older than what is known here is void.</summary>
+    /// <summary>
+    /// Handles a member's report of a configuration that excludes this replica. The report is ignored unless it is newer than the local
+    /// configuration, because a later configuration may include this replica again.
+    /// </summary>
     public void HearOfRemoval(GroupExists exists)
     {
         if (exists.Without <= ConfiguredAt || exists.Group != life.Core.Group || life.Core.Configuration is not { } configuration)
@@ -149,15 +164,18 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
 
     private void Report(string detail) => _host.Health.Report(ReplicaFault.NotAMember, detail, isRunning: true);
 
-    /// <summary>Whoever is on its way to the configuration that adds it reads those before it, and was not removed by them.</summary>
+    /// <summary>
+    /// Returns true if any stored configuration includes this replica. A new member first receives the configurations from before it was
+    /// added, and those do not mean that it was removed.
+    /// </summary>
     private bool WasNamed(RecoveredState recovered) =>
         recovered.Snapshot?.Configuration.Find(life.Self) is not null
         || recovered.Entries.Any(entry => entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Find(life.Self) is not null);
 
-    // An older configuration, which is read again on the way to the present one, says nothing against a removal.
+    // An older configuration that is replayed on the way to the current one does not revoke a removal.
     private bool IsNamed(Raft.Membership.Configuration configuration) => ConfiguredAt >= _removedAt && configuration.Find(life.Self) is not null;
 
-    /// <summary>A leader remembers whom its next configuration leaves out.</summary>
+    /// <summary>On the leader, records the members that the next configuration removes.</summary>
     private void Part(Raft.Membership.Configuration next)
     {
         foreach (var member in _configuration is { } present ? present.Members : [])
@@ -171,7 +189,7 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
     {
         foreach (var member in _parting)
         {
-            // A new disk under the old name is at the same place, and no concern of this.
+            // A member with the same name and new storage is at the same address, and must not get this notice.
             if (!configuration.Members.ToArray().Any(stays => stays.Id == member.Id))
                 _host.Book.Tell(member.Identity, new GroupExists(_host.Settings.Name, life.Core.Group, ConfiguredAt), _host.Me);
         }
@@ -186,7 +204,7 @@ internal sealed class MembershipStatus(IReplicaIncarnation life, StartupResult b
             _host.Timers.StartSingleTimer(look, look, _host.Settings.Raft.ElectionTimeoutMax);
     }
 
-    /// <summary>Tells somebody of this group that it is out, and whether it is, by what is committed here.</summary>
+    /// <summary>Notifies a replica if the committed configuration excludes it, and returns true in that case.</summary>
     private bool TellIfRemoved(Identity member)
     {
         if (life.HasEnded || life.Core.Configuration is not { } configuration || ConfiguredAt > life.Core.CommitIndex || configuration.Find(member) is not null)

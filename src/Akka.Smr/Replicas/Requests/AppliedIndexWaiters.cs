@@ -4,21 +4,24 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>Tells those who ask when something was applied that they have not seen, so that nobody needs to ask again and again.</summary>
+/// <summary>
+/// Serves long polls for the applied index. It replies when an entry that the requester has not seen is applied, so that clients need not
+/// poll.
+/// </summary>
 internal sealed class AppliedIndexWaiters(IReplicaIncarnation life, LogIndex reached)
 {
     private const int MostWaiting = 4096;
 
-    // Whoever asks says how long; no scheduler takes any time.
+    // Caps the wait that a requester asks for, because the scheduler does not accept arbitrarily long delays.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
     private readonly ReplicaContext _host = life.Host;
     private readonly List<ReplicaSignals.WaitedEnough> _waiting = [];
 
-    /// <summary>A question, from the sender.</summary>
+    /// <summary>Handles a long poll from the current sender.</summary>
     public void Take(AwaitIndex question)
     {
-        // Who does not hear a leader would keep others waiting for what it will not have.
+        // A replica without a leader would keep the requester waiting for entries that it will not receive.
         if (life.IsWitness || life.Leader is null || life.OwnGroup == default || _waiting.Count >= MostWaiting)
         {
             _host.Sender.Tell(new IndexKnown(question.Id, 0), _host.Me);
@@ -36,7 +39,7 @@ internal sealed class AppliedIndexWaiters(IReplicaIncarnation life, LogIndex rea
         _host.Timers.StartSingleTimer(waiter, waiter, question.Wait < LongestWait ? question.Wait : LongestWait);
     }
 
-    /// <summary>The state machine was told to go up to here: a query that comes now sees it.</summary>
+    /// <summary>Records that entries up to this index were sent to the state machine, so that any later query sees them.</summary>
     public void Reached(LogIndex index)
     {
         reached = index;
@@ -53,14 +56,14 @@ internal sealed class AppliedIndexWaiters(IReplicaIncarnation life, LogIndex rea
         _waiting.RemoveAll(waiter => waiter.Question.After < index.Value);
     }
 
-    /// <summary>Somebody has waited as long as it wanted.</summary>
+    /// <summary>Replies to a long poll that has timed out.</summary>
     public void TimeIsUp(IActorRef asker, AwaitIndex question)
     {
         if (_waiting.Remove(new ReplicaSignals.WaitedEnough(asker, question)))
             Answer(asker, question);
     }
 
-    /// <summary>The life ends.</summary>
+    /// <summary>Refuses all long polls when the incarnation ends.</summary>
     public void RefuseAll()
     {
         foreach (var waiter in _waiting)

@@ -10,10 +10,10 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
-/// What a leader lets into the log. A command that a replica could not run would have to stop it, or make it differ from the others: so the
-/// leader reads every command first, as its own state machine would, and asks the members about the first one of each form; see
-/// <see cref="CommandSupportTable"/>. What all can run enters as vetted. Where a member does not read such entries yet, commands enter as they did
-/// before there were any, and are treated so.
+/// Decides which commands the leader admits to the log. A command that a replica cannot run would stop that replica or make it diverge. The
+/// leader therefore deserializes every command first, as its state machine would, and asks the members about the first command of each
+/// signature; see <see cref="CommandSupportTable"/>. A command that all can run is logged as vetted. While any member cannot read vetted
+/// entries, commands are logged and treated as unvetted.
 /// </summary>
 internal sealed class CommandAdmission
 {
@@ -40,22 +40,22 @@ internal sealed class CommandAdmission
         _vocabulary = new CommandSupportTable(Patience);
     }
 
-    /// <summary>A command that asks to be let in.</summary>
-    /// <param name="Proposal">It, as it came.</param>
-    /// <param name="Command">As an object; null for what is no command, or can't be read.</param>
-    /// <param name="Form">Of the object.</param>
-    /// <param name="Objection">Why it can't be run here.</param>
-    /// <param name="IsTooMuch">There was no memory to read it.</param>
+    /// <summary>A command that awaits admission.</summary>
+    /// <param name="Proposal">The proposal as it arrived.</param>
+    /// <param name="Command">The deserialized command; null if the proposal is not a command or cannot be read.</param>
+    /// <param name="Form">The command's signature.</param>
+    /// <param name="Objection">The reason why this replica cannot run it.</param>
+    /// <param name="IsTooMuch">True if there was not enough memory to deserialize it.</param>
     private readonly record struct Candidate(Proposal Proposal, object? Command = null, CommandSignature? Form = null, string? Objection = null, bool IsTooMuch = false);
 
     private TimeSpan Patience => 2 * _host.Settings.Raft.HeartbeatInterval;
 
-    /// <summary>The state machine has started, and commands can be read as it does.</summary>
+    /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void ReadBy(CommandReader? reader)
     {
         _reader = reader;
 
-        // What others have judged was of another version.
+        // Earlier answers from other members were about another version.
         _vocabulary.Clear();
         _candidates.Clear();
         ProposeAgain();
@@ -63,7 +63,10 @@ internal sealed class CommandAdmission
 
     public void Add(in Proposal proposal) => _proposals.Add(proposal);
 
-    /// <summary>Puts to the core what has come since the last time. A leader holds all of it back while an answer is awaited, so that the order stays.</summary>
+    /// <summary>
+    /// Passes the pending proposals to the core. The leader holds all of them back while it awaits a member's answer, to preserve their
+    /// order.
+    /// </summary>
     public void Propose()
     {
         if (_proposals.Count == 0)
@@ -74,7 +77,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        // A machine that has not started yet says so when it has.
+        // A state machine that has not started yet triggers another attempt when it has.
         if (_reader is not { } reader || _versions.IsChanging)
             return;
         for (var i = _candidates.Count; i < _proposals.Count; i++)
@@ -91,20 +94,20 @@ internal sealed class CommandAdmission
         _readAhead.Settle();
     }
 
-    /// <summary>Something was heard for which commands may have waited.</summary>
+    /// <summary>Schedules another attempt after an event that pending commands may have been waiting for.</summary>
     public void ProposeAgain()
     {
         if (_proposals.Count > 0)
             _requests.FlushLater();
     }
 
-    /// <summary>A command is in the log.</summary>
+    /// <summary>Records that a command has entered the log.</summary>
     public void Admitted(long waiter, EntryId at) => _readAhead.Admit(waiter, at);
 
-    /// <summary>The commands of entries that are to be applied, as far as they were read here.</summary>
+    /// <summary>Returns the already deserialized commands of entries that are about to be applied.</summary>
     public ReadOnlyMemory<object?> TakeRead(ReadOnlySpan<Entry> entries) => _readAhead.TakeFor(entries);
 
-    /// <summary>A leader asks whether this replica could run a command.</summary>
+    /// <summary>Answers the leader's question whether this replica can run a command.</summary>
     public void Try(CheckCommandSupport question)
     {
         if (question.Group != _life.Core.Group)
@@ -113,7 +116,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        // Silence is no objection: before its machine has started, or without memory for a moment, a member has none to make.
+        // No reply counts as no objection. A member has none while its state machine is starting or memory is short.
         if (_reader is not { } reader)
             return;
         try
@@ -123,11 +126,11 @@ internal sealed class CommandAdmission
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))
         {
-            _host.Log.Warning("Group {0}: there was no memory to try a command: {1}", _host.Settings.Name, thrown.Message);
+            _host.Log.Warning("Group {0}: there was not enough memory to check a command: {1}", _host.Settings.Name, thrown.Message);
         }
     }
 
-    /// <summary>A member has tried a command.</summary>
+    /// <summary>Handles a member's answer about a command.</summary>
     public void Hear(CommandSupportResponse answer)
     {
         if (answer.Group != _life.Core.Group || _life.Core.Configuration?.Find(answer.From) is null)
@@ -139,17 +142,17 @@ internal sealed class CommandAdmission
         if (_vocabulary.Hear(answer))
         {
             _host.Log.Warning(
-                "Group {0}: commands of one form are refused, for member {1} can't run them: {2} Update it, or remove it.",
+                "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
                 _host.Settings.Name, _host.Book.NameOf(answer.From.Member), answer.Objection);
         }
 
         ProposeAgain();
     }
 
-    /// <summary>A member may come back with another version.</summary>
+    /// <summary>Marks a member's answers as outdated, because it may return with another version.</summary>
     public void Doubt(Identity member) => _vocabulary.Doubt(member);
 
-    /// <summary>Another role or term: what is held back is judged anew, or refused by the core.</summary>
+    /// <summary>Resets after a change of role or term. Pending commands are checked again, or refused by the core.</summary>
     public void Forget()
     {
         _leadsSince = _host.Clock;
@@ -159,7 +162,7 @@ internal sealed class CommandAdmission
         ProposeAgain();
     }
 
-    /// <summary>All that is held back goes on to the core, or is turned away.</summary>
+    /// <summary>Admits or rejects each pending command.</summary>
     private void LetIn()
     {
         var isVetted = _life.Core.CommonVersion >= EntryCodec.VettedVersion;
@@ -169,7 +172,7 @@ internal sealed class CommandAdmission
         {
             if ((candidate.Objection ?? candidate.Form?.Objection) is { } objection)
             {
-                _requests.Decline(candidate.Proposal, $"{objection} Send it again when all members run the version that knows it.");
+                _requests.Decline(candidate.Proposal, $"{objection} Send it again when all members run a version that handles it.");
                 continue;
             }
 
@@ -207,11 +210,11 @@ internal sealed class CommandAdmission
 
     private Candidate Read(in Proposal proposal, CommandReader reader)
     {
-        // The core refuses what is too large, and nobody need read it for that.
+        // The core refuses an oversized command, so there is no need to deserialize it.
         if (!IsCommand(proposal.Kind) || proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes)
             return new Candidate(proposal);
         if (BodyOf(proposal) is not { } body)
-            return new Candidate(proposal, Objection: $"The payload is no {proposal.Kind}.");
+            return new Candidate(proposal, Objection: $"The payload is not a valid {proposal.Kind}.");
         try
         {
             return ObjectionTo(body, reader, isFromClient: proposal.Kind != EntryKind.EffectAnswer, out var command) is { } objection
@@ -237,8 +240,8 @@ internal sealed class CommandAdmission
         : null;
 
     /// <summary>
-    /// Why this replica could not run a command, or null if it could. Nothing is committed yet, so that an assembly which is missing here is
-    /// no reason to stop. It throws only for want of memory.
+    /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
+    /// reason to stop. It throws only on resource exhaustion.
     /// </summary>
     private static string? ObjectionTo(ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command)
     {
@@ -256,7 +259,7 @@ internal sealed class CommandAdmission
         }
     }
 
-    /// <summary>Whether all that is needed to decide is known.</summary>
+    /// <summary>Checks the pending commands. Returns true if no further answers are needed to decide.</summary>
     private bool JudgeCandidates()
     {
         var now = _host.Clock;
@@ -276,7 +279,7 @@ internal sealed class CommandAdmission
                 Ask(form, BodyOf(candidate.Proposal)!.Value);
         }
 
-        // A new leader waits a moment for everybody's first word. Who says nothing may be of any version.
+        // A new leader waits briefly for each member's first reply. A silent member may run any version.
         return isReady && (!hasCommands || _life.Core.CommonVersion is not null || now >= _leadsSince + Patience);
     }
 

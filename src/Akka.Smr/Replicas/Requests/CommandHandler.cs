@@ -10,8 +10,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
-/// Commands of one life, from the proxies through core and state machine to their answers, and beside them <see cref="Queries"/>. Each
-/// request gets exactly one answer.
+/// Handles the commands of one incarnation, from the proxies through the core and the state machine to the replies. Queries go to
+/// <see cref="Queries"/>. Each request gets exactly one reply.
 /// </summary>
 internal sealed class CommandHandler
 {
@@ -33,7 +33,7 @@ internal sealed class CommandHandler
         Gate = new CommandAdmission(life, this, versions);
     }
 
-    /// <summary>Through which commands go to the core.</summary>
+    /// <summary>The admission check through which commands reach the core.</summary>
     public CommandAdmission Gate { get; }
 
     public QueryHandler Queries { get; }
@@ -51,7 +51,7 @@ internal sealed class CommandHandler
         FlushLater();
     }
 
-    /// <summary>What already waits in the mailbox joins: that is batching without a timer.</summary>
+    /// <summary>Schedules a flush after the messages that are already in the mailbox, which batches requests without a timer.</summary>
     public void FlushLater()
     {
         if (_isFlushing)
@@ -68,7 +68,7 @@ internal sealed class CommandHandler
         _life.SendAnswers();
     }
 
-    /// <summary>Committed entries go to the state machine.</summary>
+    /// <summary>Sends committed entries to the state machine.</summary>
     public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
     {
         _answers.LearnForm(entries.Span);
@@ -76,7 +76,7 @@ internal sealed class CommandHandler
         Queries.HandedOut(entries.Span[^1].Index);
     }
 
-    /// <summary>The state machine has applied entries, and says what became of them.</summary>
+    /// <summary>Replies with the outcomes of the entries that the state machine has applied.</summary>
     public void Applied(EntriesApplied applied)
     {
         var waiters = applied.Waiters.Span;
@@ -87,7 +87,7 @@ internal sealed class CommandHandler
         }
     }
 
-    /// <summary>What the core says of requests.</summary>
+    /// <summary>Executes an effect of the core that concerns requests.</summary>
     public void Do(in Effect effect)
     {
         switch (effect.Kind)
@@ -117,11 +117,11 @@ internal sealed class CommandHandler
                 Queries.Confirm(effect.Waiters, effect.Index);
                 break;
             default:
-                throw new InvalidOperationException($"{effect.Kind} is not about requests.");
+                throw new InvalidOperationException($"The effect {effect.Kind} does not concern requests.");
         }
     }
 
-    /// <summary>A command that has not entered the log does not.</summary>
+    /// <summary>Refuses a command that has not entered the log.</summary>
     public void Refuse(long number, RefusalReason reason)
     {
         if (_waiters.TryTake(number, out var waiter))
@@ -129,8 +129,9 @@ internal sealed class CommandHandler
     }
 
     /// <summary>
-    /// A command is not let into the log. But one of a session may have been run before, by members that could, and come again: what is
-    /// remembered of it is asked like any linearizable query, and only what was certainly not run is refused.
+    /// Rejects a command that is not admitted to the log. A session command may be the retry of one that ran earlier, when the members
+    /// could run it. Its recorded outcome is therefore looked up like a linearizable query, and it is rejected only if it certainly never
+    /// ran.
     /// </summary>
     public void Decline(in Proposal proposal, string refusal)
     {
@@ -145,7 +146,10 @@ internal sealed class CommandHandler
         _answers.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature: true);
     }
 
-    /// <summary>The life ends: what was never admitted is refused, the outcome of what was is unknown here.</summary>
+    /// <summary>
+    /// Answers all pending requests when the incarnation ends. Commands that never entered the log are refused, and the others get an
+    /// unknown outcome.
+    /// </summary>
     public void AnswerEverybody()
     {
         foreach (var (waiter, isAdmitted) in _waiters.TakeAll())

@@ -3,32 +3,31 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Commands of one type, written by one serializer under one manifest: who can run one of them can run them all, as far as that can be
-/// known before they come.
+/// The commands that share a type, a serializer and a manifest. A member that can run one of them is assumed to be able to run all.
 /// </summary>
 internal sealed class CommandSignature(long number, byte[] head)
 {
     private readonly Dictionary<Identity, Word> _words = [];
 
-    /// <summary>By which members are asked about it.</summary>
+    /// <summary>The id under which members are asked about this signature.</summary>
     public long Number => number;
 
-    /// <summary>What the bytes of all of them begin with.</summary>
+    /// <summary>The payload prefix that all these commands share.</summary>
     public ReadOnlySpan<byte> Head => head;
 
     /// <summary>
-    /// Whether one of them has been let in as vetted in this term. Nobody can take that back: who joins or comes back with a version that does
-    /// not know them meets them in the log, and stops there.
+    /// True once such a command has been admitted as vetted in this term. This is irrevocable: a member that joins or returns with a
+    /// version that cannot run it finds it in the log and stops there.
     /// </summary>
     public bool IsSettled { get; set; }
 
-    /// <summary>In which turn it was judged last.</summary>
+    /// <summary>The admission pass in which this signature was last checked.</summary>
     public long JudgedIn { get; set; }
 
-    /// <summary>Who can't run it, and why; null for nobody that is known.</summary>
+    /// <summary>Names a member that cannot run these commands, and the reason; null if none is known.</summary>
     public string? Objection { get; set; }
 
-    /// <summary>What a member has said about it.</summary>
+    /// <summary>Returns a member's answer about this signature.</summary>
     public Word WordOf(Identity member)
     {
         if (!_words.TryGetValue(member, out var word))
@@ -36,27 +35,31 @@ internal sealed class CommandSignature(long number, byte[] head)
         return word;
     }
 
-    /// <summary>A member's word.</summary>
+    /// <summary>One member's answer, and when to ask again.</summary>
     internal sealed class Word
     {
         private TimeSpan _askAgainAt;
         private TimeSpan? _awaitedUntil;
         private bool _isOld;
 
-        /// <summary>Why it can't; empty if it can, null if it has not said.</summary>
+        /// <summary>The reason why the member cannot run the commands; empty if it can, null if it has not answered.</summary>
         public string? Objection { get; private set; }
 
-        /// <summary>It has answered.</summary>
+        /// <summary>Records the member's answer.</summary>
         public void Say(string objection) => (Objection, _isOld) = (objection, false);
 
-        /// <summary>It may come back with another version. What it objects to holds until it has been asked again.</summary>
+        /// <summary>
+        /// Marks the answer as outdated, because the member may return with another version. An objection holds until it answers again.
+        /// </summary>
         public void Doubt()
         {
             if (!_isOld)
                 (_isOld, _askAgainAt, _awaitedUntil) = (true, TimeSpan.Zero, null);
         }
 
-        /// <summary>Whether it is to be asked now. Who objects is asked again and again, for it may learn.</summary>
+        /// <summary>
+        /// Returns true if the member should be asked now. A member that objects is asked repeatedly, because it may be upgraded.
+        /// </summary>
         public bool IsToBeAsked(TimeSpan now, TimeSpan patience)
         {
             if (Objection is "" || now < _askAgainAt)
@@ -66,7 +69,9 @@ internal sealed class CommandSignature(long number, byte[] head)
             return true;
         }
 
-        /// <summary>Whether its answer is worth waiting for: its first one, or that of another version.</summary>
+        /// <summary>
+        /// Returns true if its answer is worth waiting for: its first answer, or the first after a possible version change.
+        /// </summary>
         public bool IsAwaited(TimeSpan now) => Objection is not "" && (Objection is null || _isOld) && now < _awaitedUntil;
     }
 }

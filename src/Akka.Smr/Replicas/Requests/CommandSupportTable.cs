@@ -7,28 +7,29 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// What the state machines of the other members can run, as they have told this leader. A command enters the log when nobody objects, and
-/// this is where that rule and availability meet:
+/// Records which commands the other members have told this leader that they can run. A command enters the log if no member objects. These
+/// rules balance that check against availability:
 /// <list type="bullet">
-/// <item>Who is heard is asked about the first command of each form, and is waited for.</item>
-/// <item>Who objects is counted until it says otherwise, be it up or down: its update is under way, or it is to be removed.</item>
-/// <item>Who is silent and has not objected is not waited for: a member that is down holds up nothing. If it comes back with a version that
-/// does not know what was committed meanwhile, it stops there, which loses no more than its being down did.</item>
-/// <item>What has been let in once is not judged again in this term: nobody holds up, by joining or coming back with an older version, what
-/// all others use.</item>
-/// <item>A member of a version that knows no such question never objects, and commands are not vetted as long as there is one.</item>
+/// <item>A reachable member is asked about the first command of each signature, and the leader waits for its answer.</item>
+/// <item>An objection holds until the member withdraws it, whether the member is up or down: it is being upgraded, or must be
+/// removed.</item>
+/// <item>The leader does not wait for a silent member that has not objected, so a member that is down blocks nothing. If it returns with a
+/// version that cannot run a committed command, it stops there, which is no worse than being down.</item>
+/// <item>A signature that was admitted once is not checked again in this term, so a member that joins or returns with an older version
+/// cannot block commands that all others use.</item>
+/// <item>A member whose version lacks this check never objects, and commands are not vetted while there is such a member.</item>
 /// </list>
 /// </summary>
 internal sealed class CommandSupportTable(TimeSpan patience)
 {
-    // Hostile messages can construct types without end. Who is forgotten here is only asked again.
+    // Hostile messages can name any number of constructed types. Clearing the table only causes members to be asked again.
     private const int MaxForms = 1024;
 
     private readonly Dictionary<Type, List<CommandSignature>> _byType = [];
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
     private long _lastNumber;
 
-    /// <summary>The form of a command that was read from these bytes.</summary>
+    /// <summary>Returns the signature of a command that was deserialized from this payload.</summary>
     public CommandSignature FormOf(Type type, ReadOnlySpan<byte> payload)
     {
         if (_byType.TryGetValue(type, out var forms))
@@ -55,8 +56,8 @@ internal sealed class CommandSupportTable(TimeSpan patience)
     }
 
     /// <summary>
-    /// Judges a form by what the members of the configuration in force have said, into <see cref="CommandSignature.Objection"/>. Returns whether
-    /// there is no need to wait for anybody; whoever is to be asked is added to <paramref name="toAsk"/>.
+    /// Evaluates the answers of the active configuration's members and sets <see cref="CommandSignature.Objection"/>. Returns true if no
+    /// answer is awaited. Adds the members that should be asked to <paramref name="toAsk"/>.
     /// </summary>
     public bool Judge(CommandSignature form, RaftReplica leader, TimeSpan now, Func<MemberId, string?> nameOf, List<Identity> toAsk)
     {
@@ -79,7 +80,7 @@ internal sealed class CommandSupportTable(TimeSpan patience)
         return isReady;
     }
 
-    /// <summary>A member has tried a command. Returns whether it objects and has not done so before.</summary>
+    /// <summary>Records a member's answer. Returns true if it is a new objection.</summary>
     public bool Hear(CommandSupportResponse answer)
     {
         if (!_byNumber.TryGetValue(answer.Number, out var form))
@@ -90,14 +91,14 @@ internal sealed class CommandSupportTable(TimeSpan patience)
         return isNew;
     }
 
-    /// <summary>The connection of a member is gone: it may come back with another version.</summary>
+    /// <summary>Marks a member's answers as outdated after its connection was lost, because it may return with another version.</summary>
     public void Doubt(Identity member)
     {
         foreach (var form in _byNumber.Values)
             form.WordOf(member).Doubt();
     }
 
-    /// <summary>Forgets everything, for another term or for want of room.</summary>
+    /// <summary>Clears the table, for a new term or because it is full.</summary>
     public void Clear()
     {
         _byType.Clear();

@@ -3,19 +3,21 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Replicas;
 
 /// <summary>
-/// Commands that a leader has read to judge them, on their way through the log to its own state machine: it gets the very objects, so that
-/// no replica reads a command twice. Whatever is missing here is read again from its bytes.
+/// Holds the commands that the leader deserialized for admission until they are applied. Its state machine gets the same objects, so no
+/// replica deserializes a command twice. A command that is missing here is deserialized from its entry.
 /// </summary>
 internal sealed class DecodedCommandCache
 {
-    // In the order in which the core is given them, which is that of their numbers.
+    // In the order in which they are proposed to the core, which is the order of their waiter ids.
     private readonly Queue<(long Waiter, object Command)> _proposed = new();
     private readonly Queue<(EntryId At, object Command)> _admitted = new();
 
-    /// <summary>The core is about to be given a command.</summary>
+    /// <summary>Adds a command that is about to be proposed to the core.</summary>
     public void Propose(long waiter, object command) => _proposed.Enqueue((waiter, command));
 
-    /// <summary>It is in the log. Those before it that were not mentioned were refused.</summary>
+    /// <summary>
+    /// Records that a command has entered the log. Earlier commands that were not admitted were refused, and are dropped.
+    /// </summary>
     public void Admit(long waiter, EntryId at)
     {
         while (_proposed.TryPeek(out var next) && next.Waiter <= waiter)
@@ -26,10 +28,12 @@ internal sealed class DecodedCommandCache
         }
     }
 
-    /// <summary>The core has judged all that it was given.</summary>
+    /// <summary>Drops the remaining proposed commands, once the core has decided on all of them.</summary>
     public void Settle() => _proposed.Clear();
 
-    /// <summary>The commands of entries that are to be applied, each at the place of its entry; empty if none of them was read.</summary>
+    /// <summary>
+    /// Returns the commands of entries that are about to be applied, each at its entry's position; empty if none is cached.
+    /// </summary>
     public ReadOnlyMemory<object?> TakeFor(ReadOnlySpan<Entry> entries)
     {
         object?[]? taken = null;
@@ -46,7 +50,7 @@ internal sealed class DecodedCommandCache
         return taken;
     }
 
-    /// <summary>Leads no more: others decide what comes at those places.</summary>
+    /// <summary>Clears the cache when leadership is lost, because another leader decides what those indexes hold.</summary>
     public void Clear()
     {
         _proposed.Clear();

@@ -8,7 +8,9 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>Queries of one life, from the proxies to the state machine: each goes there as soon as the state is as new as was asked for.</summary>
+/// <summary>
+/// Handles the queries of one incarnation. Each query goes to the state machine as soon as the state is as recent as it requires.
+/// </summary>
 internal sealed class QueryHandler
 {
     private readonly IReplicaIncarnation _life;
@@ -21,14 +23,14 @@ internal sealed class QueryHandler
     private readonly List<long> _leaseReads = [];
     private readonly List<(LogIndex Index, PendingQuery[] Queries, Action<LogIndex?>? Then)> _confirmed = [];
 
-    // Those that ask for an index alone, by the index and their numbers.
+    // Queries that only require a minimum index, ordered by that index and their id.
     private readonly SortedSet<(long Index, long Number)> _awaiting = [];
     private readonly StalenessTracker _freshness = new();
 
-    // Those who want no answer, but to know when this replica has it all.
+    // Callbacks that run no query, but wait until this replica is up to date.
     private readonly Dictionary<long, Action<LogIndex?>> _curious = [];
 
-    // Up to here the state machine was given entries.
+    // The last index that was sent to the state machine.
     private LogIndex _handedOut;
 
     public QueryHandler(IReplicaIncarnation life, CommandHandler requests, IActorRef machine)
@@ -43,10 +45,10 @@ internal sealed class QueryHandler
         Progress = new AppliedIndexWaiters(life, _handedOut);
     }
 
-    /// <summary>Those who wait for whatever is applied next.</summary>
+    /// <summary>The long polls that wait for the next applied entry.</summary>
     public AppliedIndexWaiters Progress { get; }
 
-    /// <summary>The indexes that the group never has, since it was restored: who asks for one has it from the old group.</summary>
+    /// <summary>The range of indexes that a restore skipped. A request for one of them got its index from the old group.</summary>
     public RestoreIndexGap Lost { get; set; }
 
     private readonly record struct Query(Waiter Waiter, ReadOnlyMemory<byte> Payload)
@@ -54,7 +56,7 @@ internal sealed class QueryHandler
         /// <summary>See <see cref="PendingQuery.Refusal"/>.</summary>
         public string? Refusal { get; init; }
 
-        /// <summary>The index that is all it asks for; zero if that is for the leader to say.</summary>
+        /// <summary>The minimum index, if that is the query's only requirement; zero if the leader's read index decides.</summary>
         public long LeastIndex { get; init; }
     }
 
@@ -62,7 +64,7 @@ internal sealed class QueryHandler
     {
         if (_life.IsWitness)
         {
-            // It has no state to ask.
+            // A witness has no state to query.
             foreach (var request in batch.Requests)
                 _answers.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.NotLeader);
             _life.SendAnswers();
@@ -84,7 +86,7 @@ internal sealed class QueryHandler
         {
             if (request.Bound is { } old && Lost.Contains(old.Index))
                 _answers.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(
-                    $"Index {old.Index} is not in this group: it was restored from a backup as of index {Lost.After}, and what came later is lost.")));
+                    $"Index {old.Index} is not in this group: it was restored from a backup as of index {Lost.After}, and later entries were lost.")));
             else if (request.Bound is { } bound && IsWithin(bound))
                 answerable.Add(new PendingQuery(Remember(request), request.Payload));
             else if (request.Bound is not null && batch.IsForNow)
@@ -99,7 +101,7 @@ internal sealed class QueryHandler
             _requests.FlushLater();
     }
 
-    /// <summary>What is remembered of a session's command that can't be run now is asked like any linearizable query.</summary>
+    /// <summary>Looks up the recorded outcome of a session command that cannot be run now, like a linearizable query.</summary>
     public void Recall(Waiter waiter, ReadOnlyMemory<byte> command, string refusal)
     {
         var number = _life.NextNumber();
@@ -110,7 +112,7 @@ internal sealed class QueryHandler
     /// <inheritdoc cref="StalenessTracker.IsCompleteAsOf" />
     public bool IsCompleteAsOf(long utcTicks) => _freshness.IsCompleteAsOf(utcTicks);
 
-    /// <summary>Asks how far the leader is, for nobody.</summary>
+    /// <summary>Requests a read index without a query, to refresh what is known about this replica's staleness.</summary>
     public void Refresh()
     {
         _reads.Add(_life.NextNumber());
@@ -118,8 +120,8 @@ internal sealed class QueryHandler
     }
 
     /// <summary>
-    /// Says up to which index this replica has the log, as soon as that includes all that was acknowledged before now; null if there is no leader to
-    /// ask.
+    /// Calls back with this replica's last index once it covers everything that was acknowledged before now, or with null if there is no
+    /// leader.
     /// </summary>
     public void WhenCurrent(Action<LogIndex?> then)
     {
@@ -129,14 +131,14 @@ internal sealed class QueryHandler
         _requests.FlushLater();
     }
 
-    /// <summary>Has the core confirm what has come.</summary>
+    /// <summary>Asks the core to confirm the pending reads.</summary>
     public void Flush()
     {
         Flush(_reads, ReadMode.ReadIndex);
         Flush(_leaseReads, ReadMode.Lease);
     }
 
-    /// <summary>The state machine was told to go up to here, so that it answers what is asked from now on as of then.</summary>
+    /// <summary>Records that entries up to this index were sent to the state machine, so that any later query sees them.</summary>
     public void HandedOut(LogIndex index)
     {
         _handedOut = index;
@@ -145,7 +147,7 @@ internal sealed class QueryHandler
         Progress.Reached(index);
     }
 
-    /// <summary>The core can't confirm them.</summary>
+    /// <summary>Refuses reads that the core cannot confirm.</summary>
     public void Refuse(ReadOnlyMemory<long> numbers, RefusalReason reason)
     {
         _freshness.Failed(numbers.Span[0]);
@@ -161,7 +163,7 @@ internal sealed class QueryHandler
         }
     }
 
-    /// <summary>The core says from which index on they may be answered.</summary>
+    /// <summary>Handles the core's confirmation that these reads may be answered once the index is applied.</summary>
     public void Confirm(ReadOnlyMemory<long> numbers, LogIndex index)
     {
         _freshness.Answered(numbers.Span[0], index);
@@ -173,8 +175,8 @@ internal sealed class QueryHandler
             if (!_queries.TryGetValue(number, out var query) || IsWithTheMachine(number, query))
                 continue;
 
-            // One that asks for an index alone waits for no more than that. But an index beyond this one may never come: its query is
-            // answered by what there is, and the proxy sees that it is less.
+            // A query with only a minimum index waits for just that index. An index beyond the read index may never come, so such a query
+            // runs on the available state, and the proxy sees that the result's index is too low.
             if (query.LeastIndex > index.Value)
                 _awaiting.Remove((query.LeastIndex, number));
             else if (query.LeastIndex > 0)
@@ -187,7 +189,7 @@ internal sealed class QueryHandler
         Serve();
     }
 
-    /// <summary>The state machine has answered.</summary>
+    /// <summary>Replies with the state machine's results.</summary>
     public void Answer(QueriesRun run)
     {
         for (var i = 0; i < run.Queries.Length; i++)
@@ -197,7 +199,7 @@ internal sealed class QueryHandler
             var outcome = run.Outcomes.Span[i];
             if (outcome.Kind == ReplyKind.Refused)
             {
-                // The group waits for its backup, as for a leader that is not ready.
+                // The group is waiting for its backup. Refuse as if the leader were not ready.
                 _answers.Refuse(query.Waiter, RefusalReason.TermNotCommitted);
                 continue;
             }
@@ -208,7 +210,7 @@ internal sealed class QueryHandler
         _life.SendAnswers();
     }
 
-    /// <summary>The life ends.</summary>
+    /// <summary>Refuses all pending queries when the incarnation ends.</summary>
     public void RefuseAll()
     {
         foreach (var query in _queries.Values)
@@ -216,7 +218,9 @@ internal sealed class QueryHandler
         Progress.RefuseAll();
     }
 
-    /// <summary>Whether the index that it asks for came before the core's word.</summary>
+    /// <summary>
+    /// Returns true if the query was already sent to the state machine, because its index was reached before the core replied.
+    /// </summary>
     private bool IsWithTheMachine(long number, in Query query) => query.LeastIndex > 0 && !_awaiting.Contains((query.LeastIndex, number));
 
     private bool IsWithin(ReadBound bound) =>
@@ -243,7 +247,10 @@ internal sealed class QueryHandler
         _life.Step(Input.ReadRequested(waiters, mode));
     }
 
-    /// <summary>A machine answers in the order in which it is told: a query may go to it as soon as the entries before it have gone.</summary>
+    /// <summary>
+    /// Runs the reads that are ready. The state machine processes messages in order, so a query can be sent as soon as the entries before
+    /// it have been sent.
+    /// </summary>
     private void Serve()
     {
         for (var i = 0; i < _confirmed.Count; i++)
@@ -258,7 +265,7 @@ internal sealed class QueryHandler
                 then(_handedOut);
         }
 
-        // This is done for each batch of entries, and hardly ever does anybody wait for an index.
+        // This runs for every batch of entries, and queries rarely wait for an index.
         if (_awaiting.Count == 0)
             return;
         List<PendingQuery> reached = [];

@@ -5,22 +5,22 @@ using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
 
-/// <summary>Collects the answers of one turn, so that each proxy gets them together; cut so that a batch fits a frame.</summary>
+/// <summary>Collects replies so that each proxy gets them in one batch. Batches are split to fit a remoting frame.</summary>
 internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
 {
-    // What an answer costs beside its payload, generously.
+    // A generous estimate of a reply's size apart from its payload.
     private const int ReplyOverheadBytes = 48;
 
     private readonly List<Page> _pages = [];
     private int _used;
 
-    /// <summary>Whether there is nothing to be sent.</summary>
+    /// <summary>True if there is nothing to send.</summary>
     public bool IsEmpty => _used == 0;
 
-    /// <summary>Adds an answer for a proxy.</summary>
+    /// <summary>Adds a reply for a proxy.</summary>
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
-    /// <summary>Sends everything, in the order in which proxies were first answered.</summary>
+    /// <summary>Sends all replies, in the order in which each proxy got its first one.</summary>
     public void SendAll(IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, PayloadFormatVersion form = PayloadFormatVersion.First)
     {
         var heading = new Heading(leader, leaderName, retryAfter, fault, form);
@@ -58,7 +58,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
 
     private Page PageOf(IActorRef proxy)
     {
-        // A group has few proxies: looking through them is quicker than hashing, and keeps their order.
+        // A group has few proxies, so a linear search is faster than hashing, and it preserves their order.
         for (var i = 0; i < _used; i++)
         {
             if (_pages[i].Proxy.Equals(proxy))
@@ -72,7 +72,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
         return page;
     }
 
-    /// <summary>What all batches of one sending say alike.</summary>
+    /// <summary>The fields that all batches of one send share.</summary>
     private readonly record struct Heading(string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion Form)
     {
         public ReplyBatch Over(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, Form = Form };

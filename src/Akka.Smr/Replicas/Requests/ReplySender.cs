@@ -10,36 +10,39 @@ using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>What a replica says to proxies: the answers to their requests, those of one turn together, and who leads.</summary>
+/// <summary>Sends a replica's messages to proxies: batched replies to their requests, and notifications of the leader.</summary>
 internal sealed class ReplySender(ReplicaContext host)
 {
     private readonly ReplyBatcher _replies = new(host.Settings.MaxBatchBytes, MessageBatcher.Of(host.Context.System));
     private readonly LeaderSubscribers _proxies = new(MessageBatcher.Of(host.Context.System));
 
-    /// <summary>The form in which proxies may write users' objects.</summary>
+    /// <summary>The format version in which proxies may serialize user messages.</summary>
     public PayloadFormatVersion Form { get; private set; } = PayloadFormatVersion.First;
 
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 
-    /// <summary>It has run. A frame that is too large is thrown away without a word: whoever waits is told so instead.</summary>
+    /// <summary>
+    /// Adds the reply for a request that has run. Remoting silently drops an oversized frame, so an oversized reply is replaced by an
+    /// error.
+    /// </summary>
     public void Add(Waiter waiter, in Outcome outcome, bool isPremature = false)
     {
         var (kind, payload) = (outcome.Kind, outcome.Payload);
         if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.Failed)
         {
-            // It had no effect, and must not be told as done: its sentence is cut.
+            // The command had no effect and must not be reported as executed, so truncate its failure text instead.
             payload = payload[..host.Settings.MaxCommandBytes];
         }
         else if (payload.Length > host.Settings.MaxCommandBytes)
         {
             kind = ReplyKind.ReplyTooLarge;
-            payload = Encoding.UTF8.GetBytes($"It was done, but its reply has {payload.Length} bytes, and {host.Settings.MaxCommandBytes} are the most; see max-command-bytes.");
+            payload = Encoding.UTF8.GetBytes($"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see max-command-bytes.");
         }
 
         Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsPremature = isPremature });
     }
 
-    /// <summary>It was certainly not done.</summary>
+    /// <summary>Refuses a request that was certainly not executed.</summary>
     public void Refuse(Waiter waiter, RefusalReason reason)
     {
         if (reason is RefusalReason.NotLeader or RefusalReason.Transferring or RefusalReason.StorageStalled or RefusalReason.Halted)
@@ -47,7 +50,7 @@ internal sealed class ReplySender(ReplicaContext host)
         Answer(waiter, new Reply(waiter.Request, ReplyKind.Refused, EntryId.Zero, reason, default));
     }
 
-    /// <summary>Refuses all that the sender asks, for this replica has no part in the group.</summary>
+    /// <summary>Refuses all of the sender's requests, because this replica is not taking part in the group.</summary>
     public void RefuseAll(IReadOnlyList<Request> requests)
     {
         var reason = host.Health.Fault == ReplicaFault.None ? RefusalReason.NotLeader : RefusalReason.Halted;
@@ -56,14 +59,14 @@ internal sealed class ReplySender(ReplicaContext host)
         Send(leader: null);
     }
 
-    /// <summary>It was in the log of a leader that leads no more.</summary>
+    /// <summary>Reports an unknown outcome for a command that was in the log of a deposed leader.</summary>
     public void Lose(Waiter waiter, EntryId at)
     {
         _proxies.Add(waiter.Proxy);
         Forget(waiter, at);
     }
 
-    /// <summary>Nobody here knows what became of it.</summary>
+    /// <summary>Reports that this replica does not know the command's outcome.</summary>
     public void Forget(Waiter waiter, EntryId at) =>
         Answer(waiter, new Reply(waiter.Request, ReplyKind.Unknown, at, RefusalReason.None, default));
 
@@ -73,9 +76,11 @@ internal sealed class ReplySender(ReplicaContext host)
         _replies.Add(waiter.Proxy, reply);
     }
 
-    /// <summary>Sends all answers. After most steps of the core there are none.</summary>
-    /// <param name="leader">Who leads, if that is known.</param>
-    /// <param name="isLeader">Whether it is this replica: then a snapshot that failed is the group's concern.</param>
+    /// <summary>Sends all collected replies. After most steps of the core there are none.</summary>
+    /// <param name="leader">The leader, if it is known.</param>
+    /// <param name="isLeader">
+    /// True if this replica is the leader. Its snapshot failure then affects the whole group and is reported.
+    /// </param>
     public void Send(LeaderKnown? leader, bool isLeader = false)
     {
         var fault = host.Health.Detail ?? (isLeader ? host.Health.SnapshotFault : null);
@@ -84,7 +89,7 @@ internal sealed class ReplySender(ReplicaContext host)
 
     public bool IsEmpty => _replies.IsEmpty;
 
-    /// <summary>The proxy of this node wants to know who leads: now, if anybody does, and whenever somebody begins to.</summary>
+    /// <summary>Subscribes this node's proxy to leader changes, and sends it the current leader if there is one.</summary>
     public void Follow(IActorRef neighbour, LeaderKnown? news)
     {
         _proxies.Neighbour = neighbour;
@@ -92,10 +97,10 @@ internal sealed class ReplySender(ReplicaContext host)
             neighbour.Tell(news, host.Me);
     }
 
-    /// <summary>The proxy of this node hears at once what the state machine handles from now on.</summary>
+    /// <summary>Sends the state machine's new handled types to this node's proxy immediately.</summary>
     public void TellNeighbour(GroupDescription description) => _proxies.Neighbour?.Tell(description, host.Me);
 
-    /// <summary>Somebody leads: those who were sent away for want of a leader are told.</summary>
+    /// <summary>Announces a leader to this node's proxy and to the proxies that were refused for lack of one.</summary>
     public void TellWhoLeads(LeaderKnown? news)
     {
         if (news is not null)
@@ -103,8 +108,8 @@ internal sealed class ReplySender(ReplicaContext host)
     }
 
     /// <summary>
-    /// A vetted entry is of a version that all members read, and who does not can't become one any more: so all read the second form of
-    /// users' objects, which came with it, and proxies may write it.
+    /// Raises the payload format version once a vetted entry is committed. Such an entry proves that all members read it, and a node that
+    /// cannot is no longer admitted. Format version 2 was introduced together with vetted entries, so proxies may now write it.
     /// </summary>
     public void LearnForm(ReadOnlySpan<Entry> committed)
     {

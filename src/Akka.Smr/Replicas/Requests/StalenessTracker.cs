@@ -4,13 +4,13 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
-/// How old a replica's state is at most. It is known by nothing but the read indexes that the replica itself has asked for: once it has
-/// applied one, its state includes all that was acknowledged to anybody before it asked. The answer may have been long on its way, and
-/// whoever speaks as a leader may have been deposed long ago.
+/// Computes an upper bound on the age of a replica's state. It relies only on read indexes that the replica requested itself: once it has
+/// applied one, its state includes everything that was acknowledged before the request. Nothing else is reliable, because a reply may have
+/// been delayed and a sender that claims to be the leader may have been deposed long ago.
 /// </summary>
 internal sealed class StalenessTracker
 {
-    // A replica that falls behind forgets the later ones, and takes itself for older than it is.
+    // A lagging replica drops later read indexes, and so overestimates its staleness.
     private const int MostAwaited = 64;
 
     private readonly Dictionary<long, Instant> _asked = [];
@@ -18,13 +18,15 @@ internal sealed class StalenessTracker
     private LogIndex _applied;
     private Instant? _completeAsOf;
 
-    /// <summary>A read index is asked for, by a round to a quorum: a lease would make this the matter of two clocks.</summary>
+    /// <summary>
+    /// Records a request for a quorum-confirmed read index. Lease reads are not used, because they would depend on two clocks.
+    /// </summary>
     public void Asked(long question, Instant now) => _asked.Add(question, now);
 
-    /// <summary>The question has failed.</summary>
+    /// <summary>Records that a request has failed.</summary>
     public void Failed(long question) => _asked.Remove(question);
 
-    /// <summary>The question is answered; one that is not known is passed over.</summary>
+    /// <summary>Records the reply to a request. An unknown request is ignored.</summary>
     public void Answered(long question, LogIndex index)
     {
         if (!_asked.Remove(question, out var askedAt))
@@ -34,7 +36,7 @@ internal sealed class StalenessTracker
         Applied(_applied);
     }
 
-    /// <summary>The state goes up to here.</summary>
+    /// <summary>Records that the state has reached this index.</summary>
     public void Applied(LogIndex index)
     {
         _applied = index;
@@ -42,13 +44,18 @@ internal sealed class StalenessTracker
             _completeAsOf = _awaited.Dequeue().AskedAt;
     }
 
-    /// <summary>Whether the state certainly includes all that was acknowledged up to a time of this machine's wall clock.</summary>
+    /// <summary>
+    /// Returns true if the state certainly includes everything that was acknowledged up to a time on this machine's wall clock.
+    /// </summary>
     public bool IsCompleteAsOf(long utcTicks) => _completeAsOf is { } then && then.UtcTicks >= utcTicks;
 
-    /// <summary>Whether the state is certainly no older than this.</summary>
+    /// <summary>Returns true if the state is certainly no older than the given age.</summary>
     public bool IsWithin(TimeSpan age, Instant now) => _completeAsOf is { } then && Between(then, now) <= age;
 
-    /// <summary>A machine that sleeps may stop its monotonic clock, and one that is set its wall clock: the later of the two is right, or too careful.</summary>
+    /// <summary>
+    /// Returns the longer of the monotonic and the wall-clock interval. Suspending a machine may stop its monotonic clock, and its wall
+    /// clock may be set back. The longer interval is either correct or conservative.
+    /// </summary>
     private static TimeSpan Between(Instant then, Instant now)
     {
         var (steady, told) = (now.Monotonic - then.Monotonic, TimeSpan.FromTicks(now.UtcTicks - then.UtcTicks));

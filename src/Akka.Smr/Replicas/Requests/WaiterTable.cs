@@ -5,36 +5,36 @@ using Akka.Actor;
 
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>Whom an answer is for: a proxy, and its number for the request.</summary>
+/// <summary>The recipient of a reply: a proxy, and its id for the request.</summary>
 internal readonly record struct Waiter(IActorRef Proxy, long Request)
 {
-    /// <summary>The command's span on this replica, which ends with the answer; null while nobody traces it.</summary>
+    /// <summary>The command's span on this replica, which ends with the reply; null if it is not traced.</summary>
     public Activity? Span { get; init; }
 }
 
 /// <summary>
-/// Who waits for which command, by the number that the core got for it. Which entry of the log a command is only the core knows: with
-/// each that is to be applied it gives the number back, so that nobody is ever answered with another command's outcome.
+/// Maps the id under which a command was proposed to its waiter. Only the core knows which log entry a command became. It returns the id
+/// with each entry to apply, so a waiter never gets the outcome of another command.
 /// </summary>
 internal sealed class WaiterTable
 {
     private readonly Dictionary<long, Line> _lines = [];
     private long _last;
 
-    /// <summary>How many wait.</summary>
+    /// <summary>The number of waiters.</summary>
     public int Count => _lines.Count;
 
-    /// <summary>The next number, for whatever the core is asked.</summary>
+    /// <summary>Returns a new id for any request to the core.</summary>
     public long NextNumber() => ++_last;
 
-    /// <summary>Somebody asks; returns the number for the core.</summary>
+    /// <summary>Adds a waiter and returns its id.</summary>
     public long Add(Waiter waiter)
     {
         _lines.Add(++_last, new Line(waiter, IsAdmitted: false));
         return _last;
     }
 
-    /// <summary>The command is in the log.</summary>
+    /// <summary>Records that the command has entered the log.</summary>
     public void Admit(long number)
     {
         ref var line = ref CollectionsMarshal.GetValueRefOrNullRef(_lines, number);
@@ -42,7 +42,7 @@ internal sealed class WaiterTable
             line = line with { IsAdmitted = true };
     }
 
-    /// <summary>The command was refused, applied, or lost.</summary>
+    /// <summary>Removes the waiter of a command that was refused, applied or lost.</summary>
     public bool TryTake(long number, out Waiter waiter)
     {
         var isThere = _lines.Remove(number, out var line);
@@ -50,7 +50,7 @@ internal sealed class WaiterTable
         return isThere;
     }
 
-    /// <summary>All who wait, in the order in which they came, and whether their commands are in the log.</summary>
+    /// <summary>Removes and returns all waiters in arrival order, each with whether its command is in the log.</summary>
     public IReadOnlyList<(Waiter Waiter, bool IsAdmitted)> TakeAll()
     {
         var lines = _lines.OrderBy(pair => pair.Key).Select(pair => (pair.Value.Waiter, pair.Value.IsAdmitted)).ToList();

@@ -3,9 +3,11 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>The payload of <see cref="EntryKind.EffectAnswer"/>: the call's origin, little-endian, and the command that is its answer.</summary>
-/// <param name="Call">Which call is answered.</param>
-/// <param name="Command">What the state machine is given for it, as bytes.</param>
+/// <summary>
+/// The payload of <see cref="EntryKind.EffectAnswer"/>: the effect's id, little-endian, followed by the command that is its result.
+/// </summary>
+/// <param name="Call">The id of the effect.</param>
+/// <param name="Command">The serialized command that the state machine receives as the result.</param>
 internal readonly record struct EffectResult(WorkId Call, ReadOnlyMemory<byte> Command)
 {
     public const int HeaderBytes = sizeof(long) + sizeof(int);

@@ -3,11 +3,13 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>How <see cref="StateMachines.EffectCall.Key"/> is made. Other systems keep these keys, so it never changes.</summary>
+/// <summary>
+/// Builds <see cref="StateMachines.EffectCall.Key"/>. External systems store these keys, so the format must never change.
+/// </summary>
 [ExtensionApi]
 internal static class IdempotencyKeys
 {
-    /// <summary>What all keys of a group begin with.</summary>
+    /// <summary>Returns the prefix that all keys of a group share.</summary>
     public static string PrefixOf(GroupId group) => $"{group.Id:N}-{group.Epoch}";
 
     public static string Of(string prefix, WorkId call) => $"{prefix}-{call}";

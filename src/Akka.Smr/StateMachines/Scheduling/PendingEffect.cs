@@ -2,13 +2,13 @@ using Akka.Actor;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>A call to the outside whose answer is not in the log yet.</summary>
-/// <param name="Origin">Names it.</param>
-/// <param name="Message">What is to be done, as bytes.</param>
+/// <summary>An effect whose result is not in the log yet.</summary>
+/// <param name="Origin">The effect's id.</param>
+/// <param name="Message">The serialized effect message.</param>
 internal sealed record PendingEffect(WorkId Origin, ReadOnlyMemory<byte> Message);
 
-/// <summary>A message that is told once its command is committed, by whoever leads then, and by nobody else.</summary>
-/// <param name="Target">Whom, if that was said by a ref.</param>
-/// <param name="Path">Whom, otherwise.</param>
-/// <param name="Message">What.</param>
+/// <summary>A message that only the current leader sends, once its command is committed.</summary>
+/// <param name="Target">The recipient, if it was given as an actor ref.</param>
+/// <param name="Path">The recipient's path otherwise.</param>
+/// <param name="Message">The message.</param>
 internal sealed record PendingTell(IActorRef? Target, string? Path, object Message);

@@ -1,17 +1,19 @@
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>A timer that has yet to go off.</summary>
+/// <summary>A timer that has not fired yet.</summary>
 /// <param name="Key">The state machine's name for it.</param>
-/// <param name="DueTicks">In cluster time.</param>
-/// <param name="IntervalTicks">From one time to the next; zero for a timer that goes off once.</param>
-/// <param name="Origin">Decides between timers that are due at the same time.</param>
-/// <param name="Command">What it runs, as bytes.</param>
+/// <param name="DueTicks">The due time, in cluster time.</param>
+/// <param name="IntervalTicks">The period; zero for a timer that fires once.</param>
+/// <param name="Origin">The timer's id, which orders timers that are due at the same time.</param>
+/// <param name="Command">The serialized command that it runs.</param>
 internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Origin, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
 {
     public int CompareTo(PendingTimer? other) =>
         other is null ? 1 : DueTicks != other.DueTicks ? DueTicks.CompareTo(other.DueTicks) : Origin.CompareTo(other.Origin);
 
-    /// <summary>The same timer, for the first of its times that is still to come: those that were missed are made up for once.</summary>
+    /// <summary>
+    /// Returns this timer at its next due time in the future. Missed periods are skipped, so it fires once for all of them.
+    /// </summary>
     public PendingTimer After(long nowTicks)
     {
         var periods = ((nowTicks - DueTicks) / IntervalTicks) + 1;

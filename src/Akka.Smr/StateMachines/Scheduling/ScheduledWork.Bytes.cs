@@ -3,16 +3,16 @@ using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <content>Timers and calls as the bytes in which they are kept, and in which they go from one group's agenda to another's.</content>
+/// <content>Timers and effects in the serialized form in which they are stored and moved between groups.</content>
 internal sealed partial class ScheduledWork
 {
-    /// <summary>All timers, the first that is due first.</summary>
+    /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
 
-    /// <summary>The calls that are not answered, the oldest first.</summary>
+    /// <summary>The effects without a result, oldest first.</summary>
     public IReadOnlyCollection<PendingEffect> Calls => _calls.Values;
 
-    /// <summary>Starts a timer, in a command that is run for the first time.</summary>
+    /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
     public void AddTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks)
     {
         var due = delayTicks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delayTicks;
@@ -20,14 +20,14 @@ internal sealed partial class ScheduledWork
         _timerChanges.Add((_timers.Put(timer), timer));
     }
 
-    /// <summary>Closes the call that is answered. Returns the command that is to be run for it; null if there is no such call.</summary>
+    /// <summary>Removes the effect that has a result. Returns the command to run for it, or null if the effect is not pending.</summary>
     public ReadOnlyMemory<byte>? TakeAnswer(in EffectResult answer)
     {
         var asked = _calls.GetValueOrDefault(answer.Call)?.Message ?? default;
         return Close(answer.Call) ? GivenUpCodec.Complete(answer.Command, asked) : default(ReadOnlyMemory<byte>?);
     }
 
-    /// <summary>Asks for a call, in a command that is run for the first time.</summary>
+    /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>
     public void AddCall(ReadOnlyMemory<byte> message)
     {
         var call = new PendingEffect(NextOrigin(), message);

@@ -6,16 +6,16 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>
-/// What a state machine wants to happen later: its timers, and its calls to the outside. It is part of the replicated state, beside the
-/// user's own, and changes with the command that asks for it or not at all.
+/// The pending timers and effects of a state machine. They are replicated state, kept next to the user's state, and change atomically with
+/// the command that requests the change.
 /// </summary>
 /// <remarks>
-/// When the user's state is rolled back, commands are run again that have succeeded before. What they have put on the agenda stands there
-/// already, and may have been crossed out since; so they change nothing, and hear again what they were told the first time.
+/// A rollback of the user's state replays commands that succeeded earlier. Their timers and effects are already recorded here, and may have
+/// been removed since. A replayed command therefore changes nothing here, and gets the same answers about timers as in its first execution.
 /// </remarks>
 internal sealed partial class ScheduledWork
 {
-    // Of the room for a command's changes, which the next one uses again.
+    // The largest change buffer that is retained for reuse by the next command.
     private const int MostKeptBytes = 4096;
 
     private const int MostDue = 32;
@@ -23,23 +23,23 @@ internal sealed partial class ScheduledWork
     private readonly TimerQueue _timers = new();
     private readonly SortedDictionary<WorkId, PendingEffect> _calls = [];
 
-    // What the command at hand has changed, to be taken back if it fails.
+    // The current command's changes, which are undone if it fails.
     private readonly List<(PendingTimer? Before, PendingTimer? After)> _timerChanges = [];
     private readonly List<PendingEffect> _callsAsked = [];
     private readonly List<PendingTell> _toldNow = [];
     private ArrayBufferWriter<byte>? _changeBytes;
 
-    // Since the last news.
+    // Changes since the last update was taken.
     private readonly List<PendingEffect> _opened = [];
     private readonly List<WorkId> _closed = [];
     private readonly List<PendingTell> _told = [];
     private int _elapsed;
     private bool _hasNews;
 
-    // In a group that was restored, until an operator says that it may go on: nothing is to be done twice in the world.
+    // Set in a restored group until an operator resumes it, so that no external side effect is repeated.
     private bool _isResting;
 
-    // All of it is news.
+    // The next update must contain the full state.
     private bool _isWholeNews;
 
     private Akka.Serialization.Serialization? _serialization;
@@ -52,7 +52,7 @@ internal sealed partial class ScheduledWork
     private long _nowTicks;
     private int _ordinal;
 
-    // What the command at hand was told about timers; when it is run again, what it is to be told.
+    // The results of the current command's IsTimerActive calls. During a replay, the results to return.
     private List<bool>? _answers;
     private int _nextAnswer;
 
@@ -64,28 +64,30 @@ internal sealed partial class ScheduledWork
         Query,
     }
 
-    /// <summary>Of the state machine in force.</summary>
+    /// <summary>The handlers of the active state machine version.</summary>
     public required HandlerTable Handlers { get; set; }
 
-    /// <summary>What it tells others, which keeps to the same rules.</summary>
+    /// <summary>The event feed, which follows the same commit and replay rules.</summary>
     public Feed Feed { get; } = new();
 
-    /// <summary>Whether anything is to happen later.</summary>
+    /// <summary>True if any timer or effect is pending.</summary>
     public bool HasPlans => _timers.Count > 0 || _calls.Count > 0;
 
-    /// <summary>Whether there is nothing on it.</summary>
+    /// <summary>True if there is nothing to store in a snapshot.</summary>
     public bool IsEmpty => !HasPlans && !_isResting && Feed.State.IsUntouched;
 
-    /// <summary>What the last command was told about its timers, to be said again when it is run again; null for most.</summary>
+    /// <summary>
+    /// The results of the last command's <see cref="IsTimerActive"/> calls, to be returned again in a replay; null if it made none.
+    /// </summary>
     public IReadOnlyList<bool>? Answers => _answers;
 
-    /// <summary>What the last command has changed, as bytes for the digest; empty for most. The next command writes over them.</summary>
+    /// <summary>The last command's changes, serialized for the digest; usually empty. The next command overwrites the buffer.</summary>
     public ReadOnlyMemory<byte> Changes { get; private set; }
 
-    /// <summary>Has everything wait, or go on.</summary>
+    /// <summary>Suspends or resumes all timers and effects.</summary>
     public void Rest(bool isResting) => (_isResting, _hasNews, _isWholeNews) = (isResting, true, true);
 
-    /// <summary>A command is run.</summary>
+    /// <summary>Begins the first execution of a command.</summary>
     public void Enter(Entry entry, PayloadFormatVersion form, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
         (_turn, _form, _serialization, _checker) = (Turn.Command, form, serialization, checker);
@@ -94,7 +96,7 @@ internal sealed partial class ScheduledWork
         Feed.Enter(entry);
     }
 
-    /// <summary>A command that has succeeded is run again.</summary>
+    /// <summary>Begins the replay of a command that succeeded earlier.</summary>
     public void EnterAgain(IReadOnlyList<bool>? answers)
     {
         _turn = Turn.CommandAgain;
@@ -104,7 +106,7 @@ internal sealed partial class ScheduledWork
 
     public void EnterQuery() => _turn = Turn.Query;
 
-    /// <summary>The command has succeeded.</summary>
+    /// <summary>Keeps the changes of the current command, which has succeeded.</summary>
     public void Accept()
     {
         var isChanging = _timerChanges.Count > 0 || _callsAsked.Count > 0 || _toldNow.Count > 0;
@@ -120,7 +122,7 @@ internal sealed partial class ScheduledWork
         _toldNow.Clear();
     }
 
-    /// <summary>The command, or query, is over. What was not accepted is taken back.</summary>
+    /// <summary>Ends the command or query, and undoes any changes that were not accepted.</summary>
     public void Leave()
     {
         _turn = Turn.None;
@@ -141,10 +143,10 @@ internal sealed partial class ScheduledWork
         Feed.TakeBack();
     }
 
-    /// <summary>Another entry begins.</summary>
+    /// <summary>Clears the last command's results before the next entry.</summary>
     public void Forget() => (Changes, _answers) = (default, null);
 
-    /// <summary>The first timer that is due by now, which has gone off thereby; null if there is none.</summary>
+    /// <summary>Fires and returns the first timer that is due; null if there is none.</summary>
     public PendingTimer? TakeDue(long nowTicks)
     {
         _elapsed++;
@@ -152,10 +154,12 @@ internal sealed partial class ScheduledWork
         return _isResting ? null : _timers.TakeDue(nowTicks);
     }
 
-    /// <summary>A call is answered. False for one that was answered before, or that a restored group does not know.</summary>
+    /// <summary>
+    /// Removes an effect that has a result. Returns false if it already had one, or if a restored group does not know it.
+    /// </summary>
     public bool Close(WorkId call)
     {
-        // Whoever leads hears of it in any case, and stops calling.
+        // The leader is notified in either case, so that it stops retrying the effect.
         _closed.Add(call);
         _hasNews = true;
         return _calls.Remove(call);
@@ -217,7 +221,7 @@ internal sealed partial class ScheduledWork
             _toldNow.Add(message);
     }
 
-    /// <summary>Tells whoever reads the feed.</summary>
+    /// <summary>Publishes an event to the feed.</summary>
     public void Publish(object happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
@@ -225,10 +229,10 @@ internal sealed partial class ScheduledWork
             Feed.Publish(Encode(happened, "event"));
     }
 
-    /// <summary>Handles a command that is about the feed alone. What it answers when it is run again, nobody hears.</summary>
+    /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
     public object? Do(FeedCommand order) => MayNotChange("ordered") ? null : Feed.Do(order);
 
-    /// <summary>What has changed since the last time, or null.</summary>
+    /// <summary>Returns the changes since the last call, or null if there are none.</summary>
     public ScheduledWorkChanged? TakeNews()
     {
         if (!_hasNews)
@@ -240,10 +244,10 @@ internal sealed partial class ScheduledWork
         return news;
     }
 
-    /// <summary>All that is on it.</summary>
+    /// <summary>Returns the full state as an update.</summary>
     public ScheduledWorkChanged Describe()
     {
-        // What was to be told was for the leader of then.
+        // Pending tells are dropped: only the leader at the time of their commit sends them.
         ForgetNews();
         return _isResting
             ? new ScheduledWorkChanged(default) { IsWhole = true, IsResting = true }
@@ -257,7 +261,7 @@ internal sealed partial class ScheduledWork
         ScheduledWorkCodec.Write(_isResting, _timers, _calls.Values, destination);
     }
 
-    /// <summary>Replaces all of it by what was saved; by nothing if that is empty.</summary>
+    /// <summary>Replaces all state with a saved state. Empty input clears it.</summary>
     public void Load(ReadOnlyMemory<byte> saved)
     {
         _timers.Clear();
@@ -305,7 +309,9 @@ internal sealed partial class ScheduledWork
             throw new InvalidOperationException($"A timer runs a command: declare Command<{message.GetType().Name}>(...) in the constructor.");
     }
 
-    /// <summary>Whether a change is to be passed over, for it was made when the command was first run. Throws where nothing can be changed.</summary>
+    /// <summary>
+    /// Returns true if a change must be skipped because the command is being replayed. Throws where changes are not allowed.
+    /// </summary>
     private bool MayNotChange(string how) => _turn switch
     {
         Turn.Command => false,

@@ -2,30 +2,30 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>From the machine: what has changed on its agenda. Only a leader has a use for it.</summary>
-/// <param name="Due">When the first timers are due, in cluster time, in order.</param>
+/// <summary>From the state machine: changes to its timers and effects. Only the leader uses them.</summary>
+/// <param name="Due">The due times of the first timers, in cluster time, in ascending order.</param>
 internal sealed record ScheduledWorkChanged(ReadOnlyMemory<long> Due) : ILocalMessage
 {
-    /// <summary>How many entries have let time pass since the last news.</summary>
+    /// <summary>The number of timer entries that were applied since the last update.</summary>
     public int Elapsed { get; init; }
 
-    /// <summary>The calls that were asked for since the last news, or all of them if that was wanted.</summary>
+    /// <summary>The effects that were started since the last update, or all pending effects in a full update.</summary>
     public IReadOnlyList<PendingEffect> Opened { get; init; } = [];
 
-    /// <summary>The calls that were answered since the last news.</summary>
+    /// <summary>The effects that got a result since the last update.</summary>
     public IReadOnlyList<WorkId> Closed { get; init; } = [];
 
-    /// <summary>What is to be told now.</summary>
+    /// <summary>The messages to send now.</summary>
     public IReadOnlyList<PendingTell> Told { get; init; } = [];
 
-    /// <summary>Whether this is the whole agenda, as <see cref="DescribeAgenda"/> asks for.</summary>
+    /// <summary>True if this is a full update, as requested by <see cref="DescribeAgenda"/>.</summary>
     public bool IsWhole { get; init; }
 
-    /// <summary>Whether all of it waits for an operator's word, since the group was restored.</summary>
+    /// <summary>True if all work is suspended after a restore, until an operator resumes it.</summary>
     public bool IsResting { get; init; }
 }
 
-/// <summary>To the machine: say all that is on the agenda. Answered by <see cref="ScheduledWorkChanged"/>.</summary>
+/// <summary>To the state machine: report all pending timers and effects. The reply is <see cref="ScheduledWorkChanged"/>.</summary>
 internal sealed record DescribeAgenda : ILocalMessage
 {
     public static DescribeAgenda Instance { get; } = new();

@@ -7,14 +7,14 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>
-/// The binary form of an agenda, in snapshots and in the digest: all in an order that is the same on every replica, all numbers
-/// little-endian.
+/// The binary format of scheduled work, in snapshots and in the digest. The order of items is the same on every replica, and all numbers
+/// are little-endian.
 /// </summary>
 internal static class ScheduledWorkCodec
 {
     private const byte Version = 1;
 
-    // What a feed begins with that stands before the rest.
+    // The first byte of the optional feed section, which precedes the rest.
     private const byte FeedMark = 2;
 
     public static void WriteFeed(IBufferWriter<byte> destination, FeedState feed)
@@ -23,7 +23,7 @@ internal static class ScheduledWorkCodec
         Write(destination, FeedCodec.Write(feed));
     }
 
-    /// <summary>Takes off the feed that stands first; null if there is none.</summary>
+    /// <summary>Reads the leading feed section and advances past it. Returns null if there is none.</summary>
     public static FeedState? ReadFeed(ref ReadOnlyMemory<byte> source)
     {
         if (source.IsEmpty || source.Span[0] != FeedMark)
@@ -43,27 +43,30 @@ internal static class ScheduledWorkCodec
             Write(destination, call);
     }
 
-    /// <summary>Reads what was written into a book and a list that are empty, and gives whether it rests. Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    /// <summary>
+    /// Reads timers and effects into empty collections, and returns whether the work is suspended. Throws
+    /// <see cref="InvalidDataException"/> for invalid input.
+    /// </summary>
     public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, SortedDictionary<WorkId, PendingEffect> calls)
     {
         if (source.Length < 2 || source.Span[0] != Version || source.Span[1] > 1)
-            throw new InvalidDataException("The agenda has an unknown version.");
+            throw new InvalidDataException("The saved timers and effects have an unknown format version.");
         var rest = source[2..];
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
             var (key, due, interval) = (Encoding.UTF8.GetString(ReadBytes(ref rest).Span), ReadLong(ref rest), ReadLong(ref rest));
             if (interval < 0 || timers.Put(new PendingTimer(key, due, interval, ReadOrigin(ref rest), ReadBytes(ref rest))) is not null)
-                throw new InvalidDataException("The agenda has a timer that can't be.");
+                throw new InvalidDataException("The saved timers contain a duplicate key or a negative interval.");
         }
 
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
             var call = new PendingEffect(ReadOrigin(ref rest), ReadBytes(ref rest));
             if (!calls.TryAdd(call.Origin, call))
-                throw new InvalidDataException("The agenda has a call twice.");
+                throw new InvalidDataException("The saved effects contain a duplicate id.");
         }
 
-        return rest.IsEmpty ? source.Span[1] == 1 : throw new InvalidDataException("The agenda is longer than it says.");
+        return rest.IsEmpty ? source.Span[1] == 1 : throw new InvalidDataException("The saved timers and effects are followed by unexpected bytes.");
     }
 
     public static void Write(IBufferWriter<byte> destination, PendingTimer timer)
@@ -104,14 +107,14 @@ internal static class ScheduledWorkCodec
         var (index, ordinal) = (ReadLong(ref rest), ReadLong(ref rest));
         return ordinal is >= int.MinValue and <= int.MaxValue
             ? new WorkId(index, (int)ordinal)
-            : throw new InvalidDataException($"The agenda has the ordinal {ordinal}, which does not fit 32 bits.");
+            : throw new InvalidDataException($"A saved timer or effect has the ordinal {ordinal}, which does not fit 32 bits.");
     }
 
     private static ReadOnlyMemory<byte> ReadBytes(ref ReadOnlyMemory<byte> rest)
     {
         var length = ReadLong(ref rest);
         if (length < 0 || length > rest.Length)
-            throw new InvalidDataException("The agenda ends too early.");
+            throw new InvalidDataException("The saved timers and effects are truncated.");
         var bytes = rest[..(int)length];
         rest = rest[(int)length..];
         return bytes;
@@ -120,7 +123,7 @@ internal static class ScheduledWorkCodec
     private static long ReadLong(ref ReadOnlyMemory<byte> rest)
     {
         if (rest.Length < sizeof(long))
-            throw new InvalidDataException("The agenda ends too early.");
+            throw new InvalidDataException("The saved timers and effects are truncated.");
         var value = BinaryPrimitives.ReadInt64LittleEndian(rest.Span);
         rest = rest[sizeof(long)..];
         return value;

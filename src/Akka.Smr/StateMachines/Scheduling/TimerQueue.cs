@@ -1,6 +1,6 @@
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>The timers of a state machine, by name and in the order in which they are due.</summary>
+/// <summary>The timers of a state machine, indexed by key and by due time.</summary>
 internal sealed class TimerQueue
 {
     private readonly Dictionary<string, PendingTimer> _byKey = new(StringComparer.Ordinal);
@@ -8,12 +8,12 @@ internal sealed class TimerQueue
 
     public int Count => _byKey.Count;
 
-    /// <summary>All of them, the first that is due first.</summary>
+    /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> ByDue => _byDue;
 
     public PendingTimer? Find(string key) => _byKey.GetValueOrDefault(key);
 
-    /// <summary>Adds a timer, in place of one of the same name, which is returned.</summary>
+    /// <summary>Adds a timer. Replaces and returns any timer with the same key.</summary>
     public PendingTimer? Put(PendingTimer timer)
     {
         var before = Remove(timer.Key);
@@ -30,7 +30,7 @@ internal sealed class TimerQueue
         return timer;
     }
 
-    /// <summary>Takes the first timer that is due by now, or null. One that comes again has its next time already.</summary>
+    /// <summary>Removes and returns the first timer that is due, or null. A periodic timer is rescheduled.</summary>
     public PendingTimer? TakeDue(long nowTicks)
     {
         if (_byDue.Min is not { } timer || timer.DueTicks > nowTicks)
@@ -41,7 +41,7 @@ internal sealed class TimerQueue
         return timer;
     }
 
-    /// <summary>When the first ones are due, no more than a number of them.</summary>
+    /// <summary>Returns the due times of the first timers, at most <paramref name="most"/> of them.</summary>
     public long[] FirstDue(int most)
     {
         var due = new long[Math.Min(most, _byDue.Count)];

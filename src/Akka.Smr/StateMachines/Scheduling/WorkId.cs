@@ -2,9 +2,12 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 
-/// <summary>Which command has asked for something, and as its how manieth: the same on every replica, and never used twice in a group.</summary>
-/// <param name="Index">Of the command's entry.</param>
-/// <param name="Ordinal">Counts what the command has asked for, from 1.</param>
+/// <summary>
+/// Identifies a timer or effect by the command that created it and its ordinal within that command. An id is the same on every replica and
+/// is never reused in a group.
+/// </summary>
+/// <param name="Index">The log index of the command.</param>
+/// <param name="Ordinal">The position among the timers and effects that the command created, starting at 1.</param>
 [ExtensionApi]
 internal readonly record struct WorkId(long Index, int Ordinal) : IComparable<WorkId>
 {

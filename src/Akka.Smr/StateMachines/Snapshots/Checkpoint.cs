@@ -3,21 +3,21 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>A user's state as of an entry, encoded, in memory.</summary>
+/// <summary>A serialized, in-memory copy of the user's state as of a log entry.</summary>
 internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>> parts)
 {
     public LogIndex At => at;
 
-    /// <summary>The same state, taken as that of another entry.</summary>
+    /// <summary>Returns the same state, labelled with another index.</summary>
     public Checkpoint MovedTo(LogIndex index) => new(index, parts);
 
     /// <summary>
-    /// Takes one of the present state; null if it has more than <paramref name="most"/> bytes. Each part is read back at once, for a
-    /// rollback will rely on it: throws <see cref="UnreadablePartException"/> for one that can't be.
+    /// Takes a checkpoint of the current state. Returns null if it exceeds <paramref name="most"/> bytes. A rollback will rely on it, so
+    /// each part is deserialized immediately; a failure throws <see cref="UnreadablePartException"/>.
     /// </summary>
     public static Checkpoint? Take(DeclaredSnapshot declared, StateCodec codec, LogIndex at, long most)
     {
-        // It never leaves this node, so that other versions need not read it.
+        // A checkpoint never leaves this node, so other versions need not be able to read it.
         var collected = new CheckpointCollector(at, most);
         foreach (var part in declared.Take(part => codec.Encode(part, PayloadFormatVersion.Second)))
         {
@@ -29,7 +29,7 @@ internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>
         return collected.Checkpoint;
     }
 
-    /// <summary>Makes it the present state.</summary>
+    /// <summary>Replaces the current state with this checkpoint.</summary>
     public void Restore(DeclaredSnapshot declared, StateCodec codec)
     {
         declared.BeginRestore();

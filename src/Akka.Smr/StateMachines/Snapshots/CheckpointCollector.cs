@@ -2,16 +2,16 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>Keeps the parts of a snapshot that passes by, as long as they are few enough for a <see cref="Checkpoint"/>.</summary>
+/// <summary>Collects the parts of a snapshot that is being written or read, as long as they fit in a <see cref="Checkpoint"/>.</summary>
 internal sealed class CheckpointCollector(LogIndex at, long most)
 {
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private long _bytes;
 
-    /// <summary>The checkpoint, once all parts have passed; null if they were too many.</summary>
+    /// <summary>The checkpoint, once all parts were added; null if they exceeded the size limit.</summary>
     public Checkpoint? Checkpoint => _bytes <= most ? new Checkpoint(at, _parts) : null;
 
-    /// <summary>Takes the next part, and says whether they still are few enough.</summary>
+    /// <summary>Adds the next part. Returns false once the size limit is exceeded.</summary>
     public bool Add(ReadOnlyMemory<byte> part)
     {
         _bytes += part.Length;

@@ -1,23 +1,21 @@
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>How a user's state becomes objects, and the objects the state again.</summary>
+/// <summary>Converts the user's state to snapshot objects and back.</summary>
 internal abstract class DeclaredSnapshot
 {
-    /// <summary>What each object is, as the user has declared it.</summary>
+    /// <summary>The declared type of each object.</summary>
     public abstract Type PartType { get; }
 
-    /// <summary>
-    /// Fixes the state as of now. What comes is encoded as it is asked for, so that a state in pieces is never in memory twice.
-    /// </summary>
+    /// <summary>Captures the current state. Parts are serialized lazily, so that a state in parts is never in memory twice.</summary>
     public abstract IEnumerable<byte[]> Take(Func<object?, byte[]> encode);
 
-    /// <summary>A restoring begins: nothing of the present state is left.</summary>
+    /// <summary>Begins a restore, which replaces the entire current state.</summary>
     public abstract void BeginRestore();
 
-    /// <summary>The next object, in the order in which they were taken.</summary>
+    /// <summary>Restores the next object, in the order in which the objects were taken.</summary>
     public abstract void Restore(object? part);
 
-    /// <summary>There are no more.</summary>
+    /// <summary>Ends the restore after the last object.</summary>
     public abstract void EndRestore();
 
     protected static T As<T>(object? part)
@@ -30,7 +28,7 @@ internal abstract class DeclaredSnapshot
     }
 }
 
-/// <summary>One object is the whole state. It is encoded at once, since it may share parts with the state.</summary>
+/// <summary>A snapshot that consists of one object. It is serialized immediately, because it may share data with the live state.</summary>
 internal sealed class WholeSnapshot<T>(Func<T> take, Action<T> restore) : DeclaredSnapshot
 {
     private int _restored;
@@ -44,25 +42,25 @@ internal sealed class WholeSnapshot<T>(Func<T> take, Action<T> restore) : Declar
     public override void Restore(object? part)
     {
         if (++_restored > 1)
-            throw new InvalidDataException("The snapshot holds more than one object; was the state machine changed?");
+            throw new InvalidDataException("The snapshot holds more than one object, but exactly one is expected. The state machine's Snapshot declaration may have changed.");
         restore(As<T>(part));
     }
 
     public override void EndRestore()
     {
         if (_restored == 0)
-            throw new InvalidDataException("The snapshot holds no object; was the state machine changed?");
+            throw new InvalidDataException("The snapshot holds no object, but exactly one is expected. The state machine's Snapshot declaration may have changed.");
     }
 }
 
-/// <summary>The state is a sequence of parts.</summary>
+/// <summary>A snapshot that consists of a sequence of parts.</summary>
 internal sealed class SnapshotInParts<TPart>(Func<IEnumerable<TPart>> take, Action clear, Action<TPart> restore) : DeclaredSnapshot
 {
     public override Type PartType => typeof(TPart);
 
     public override IEnumerable<byte[]> Take(Func<object?, byte[]> encode)
     {
-        // The first step is taken here and now: an iterator of the user's reads its fields only when it is first asked.
+        // Advance the enumerator now: a user's iterator reads its fields only on the first MoveNext.
         var parts = take().GetEnumerator();
         return Rest(parts, parts.MoveNext(), encode);
     }

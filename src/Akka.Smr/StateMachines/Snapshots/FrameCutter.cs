@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>Turns the frames of a snapshot (see <see cref="SnapshotHeader"/>) into pieces of equal size, making each frame when it is needed.</summary>
+/// <summary>
+/// Splits the frames of a snapshot (see <see cref="SnapshotHeader"/>) into pieces of equal size. Frames are produced on demand.
+/// </summary>
 internal sealed class FrameCutter(IEnumerator<ReadOnlyMemory<byte>> frames, int pieceBytes)
 {
     private readonly byte[] _length = new byte[sizeof(int)];
@@ -25,7 +27,7 @@ internal sealed class FrameCutter(IEnumerator<ReadOnlyMemory<byte>> frames, int 
         return piece.AsMemory(0, filled);
     }
 
-    /// <summary>Lets go of the frames.</summary>
+    /// <summary>Releases the frames.</summary>
     public void End() => frames.Dispose();
 
     private bool Advance()

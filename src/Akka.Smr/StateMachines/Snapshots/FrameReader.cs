@@ -2,10 +2,12 @@ using System.Buffers.Binary;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>Finds the frames of a snapshot (see <see cref="SnapshotHeader"/>) in its pieces, across their borders.</summary>
+/// <summary>
+/// Reassembles the frames of a snapshot (see <see cref="SnapshotHeader"/>) from its pieces. A frame may span several pieces.
+/// </summary>
 internal sealed class FrameReader(long mostBytes)
 {
-    /// <summary>The length that says that no frame follows.</summary>
+    /// <summary>The length value that marks the end of the frames.</summary>
     public const int EndMark = -1;
 
     private readonly byte[] _prefix = new byte[sizeof(int)];
@@ -14,15 +16,18 @@ internal sealed class FrameReader(long mostBytes)
     private int _length;
     private int _filled;
 
-    /// <summary>Whether the end mark has come.</summary>
+    /// <summary>True once the end marker has been read.</summary>
     public bool IsEnded { get; private set; }
 
-    /// <summary>The next frame in <paramref name="piece"/>, which is shortened by what was read. False when it goes on in the next piece, or at the end.</summary>
+    /// <summary>
+    /// Reads the next frame and advances <paramref name="piece"/> past it. Returns false if the frame continues in the next piece, or at
+    /// the end of the snapshot.
+    /// </summary>
     public bool TryRead(ref ReadOnlyMemory<byte> piece, out ReadOnlyMemory<byte> frame)
     {
         frame = default;
         if (IsEnded)
-            return piece.IsEmpty ? false : throw new InvalidDataException("The snapshot is longer than it says.");
+            return piece.IsEmpty ? false : throw new InvalidDataException("The snapshot has unexpected bytes after its end marker.");
         if (_prefixBytes < sizeof(int) && !TryReadPrefix(ref piece))
             return false;
 
@@ -54,15 +59,15 @@ internal sealed class FrameReader(long mostBytes)
         _length = BinaryPrimitives.ReadInt32LittleEndian(_prefix);
         IsEnded = _length == EndMark;
         if (!IsEnded && (_length < 0 || _length > mostBytes))
-            throw new InvalidDataException($"The snapshot names a part of {_length} bytes.");
+            throw new InvalidDataException($"The snapshot declares a part with an invalid length of {_length} bytes.");
         if (IsEnded && !piece.IsEmpty)
-            throw new InvalidDataException("The snapshot is longer than it says.");
+            throw new InvalidDataException("The snapshot has unexpected bytes after its end marker.");
         return !IsEnded;
     }
 
     private void Gather(ref ReadOnlyMemory<byte> piece)
     {
-        // What a damaged length names is not allocated before it has come.
+        // Grow the buffer as data arrives, so that a corrupt length cannot cause a huge allocation.
         var count = Math.Min(_length - _filled, piece.Length);
         _frame ??= new byte[Math.Min(_length, Math.Max(count * 4, 256))];
         if (_frame.Length < _filled + count)

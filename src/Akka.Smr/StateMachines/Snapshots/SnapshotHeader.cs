@@ -5,11 +5,11 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
-/// What stands first in a snapshot's bytes: version, position in the log, digest chain. A snapshot is a row of frames, each with its
-/// length before it (int32): the head, the session table, then one for each object of the user's state, an encoded
-/// <see cref="Protocol.Serialization.UserPayload"/>. The end is a length of -1. All is little-endian; a reader refuses versions it does not know. The
-/// second version says what else there is, and which version of the state machine was in force; it is written only where it has something to
-/// say. An agenda stands behind the session table.
+/// The first frame of a snapshot: format version, log position and digest chain. A snapshot is a sequence of frames, each prefixed with its
+/// length (int32): the header, the session table, the scheduled work if there is any, and one
+/// <see cref="Protocol.Serialization.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
+/// little-endian, and a reader rejects unknown versions. Format version 2 adds flags for optional frames and the active state machine
+/// version. It is written only if one of its fields has a non-default value.
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
@@ -18,16 +18,16 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     private const byte AgendaFlag = 1;
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
-    // In the second version: what else there is, the state machine's version, and the indexes that the group never has.
+    // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
     private const int MoreBytes = 1 + sizeof(int) + (2 * sizeof(long));
 
-    /// <summary>Whether timers, or calls to the outside, are part of it.</summary>
+    /// <summary>True if the snapshot has a frame of scheduled work.</summary>
     public bool HasAgenda { get; init; }
 
-    /// <summary>The version of the state machine that was in force.</summary>
+    /// <summary>The state machine version that was active.</summary>
     public int MachineVersion { get; init; } = 1;
 
-    /// <summary>The indexes that the group never has, since it was restored.</summary>
+    /// <summary>The range of indexes that a restore skipped, and that the group never has.</summary>
     public RestoreIndexGap Lost { get; init; }
 
     public byte[] Encode()
@@ -52,7 +52,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         return bytes;
     }
 
-    /// <summary>Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    /// <summary>Decodes a header. Throws <see cref="InvalidDataException"/> for invalid input.</summary>
     public static SnapshotHeader Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < FixedBytes || bytes[0] is not (Version or VersionWithMore) || (bytes[0] == VersionWithMore && bytes.Length < FixedBytes + MoreBytes))
@@ -63,7 +63,7 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
         if (rest[0] > AgendaFlag)
-            throw new InvalidDataException("The snapshot has parts that are unknown here.");
+            throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
         return new SnapshotHeader(position, rest[MoreBytes..].ToArray())
         {
             HasAgenda = (rest[0] & AgendaFlag) != 0,

@@ -5,11 +5,11 @@ using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 
-/// <summary>Restores the state from a snapshot, piece by piece as the store gives it.</summary>
+/// <summary>Restores the state from a snapshot, piece by piece as the store delivers it.</summary>
 internal sealed class SnapshotRestorer(
     SnapshotMeta snapshot, IActorRef store, StateMachineVersions versions, GroupSettings settings)
 {
-    // The store's meta may not know the length yet; then only the format itself bounds a part.
+    // The snapshot's metadata may not have a length yet. In that case only the format limits the size of a part.
     private readonly FrameReader _frames = new(snapshot.Length > 0 ? snapshot.Length : int.MaxValue);
     private readonly CheckpointCollector _checkpoint = new(snapshot.Id.Index, settings.RollbackCheckpointBytes);
     private int _piece;
@@ -19,26 +19,26 @@ internal sealed class SnapshotRestorer(
 
     public IActorRef Store => store;
 
-    /// <summary>Whether it only brings back the user's state, for commands to be run again on it.</summary>
+    /// <summary>True if only the user's state is restored, so that commands can be replayed on it.</summary>
     public bool IsRollback { get; init; }
 
     public SnapshotHeader Header { get; private set; } = null!;
 
     public SessionTable Sessions { get; private set; } = null!;
 
-    /// <summary>Timers, and calls to the outside; empty if there are none.</summary>
+    /// <summary>The serialized timers and effects; empty if there are none.</summary>
     public ReadOnlyMemory<byte> Agenda { get; private set; }
 
-    /// <summary>The user's state, encoded, if it is small; to be asked for at the end.</summary>
+    /// <summary>The serialized user state, if it is small enough. Read it after the last piece.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
-    /// <summary>What to ask the store for next.</summary>
+    /// <summary>The request for the next piece.</summary>
     public ReadSnapshot Request => new(snapshot, _piece);
 
-    /// <summary>Whether this is the piece that was asked for.</summary>
+    /// <summary>Returns true if this is the piece that was requested.</summary>
     public bool IsExpected(SnapshotRead read) => read.Id == snapshot.Id && read.Piece == _piece;
 
-    /// <summary>Takes the next piece, and says whether it was the last. Throws for anything that can't be restored.</summary>
+    /// <summary>Processes the next piece and returns true if it was the last. Throws if the snapshot cannot be restored.</summary>
     public bool Take(SnapshotRead read)
     {
         _piece++;
@@ -47,7 +47,7 @@ internal sealed class SnapshotRestorer(
             Take(frame);
 
         if (read.IsLast != _frames.IsEnded)
-            throw new InvalidDataException(read.IsLast ? "The snapshot ends too early." : "The snapshot is longer than it says.");
+            throw new InvalidDataException(read.IsLast ? "The snapshot ends too early." : "The snapshot has unexpected bytes after its end marker.");
         if (!read.IsLast)
             return false;
         if (_frame < (Header is { HasAgenda: true } ? 3 : 2))
@@ -63,9 +63,9 @@ internal sealed class SnapshotRestorer(
             case 0:
                 Header = SnapshotHeader.Decode(frame.Span);
                 if (Header.Position.At != snapshot.Id)
-                    throw new InvalidDataException($"The snapshot says that it is of {Header.Position.At}.");
+                    throw new InvalidDataException($"The snapshot's header is for entry {Header.Position.At}, but {snapshot.Id} was expected.");
 
-                // What is rolled back is of the version in force.
+                // A rollback base always has the active version.
                 if (!IsRollback)
                     versions.Restore(Header.MachineVersion);
                 break;

@@ -8,8 +8,8 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
-/// Takes a snapshot of the state: fixed as of its entry, made and handed over piece by piece, the next one when the store has the last,
-/// so that commands are run in between and no more than a piece is in memory.
+/// Takes a snapshot of the state as of its entry. Each piece is produced only after the store has accepted the previous one, so that
+/// commands run in between and at most one piece is in memory.
 /// </summary>
 internal sealed class SnapshotTaker
 {
@@ -17,7 +17,7 @@ internal sealed class SnapshotTaker
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
 
-    // Parts that have become bytes since the last piece was handed over.
+    // The parts that were serialized since the last piece was sent.
     private List<ReadOnlyMemory<byte>> _unread = [];
 
     public SnapshotTaker(
@@ -29,7 +29,7 @@ internal sealed class SnapshotTaker
         Store = request.Store;
         _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
 
-        // Sessions and the user's view are fixed here and now; only the user's parts are encoded later.
+        // Capture the sessions and the user's view of the state now. Only the user's parts are serialized later.
         var header = new SnapshotHeader(runner.Position, runner.Chain.Saved.ToArray()) { HasAgenda = !runner.Agenda.IsEmpty, MachineVersion = versions.InForce, Lost = lost };
         var sessions = new ArrayBufferWriter<byte>();
         runner.Sessions.Save(sessions);
@@ -46,10 +46,10 @@ internal sealed class SnapshotTaker
 
     public EntryId Id => Snapshot.Id;
 
-    /// <summary>Whether the last piece is on its way.</summary>
+    /// <summary>True once the last piece has been produced.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>The user's state of this snapshot, if it is small; to be asked for once the store has taken all of it.</summary>
+    /// <summary>The user's state in this snapshot, if it is small enough. Read it after the store has accepted all pieces.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
     public AppendSnapshot Next()
@@ -61,13 +61,13 @@ internal sealed class SnapshotTaker
         return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(codec, parts) };
     }
 
-    /// <summary>Lets go of the user's view of the state.</summary>
+    /// <summary>Releases the user's view of the state.</summary>
     public void End() => _pieces.End();
 
     /// <summary>
-    /// Parts of the state must be read back before anything is let go of for them; gives what is wrong with them, or null. That is left to
-    /// the store, so that it does not hold up the commands. The user's restore is not asked: what it does is code, which can be mended,
-    /// whereas bytes that nobody reads are a state that is lost.
+    /// Verifies that parts can be deserialized, and returns the error or null. This must happen before the snapshot replaces any data. The
+    /// store calls it, so that it does not delay commands. The user's restore callback is not tested: faulty code can be fixed, whereas
+    /// unreadable bytes are lost state.
     /// </summary>
     private static string? ReadBack(StateCodec codec, List<ReadOnlyMemory<byte>> parts)
     {
