@@ -29,7 +29,7 @@ public sealed class MistakeTests
         await using var hosts = new TestHosts(3);
         await Fails(
             hosts,
-            $"akka.smr.groups.accounts.members = \"n1, n2, n3\": this node, n9 at akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}, is not among them: correct the list or akka.smr.node-name, or set bootstrap = join.",
+            $"akka.smr.groups.accounts.members = \"n1, n2, n3\": this node, n9 at akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}, is not in the list: correct the list or akka.smr.node-name, or set bootstrap = join.",
             options => options.NodeName = "n9");
     }
 

@@ -3,15 +3,21 @@ using Akka.Actor;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// To the actor that works outside for a group: do this, and tell the sender the answer, which is a command of the state machine. It may take as
-/// long as it likes. A <see cref="Status.Failure"/> for an answer, an exception, and its end without an answer count as a failed attempt.
+/// Asks a group's effect actor to execute a side effect. The actor replies to the sender with a command for the state machine, and has
+/// until <see cref="EffectOptions.AttemptTimeout"/> to do so. The attempt fails if the actor replies with <see cref="Status.Failure"/>,
+/// throws, or stops without replying.
 /// </summary>
-/// <param name="Message">What <see cref="ReplicatedEffects.Run"/> was given.</param>
-/// <param name="Key">The same at each attempt, and of no other call: let whoever is called do nothing twice for one key.</param>
-/// <param name="Attempt">Counts the attempts of the member that leads, from 1.</param>
+/// <param name="Message">The message that was passed to <see cref="ReplicatedEffects.Run"/>.</param>
+/// <param name="Key">
+/// The idempotency key: unique to this effect and the same in every attempt. Pass it to the external system for deduplication.
+/// </param>
+/// <param name="Attempt">The number of this attempt on the current leader, starting at 1.</param>
 public sealed record EffectCall(object Message, string Key, int Attempt) : INoSerializationVerificationNeeded;
 
-/// <summary>A command to a state machine that uses <see cref="ReplicatedEffects.Run"/>: nobody has answered, and nobody is asked any more.</summary>
-/// <param name="Message">What was to be done. It may have been done all the same.</param>
-/// <param name="Reason">What the last attempt has ended with.</param>
+/// <summary>
+/// A command to a state machine that uses <see cref="ReplicatedEffects.Run"/>: all attempts of an effect have failed, and it will not be
+/// retried.
+/// </summary>
+/// <param name="Message">The message of the effect. The effect may nevertheless have been executed.</param>
+/// <param name="Reason">The reason why the last attempt failed.</param>
 public sealed record EffectGivenUp(object Message, string Reason);

@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr;
 
-/// <summary>One instant's view of a group, from one replica.</summary>
+/// <summary>One replica's view of its group at one point in time.</summary>
 public sealed record GroupStatus
 {
     /// <summary>The group's name.</summary>
@@ -12,124 +12,129 @@ public sealed record GroupStatus
     /// <summary>The member's name.</summary>
     public required string Node { get; init; }
 
-    /// <summary>Its Raft role, or "Recovering", "Founding", "Stopped".</summary>
+    /// <summary>The replica's Raft role, or "Recovering", "Founding" (bootstrapping) or "Stopped".</summary>
     public required string Role { get; init; }
 
-    /// <summary>Its current term.</summary>
+    /// <summary>The replica's current term.</summary>
     public long Term { get; init; }
 
-    /// <summary>The name of the member that leads, as far as it knows.</summary>
+    /// <summary>The name of the leader, if the replica knows it.</summary>
     public string? Leader { get; init; }
 
-    /// <summary>Whether it sleeps, as its group does while nobody wants anything of it; see <see cref="Raft.RaftOptions.SleepAfter"/>.</summary>
+    /// <summary>True if the replica is quiesced because its group is idle; see <see cref="Raft.RaftOptions.SleepAfter"/>.</summary>
     public bool IsAsleep { get; init; }
 
-    /// <summary>What it knows to be committed.</summary>
+    /// <summary>The highest log index that the replica knows to be committed.</summary>
     public long CommitIndex { get; init; }
 
-    /// <summary>What its state machine has applied.</summary>
+    /// <summary>The highest log index that its state machine has applied.</summary>
     public long AppliedIndex { get; init; }
 
-    /// <summary>The end of its log.</summary>
+    /// <summary>The index of the last entry in its log.</summary>
     public long LastLogIndex { get; init; }
 
-    /// <summary>The first entry that it still holds.</summary>
+    /// <summary>The index of the first entry that it retains.</summary>
     public long FirstLogIndex { get; init; }
 
-    /// <summary>The size of the entries that it still holds, in bytes; 0 also from a member of a version that does not say.</summary>
+    /// <summary>The size of the retained entries, in bytes. Also 0 if the member's version does not report it.</summary>
     public long LogBytes { get; init; }
 
-    /// <summary>The last entry that its snapshot covers.</summary>
+    /// <summary>The index of the last entry that its snapshot covers.</summary>
     public long SnapshotIndex { get; init; }
 
-    /// <summary>The size of its snapshot, in bytes; 0 without one, and from a member of a version that does not say.</summary>
+    /// <summary>The size of its snapshot, in bytes; 0 if it has none or its version does not report it.</summary>
     public long SnapshotBytes { get; init; }
 
-    /// <summary>The configuration in force.</summary>
+    /// <summary>The members in the current configuration.</summary>
     public required IReadOnlyList<GroupMember> Members { get; init; }
 
     /// <summary>
-    /// The members that the group is on its way to have, while a change is under way; otherwise empty. A member that is being added
-    /// stands here as what it will be, and in <see cref="Members"/> as a learner until it has caught up.
+    /// The target membership while a change is in progress; otherwise empty. A member that is being added appears here with its final kind,
+    /// and in <see cref="Members"/> as a learner until it has caught up.
     /// </summary>
     public IReadOnlyList<GroupMember> IntendedMembers { get; init; } = [];
 
-    /// <summary>The terms of lease reads that are in force; null for none.</summary>
+    /// <summary>The active parameters of lease reads; null if they are disabled.</summary>
     public LeaseTerms? Lease { get; init; }
 
-    /// <summary>The limits of sessions that are in force; null for a group that has not agreed on any, whose members have their own.</summary>
+    /// <summary>The active session limits; null if the group has not replicated any, in which case each member uses its own.</summary>
     public SessionOptions? Sessions { get; init; }
 
-    /// <summary>
-    /// The version of the state machine in force, see <see cref="StateMachines.StateMachineVersionAttribute"/>; zero where it is not known.
-    /// </summary>
+    /// <summary>The active state machine version; zero if unknown. See <see cref="StateMachines.StateMachineVersionAttribute"/>.</summary>
     public int StateMachineVersion { get; init; }
 
-    /// <summary>Whether it takes part; <see cref="Fault"/> says why not.</summary>
+    /// <summary>True if the replica participates in the group. Otherwise <see cref="Fault"/> gives the reason.</summary>
     public bool IsHealthy { get; init; }
 
-    /// <summary>What is wrong, in a sentence; null if nothing is.</summary>
+    /// <summary>A description of the fault; null if there is none.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>What kind of fault it is.</summary>
+    /// <summary>The kind of fault.</summary>
     public ReplicaFault FaultKind { get; init; }
 
     /// <summary>
-    /// Why the last snapshot of this replica failed, in a sentence; null if it did not. The replica goes on, and keeps its log; when that
-    /// reaches <c>raft.max-log-bytes</c>, a leader refuses commands.
+    /// The reason why this replica's last snapshot failed; null if it did not fail. The replica keeps running and retains its log. When the
+    /// log reaches <c>raft.max-log-bytes</c>, a leader rejects commands.
     /// </summary>
     public string? SnapshotFault { get; init; }
 
     /// <summary>
-    /// How many published events this replica still has to fetch from others, as after a snapshot that it was sent. Until it has them, don't let the
-    /// others lose their disks.
+    /// The number of published events that this replica must still fetch from other members, for example after installing a snapshot.
+    /// Preserve the other members' storage until this is zero.
     /// </summary>
     public long MissingEvents { get; init; }
 
     /// <summary>
-    /// Whether <see cref="MissingEvents"/> may be too low for now: the replica is reading a snapshot, or is looking which of its events it has. False from a
-    /// member of a version that does not say.
+    /// True if <see cref="MissingEvents"/> may be temporarily too low, because the replica is reading a snapshot or checking which events
+    /// it has. False if the member's version does not report it.
     /// </summary>
     public bool IsCountingEvents { get; init; }
 }
 
-/// <summary>One member of a group, as the configuration in force has it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Address">Where it is.</param>
+/// <summary>A member in a group's current configuration.</summary>
+/// <param name="Name">The member's name.</param>
+/// <param name="Address">The address of its node.</param>
 /// <param name="Kind">"voter", "learner", "witness", or in a joint configuration "incoming" or "outgoing".</param>
 public sealed record GroupMember(string Name, string Address, string Kind)
 {
-    /// <summary>From 0 to 3: for each step below the highest in the group it waits longer before it stands for election.</summary>
+    /// <summary>
+    /// The election priority, from 0 to 3. For each step below the highest priority in the group, the member waits longer before it starts
+    /// an election.
+    /// </summary>
     public int Priority { get; init; }
 }
 
-/// <summary>What is wrong with a replica.</summary>
+/// <summary>The kinds of fault that a replica reports.</summary>
 public enum ReplicaFault : byte
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No fault.</summary>
     None = 0,
 
-    /// <summary>What is on its disk is damaged or incomplete: it stays out until it rejoins as a new member.</summary>
+    /// <summary>The replica's storage is corrupt or incomplete. It does not participate until it rejoins as a new member.</summary>
     StorageDamaged = 1,
 
-    /// <summary>Its disk refuses or stalls; it comes back by itself.</summary>
+    /// <summary>The replica's storage fails or stalls. The replica recovers automatically.</summary>
     DiskFault = 2,
 
-    /// <summary>Its actor system was quarantined by a peer: the process must be restarted.</summary>
+    /// <summary>A peer has quarantined the replica's actor system. The process must be restarted.</summary>
     Quarantined = 3,
 
-    /// <summary>Its state machine can't go on, on this replica alone; or it is of a version that does not know a command in the log.</summary>
+    /// <summary>The state machine has failed on this replica only, or its version does not support a command in the log.</summary>
     MachineFailed = 4,
 
-    /// <summary>Its group does not count it: it does not know this disk, which waits to be added, or has removed it.</summary>
+    /// <summary>
+    /// The replica is not a member: the group does not know its storage id, so it waits to be added, or the group has removed it.
+    /// </summary>
     NotAMember = 5,
 
-    /// <summary>Two groups met under one name.</summary>
+    /// <summary>Two different groups with the same name were detected.</summary>
     TwoGroups = 6,
 
-    /// <summary>An invariant is broken: the code is wrong, and going on could lose data.</summary>
+    /// <summary>An internal invariant was violated. This is a bug, and continuing could lose data.</summary>
     InvariantBroken = 7,
 
-    /// <summary>Its state differs from the other replicas' at the same index: the state machine is not deterministic.</summary>
+    /// <summary>
+    /// The replica's state differs from that of the other replicas at the same index: the state machine is not deterministic.
+    /// </summary>
     Diverged = 8,
 }

@@ -1,7 +1,9 @@
 namespace Akka.Smr;
 
 /// <summary>An event that a state machine has published.</summary>
-/// <param name="Sequence">Its place in the group's feed, from 1, without gaps.</param>
-/// <param name="PublishedAt">The wall clock of the leader that logged its command: for information only, since it may jump.</param>
-/// <param name="Event">What was published.</param>
+/// <param name="Sequence">The event's sequence number in the group's feed. Numbers start at 1 and have no gaps.</param>
+/// <param name="PublishedAt">
+/// The wall-clock time of the leader that logged the command. For information only, because that clock may jump.
+/// </param>
+/// <param name="Event">The published object.</param>
 public sealed record PublishedEvent(long Sequence, DateTimeOffset PublishedAt, object Event);

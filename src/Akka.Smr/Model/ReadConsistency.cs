@@ -1,20 +1,23 @@
 namespace Akka.Smr;
 
-/// <summary>How new the state must be that a query sees.</summary>
+/// <summary>The consistency level of a query.</summary>
 public enum ReadConsistency : byte
 {
     /// <summary>
-    /// It sees every command that was acknowledged before the query was sent, to anybody. The leader confirms with a round to its
-    /// quorum that it still leads; nothing is written (§6.4).
+    /// The query sees every command that was acknowledged to any client before the query was sent. The leader confirms its leadership with
+    /// one round trip to a quorum and writes nothing (§6.4).
     /// </summary>
     Linearizable = 0,
 
     /// <summary>
-    /// As <see cref="Linearizable"/>, confirmed by the leader's lease where the group has agreed on leases (<c>lease</c> in the settings,
-    /// <see cref="SmrClient.ChangeLease"/>) and one holds (§6.4.1): no round, but clocks are relied on.
+    /// Like <see cref="Linearizable"/>, but the leader's lease replaces the round trip if the group has leases enabled (the <c>lease</c>
+    /// setting or <see cref="SmrClient.ChangeLease"/>) and the lease is valid (§6.4.1). This relies on clocks.
     /// </summary>
     Lease = 1,
 
-    /// <summary>Whatever the nearest replica has applied: old by any amount, but a state that once was. Costs nothing, and is served without a leader.</summary>
+    /// <summary>
+    /// The query reads the applied state of the nearest replica. The state may be arbitrarily stale, but it did exist. This needs no round
+    /// trip to a quorum and no leader.
+    /// </summary>
     Local = 2,
 }

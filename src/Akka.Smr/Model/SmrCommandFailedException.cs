@@ -4,19 +4,19 @@ using Akka.Actor;
 namespace Akka.Smr;
 
 /// <summary>
-/// The handler of a command or query refused it by <c>Fail</c>, or threw. A command was committed, and the state is as it was before it,
+/// The handler of a command or query called <c>Fail</c> or threw. A failed command is committed to the log, but leaves the state unchanged
 /// on every replica.
 /// </summary>
 public sealed class SmrCommandFailedException : AkkaException
 {
-    /// <summary>Creates the exception; the message is the reason that the handler gave, or that of what it threw.</summary>
+    /// <summary>Creates the exception. The message is the handler's failure reason, or the message of its exception.</summary>
     public SmrCommandFailedException(string message, long index)
         : base(message)
     {
         Index = index;
     }
 
-#pragma warning disable SYSLIB0051, CS0672 // Akka.NET carries an exception over the wire by this constructor, and by nothing else.
+#pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrCommandFailedException(SerializationInfo info, StreamingContext context)
         : base(info, context)
     {
@@ -31,6 +31,6 @@ public sealed class SmrCommandFailedException : AkkaException
     }
 #pragma warning restore SYSLIB0051, CS0672
 
-    /// <summary>Where the command stands in the log, or the applied index at which a query was served.</summary>
+    /// <summary>The log index of the command, or the applied index at which a query was served.</summary>
     public long Index { get; }
 }

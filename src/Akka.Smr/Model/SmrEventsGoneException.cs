@@ -3,15 +3,15 @@ using Akka.Actor;
 
 namespace Akka.Smr;
 
-/// <summary>Who reads a group's events has come too late: the next one is not kept any more. See <see cref="FeedOptions"/> for how long they are.</summary>
+/// <summary>The next event that a reader needs is no longer retained. See <see cref="FeedOptions"/> for the retention limits.</summary>
 public sealed class SmrEventsGoneException : AkkaException
 {
     /// <summary>Creates the exception.</summary>
     public SmrEventsGoneException(string group, long after, long firstLeft)
-        : base($"The events of the group \"{group}\" behind {after} are not kept any more: the first one left is {firstLeft}. Read on behind {firstLeft - 1} if the others can be done without.") =>
+        : base($"Cannot read the events of group \"{group}\" after sequence number {after}: they are no longer retained. The oldest available event is {firstLeft}. To skip the missing events, resume with after = {firstLeft - 1}.") =>
         FirstLeft = firstLeft;
 
-#pragma warning disable SYSLIB0051, CS0672 // Akka.NET carries an exception over the wire by this constructor, and by nothing else.
+#pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrEventsGoneException(SerializationInfo info, StreamingContext context)
         : base(info, context) => FirstLeft = info.GetInt64(nameof(FirstLeft));
 
@@ -23,6 +23,6 @@ public sealed class SmrEventsGoneException : AkkaException
     }
 #pragma warning restore SYSLIB0051, CS0672
 
-    /// <summary>The sequence of the first event that is left.</summary>
+    /// <summary>The sequence number of the oldest available event.</summary>
     public long FirstLeft { get; }
 }

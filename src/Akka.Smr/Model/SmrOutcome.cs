@@ -1,20 +1,20 @@
 namespace Akka.Smr;
 
-/// <summary>What is known about a request.</summary>
+/// <summary>The outcome of a request, as far as it is known.</summary>
 public enum SmrOutcome : byte
 {
-    /// <summary>It is committed and done, or read.</summary>
+    /// <summary>The command was committed and applied, or the query was served.</summary>
     Done = 0,
 
     /// <summary>
-    /// Its handler refused it by <c>Fail</c>, or threw: <see cref="SmrResult{T}.Detail"/> has the reason, or the exception's message. A
-    /// command is committed then, and the state is as it was before, on every replica.
+    /// The handler called <c>Fail</c> or threw. <see cref="SmrResult{T}.Detail"/> has the reason or the exception's message. A failed
+    /// command is committed, but leaves the state unchanged on every replica.
     /// </summary>
     Failed = 1,
 
-    /// <summary>It certainly has no effect, now or later.</summary>
+    /// <summary>The request was not applied and never will be.</summary>
     Rejected = 2,
 
-    /// <summary>Nobody here knows whether it was, or will be, done.</summary>
+    /// <summary>This node does not know whether the request was, or will be, applied.</summary>
     Unknown = 3,
 }

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Akka.Smr;
 
-/// <summary>The request certainly has no effect, now or later. It may be sent again.</summary>
+/// <summary>The request was not applied and never will be. It is safe to retry.</summary>
 public sealed class SmrRejectedException : AkkaException
 {
     /// <summary>Creates the exception.</summary>
@@ -15,7 +15,7 @@ public sealed class SmrRejectedException : AkkaException
         RetryAfter = retryAfter;
     }
 
-#pragma warning disable SYSLIB0051, CS0672 // Akka.NET carries an exception over the wire by this constructor, and by nothing else.
+#pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrRejectedException(SerializationInfo info, StreamingContext context)
         : base(info, context)
     {
@@ -34,12 +34,12 @@ public sealed class SmrRejectedException : AkkaException
     }
 #pragma warning restore SYSLIB0051, CS0672
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the rejection.</summary>
     public SmrRejection Reason { get; }
 
-    /// <summary>The member that leads, as far as is known.</summary>
+    /// <summary>The name of the leader, if known.</summary>
     public string? Leader { get; }
 
-    /// <summary>When it is worth trying again; zero for at once.</summary>
+    /// <summary>The suggested delay before a retry; zero to retry immediately.</summary>
     public TimeSpan RetryAfter { get; }
 }

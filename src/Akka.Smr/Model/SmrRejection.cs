@@ -1,52 +1,55 @@
 namespace Akka.Smr;
 
-/// <summary>Why a request certainly has no effect.</summary>
+/// <summary>The reason why a request was rejected. A rejected request has no effect.</summary>
 public enum SmrRejection : byte
 {
     /// <summary>No leader could be found in time.</summary>
     NoLeader = 0,
 
-    /// <summary>A bound is reached; see the time to retry after.</summary>
+    /// <summary>A capacity limit was reached. Retry after the suggested delay.</summary>
     Overloaded = 1,
 
-    /// <summary>The serialized message exceeds the largest command; see <c>max-command-bytes</c>.</summary>
+    /// <summary>The serialized message exceeds <c>max-command-bytes</c>.</summary>
     TooLarge = 2,
 
-    /// <summary>The state machine declares no handler for the message's type, or its bytes make no sense there.</summary>
+    /// <summary>The state machine declares no handler for the message's type, or the replica cannot deserialize the message.</summary>
     NotHandled = 3,
 
-    /// <summary>The message could not be serialized here.</summary>
+    /// <summary>The message could not be serialized on this node.</summary>
     NotSerializable = 4,
 
-    /// <summary>The sequence number or the session's name breaks a rule: numbers start at 1, and lie within the session's window.</summary>
+    /// <summary>The sequence number or the session name is invalid. Numbers start at 1 and must lie within the session's window.</summary>
     InvalidSession = 5,
 
-    /// <summary>There is no room for another session.</summary>
+    /// <summary>The maximum number of sessions is reached.</summary>
     TooManySessions = 6,
 
-    /// <summary>Another change of the membership is under way, or the one asked for breaks a rule.</summary>
+    /// <summary>Another membership change is in progress, or the requested change is invalid.</summary>
     InvalidChange = 7,
 
-    /// <summary>The replica is unhealthy, or the actor system has ended.</summary>
+    /// <summary>The replica is unhealthy, or the actor system has terminated.</summary>
     Unavailable = 8,
 
-    /// <summary>The node on which it was asked has begun to leave and takes nothing new: ask through another node, or this one once it is back.</summary>
+    /// <summary>
+    /// The node is leaving and accepts no new requests. Retry through another node, or through this one after it has restarted.
+    /// </summary>
     NodeLeaving = 9,
 
     /// <summary>
-    /// A member of the group can't read or handle the message, and the detail says which: it runs an older version, as during a rolling
-    /// update, or one that no longer knows the message. Send it again once all members run the version that does.
+    /// A member of the group cannot deserialize or handle the message; the detail names it. The member runs an older version, as during a
+    /// rolling update, or a version that no longer supports the message. Retry once all members run a version that supports it.
     /// </summary>
     NotYetHandled = 10,
 
     /// <summary>
-    /// Of a query with a <see cref="ReadBound"/> or a <see cref="StateAt"/>: no replica answered in time whose state is that new, or what was
-    /// asked for lies beyond the end of the log. The detail says which.
+    /// For a query with a <see cref="ReadBound"/> or a <see cref="StateAt"/>: no replica with a fresh enough state replied in time, or the
+    /// requested position is beyond the end of the log. The detail says which.
     /// </summary>
     StateTooOld = 11,
 
     /// <summary>
-    /// Of a query with a <see cref="StateAt"/>: no replica can go back so far. The detail, and the result's index, say from where on states are left.
+    /// For a query with a <see cref="StateAt"/>: no replica retains a state that old. The detail and the result's index give the oldest
+    /// available state.
     /// </summary>
     StateGone = 12,
 }

@@ -3,33 +3,43 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr;
 
-/// <summary>The settings of the plugin on one node, <c>akka.smr</c>; those of the groups are apart, see <see cref="GroupSettings"/>.</summary>
+/// <summary>The node-wide settings of the plugin, <c>akka.smr</c>. For the settings of a group, see <see cref="GroupSettings"/>.</summary>
 public sealed record SmrSettings
 {
-    /// <summary>The name of this node's member in all groups; empty for the name that a group's static list gives to the node's own address, or else its host and port.</summary>
+    /// <summary>
+    /// The member name of this node in all groups. If empty, the name that a group's static list has for the node's address is used, or
+    /// else its host and port.
+    /// </summary>
     public string NodeName { get; init; } = "";
 
-    /// <summary>What all chance in the plugin is computed from; empty for the operating system's. For simulation: it is mixed with the node's address and the moment of its start.</summary>
+    /// <summary>
+    /// The seed of all random numbers in the plugin, for simulations. It is combined with the node's address and start time. If empty, the
+    /// operating system provides the seeds.
+    /// </summary>
     public string RandomSeed { get; init; } = "";
 
-    /// <summary>Whether groups that name their state machine in HOCON start when the extension is loaded.</summary>
+    /// <summary>If true, groups that name their state machine in HOCON start when the extension is loaded.</summary>
     public bool AutoStart { get; init; } = true;
 
-    /// <summary>How long a node that leaves waits for its replicas to hand leadership over, and for its requests under way to be answered.</summary>
+    /// <summary>
+    /// The maximum time for which a leaving node waits for its replicas to transfer leadership and for its pending requests to complete.
+    /// </summary>
     public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Without a cluster for so long, the leader's node founds one and the others join it; zero for never.</summary>
+    /// <summary>
+    /// If no Akka cluster has formed after this time, the leader's node starts one and the other nodes join it. Zero disables this.
+    /// </summary>
     public TimeSpan FormClusterAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often a node asks another one whether it still leads the groups that sleep.</summary>
+    /// <summary>The interval of the liveness probe, which checks that another node still leads its quiesced groups.</summary>
     public TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this time without an answer the other node is held for lost.</summary>
+    /// <summary>A node that does not reply to liveness probes for this long is considered failed.</summary>
     public TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Whether the JSON of commands and queries may name only types that the state machine declares, and <see cref="AllowedPayloadTypes"/>.
-    /// A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
+    /// If true, the JSON of commands and queries may name only types that the state machine declares, and
+    /// <see cref="AllowedPayloadTypes"/>. A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
     /// </summary>
     public bool RestrictPayloadTypes { get; init; }
 
@@ -42,7 +52,10 @@ public sealed record SmrSettings
     /// <summary>The embedded reference configuration.</summary>
     internal static Config Reference { get; } = ConfigurationFactory.FromResource<SmrSettings>("Akka.Smr.reference.conf");
 
-    /// <summary>Reads <c>akka.smr</c> of a whole configuration, over the reference. Throws <see cref="ConfigurationException"/>, naming the key, for a value of the wrong form and for a key that does not exist.</summary>
+    /// <summary>
+    /// Reads <c>akka.smr</c> from a complete configuration, falling back to the reference configuration. Throws a
+    /// <see cref="ConfigurationException"/> that names the key if a value is malformed or a key is unknown.
+    /// </summary>
     public static SmrSettings Create(Config config)
     {
         var whole = ByteOrderMark.Over(config, Reference);

@@ -4,8 +4,8 @@ using Akka.Actor;
 namespace Akka.Smr;
 
 /// <summary>
-/// Nobody here knows whether the command was, or will be, done. Sent again without its session and sequence number it may be done
-/// twice; sent again with them it is done once.
+/// This node does not know whether the command was, or will be, applied. A retry with the same session and sequence number is deduplicated.
+/// Any other retry may apply the command twice.
 /// </summary>
 public sealed class SmrUnknownOutcomeException : AkkaException
 {
@@ -16,7 +16,7 @@ public sealed class SmrUnknownOutcomeException : AkkaException
         Reason = reason;
     }
 
-#pragma warning disable SYSLIB0051, CS0672 // Akka.NET carries an exception over the wire by this constructor, and by nothing else.
+#pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrUnknownOutcomeException(SerializationInfo info, StreamingContext context)
         : base(info, context)
     {
@@ -31,6 +31,6 @@ public sealed class SmrUnknownOutcomeException : AkkaException
     }
 #pragma warning restore SYSLIB0051, CS0672
 
-    /// <summary>Why.</summary>
+    /// <summary>The reason why the outcome is unknown.</summary>
     public UnknownReason Reason { get; }
 }

@@ -1,22 +1,27 @@
 namespace Akka.Smr;
 
-/// <summary>A state of the past, for audits: as of a place in the log, or of a time. See <see cref="SmrClient.Query{T}(object, StateAt, CancellationToken)"/>.</summary>
+/// <summary>
+/// Selects a historical state by log index or by time, for example for an audit. See
+/// <see cref="SmrClient.Query{T}(object, StateAt, CancellationToken)"/>.
+/// </summary>
 public sealed record StateAt
 {
-    /// <summary>The state as it was when the entry of the log at this index had been applied, and none after it.</summary>
-    /// <param name="index">The <see cref="SmrResult{T}.Index"/> of an answer; from 1.</param>
+    /// <summary>Selects the state immediately after the log entry at this index was applied.</summary>
+    /// <param name="index">The <see cref="SmrResult{T}.Index"/> of a result; at least 1.</param>
     public StateAt(long index) => Index = index > 0
         ? index
-        : throw new ArgumentOutOfRangeException(nameof(index), index, "The log begins at 1: give the index of an answer.");
+        : throw new ArgumentOutOfRangeException(nameof(index), index, "The log begins at 1. Pass the Index of a result.");
 
-    /// <summary>The state as it was at a time, by the clocks of those who led: that of the last entry which carries no later one.</summary>
-    /// <param name="time">A time that has passed.</param>
+    /// <summary>
+    /// Selects the state after the last entry whose timestamp is not later than this time. Timestamps come from the leaders' clocks.
+    /// </summary>
+    /// <param name="time">A time in the past.</param>
     public StateAt(DateTimeOffset time) => Time = time;
 
-    /// <summary>The place in the log; zero if a time is meant.</summary>
+    /// <summary>The log index; zero if the state is selected by time.</summary>
     public long Index { get; }
 
-    /// <summary>The time; null if a place in the log is meant.</summary>
+    /// <summary>The time; null if the state is selected by index.</summary>
     public DateTimeOffset? Time { get; }
 
     /// <inheritdoc />

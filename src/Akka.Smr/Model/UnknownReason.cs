@@ -1,26 +1,28 @@
 namespace Akka.Smr;
 
-/// <summary>Why the outcome of a command is unknown.</summary>
+/// <summary>The reason why the outcome of a command is unknown.</summary>
 public enum UnknownReason : byte
 {
-    /// <summary>It was sent, and no answer came in time.</summary>
+    /// <summary>The command was sent, but no reply arrived in time.</summary>
     TimedOut = 0,
 
-    /// <summary>Its session has expired, so nobody remembers whether it was run before.</summary>
+    /// <summary>The command's session has expired, so the group no longer knows whether it was already applied.</summary>
     SessionExpired = 1,
 
-    /// <summary>Its session has moved on and forgotten this sequence number.</summary>
+    /// <summary>The sequence number is older than those that the session remembers.</summary>
     StaleSequence = 2,
 
-    /// <summary>Its caller stopped waiting.</summary>
+    /// <summary>The caller stopped waiting.</summary>
     Canceled = 3,
 
     /// <summary>
-    /// It was done, and its reply can't be told: too large for a frame, no longer remembered by its session, of another type than asked
-    /// for, or not to be deserialized here.
+    /// The command was applied, but its reply cannot be returned: the reply is too large for a frame, was evicted from the session, has
+    /// another type than requested, or cannot be deserialized on this node.
     /// </summary>
     UnreadableReply = 4,
 
-    /// <summary>It was an operator's, and its leader lost leadership while it was under way: the group's status says whether it was done.</summary>
+    /// <summary>
+    /// The leader lost leadership during an administrative request. The group's status shows whether the request took effect.
+    /// </summary>
     LeadershipLost = 5,
 }

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Observability;
 
-/// <summary>What is measured of one group's replica, or proxy, on one node. The actor writes, whoever listens to the meter reads.</summary>
+/// <summary>The metrics of one group's replica or proxy on one node. The actor writes them, and listeners of the meter read them.</summary>
 internal sealed class GroupMetrics(string group, string node) : IDisposable
 {
     private long _role;
@@ -44,14 +44,14 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
         set => Volatile.Write(ref _lastLogIndex, value);
     }
 
-    /// <summary>How many requests wait in the proxy.</summary>
+    /// <summary>The number of pending requests in the proxy.</summary>
     public long Pending
     {
         get => Volatile.Read(ref _pending);
         set => Volatile.Write(ref _pending, value);
     }
 
-    /// <summary>The proxy has answered a request.</summary>
+    /// <summary>Records that the proxy has completed a request.</summary>
     public void Answered(bool isQuery, SmrOutcome outcome, SmrRejection rejection, TimeSpan duration)
     {
         if (SmrMetrics.RequestDuration.Enabled)
@@ -65,14 +65,14 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
             SmrMetrics.Requests.Add(1, [GroupTag, NodeTag, KindTag(isQuery), outcomeTag]);
     }
 
-    /// <summary>The proxy has sent a batch.</summary>
+    /// <summary>Records that the proxy has sent a batch.</summary>
     public void BatchSent()
     {
         if (SmrMetrics.Batches.Enabled)
             SmrMetrics.Batches.Add(1, GroupTag, NodeTag);
     }
 
-    /// <summary>A record of so many bytes is durable, so long after it was handed to the journal.</summary>
+    /// <summary>Records the size and latency of a journal write.</summary>
     public void RecordWritten(long bytes, TimeSpan duration)
     {
         if (SmrMetrics.JournalWrites.Enabled)
@@ -83,28 +83,28 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
             SmrMetrics.JournalDuration.Record(duration.TotalSeconds, GroupTag, NodeTag);
     }
 
-    /// <summary>Entries of so many bytes were sent to another member.</summary>
+    /// <summary>Records the size of entries sent to another member.</summary>
     public void Replicated(long bytes)
     {
         if (SmrMetrics.ReplicationBytes.Enabled)
             SmrMetrics.ReplicationBytes.Add(bytes, GroupTag, NodeTag);
     }
 
-    /// <summary>The replica stands for election.</summary>
+    /// <summary>Records that the replica has started an election.</summary>
     public void Stood()
     {
         if (SmrMetrics.Elections.Enabled)
             SmrMetrics.Elections.Add(1, GroupTag, NodeTag);
     }
 
-    /// <summary>The replica has heard of another leader.</summary>
+    /// <summary>Records that the replica has learned of a new leader.</summary>
     public void LeaderChanged()
     {
         if (SmrMetrics.LeaderChanges.Enabled)
             SmrMetrics.LeaderChanges.Add(1, GroupTag, NodeTag);
     }
 
-    /// <summary>A snapshot of the replica's own is durable, so long after it was begun.</summary>
+    /// <summary>Records the size and duration of a snapshot that this replica has taken and stored.</summary>
     public void SnapshotTaken(long bytes, TimeSpan duration)
     {
         if (SmrMetrics.Snapshots.Enabled)
@@ -115,8 +115,8 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
             SmrMetrics.SnapshotDuration.Record(duration.TotalSeconds, GroupTag, NodeTag);
     }
 
-    /// <summary>A message was dropped.</summary>
-    /// <param name="reason">One of a few constant words.</param>
+    /// <summary>Records a dropped message.</summary>
+    /// <param name="reason">One of a small set of constant strings.</param>
     public void Drop(string reason)
     {
         if (SmrMetrics.Dropped.Enabled)
@@ -137,7 +137,7 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     };
 }
 
-/// <summary>The Raft role as a number that is shown.</summary>
+/// <summary>The Raft role, as the value of the role gauge.</summary>
 internal enum ReplicaRole
 {
     None = 0,

@@ -4,9 +4,9 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.Observability;
 
 /// <summary>
-/// The activity source "Akka.Smr". A trace leads from the caller's span to that of the request, at the proxy, and from there, for a command, to
-/// one at each replica that was asked for it: the leader's ends when the command is applied. Apart from them stands a span for each run of
-/// entries that a state machine applies. All are null while nobody listens.
+/// The activity source "Akka.Smr". The caller's span is the parent of the request's span at the proxy. For a command, that span is the
+/// parent of one span at each replica that received it; the leader's ends when the command is applied. A separate span covers each batch of
+/// entries that a state machine applies. All spans are null without a listener.
 /// </summary>
 internal static class SmrTracing
 {
@@ -16,28 +16,29 @@ internal static class SmrTracing
     private static readonly ActivitySource Source = new(SourceName, typeof(SmrTracing).Assembly.GetName().Version?.ToString());
 
     /// <summary>
-    /// What the code on this thread is doing; null while nobody listens. Who sends is in no span that has ended, though its thread may be.
+    /// The current span of the calling thread; null without a listener. A span that has ended is ignored, because a thread may still refer
+    /// to one.
     /// </summary>
     public static Activity? CallersSpan => Source.HasListeners() && Activity.Current is { IsStopped: false } span ? span : null;
 
-    /// <summary>A request has come to the proxy.</summary>
+    /// <summary>Starts the span of a request at the proxy.</summary>
     /// <param name="group">The group.</param>
-    /// <param name="isQuery">Whether it is taken for a query.</param>
-    /// <param name="caller">The span in which it was sent; the default for none.</param>
+    /// <param name="isQuery">True if the proxy treats the request as a query.</param>
+    /// <param name="caller">The caller's span; the default for none.</param>
     public static Activity? StartRequest(string group, bool isQuery, ActivityContext caller) =>
         Source.HasListeners() ? StartApart(isQuery ? "smr.query" : "smr.command", ActivityKind.Client, caller, group) : null;
 
-    /// <summary>The request is answered.</summary>
+    /// <summary>Ends the span of a request.</summary>
     public static void EndRequest(Activity? request, SmrOutcome outcome, long index)
     {
         if (request is not null)
             EndApart(request, outcome.ToString(), outcome == SmrOutcome.Done, index);
     }
 
-    /// <summary>A command has come to a replica.</summary>
+    /// <summary>Starts the span of a command at a replica.</summary>
     /// <param name="group">The group.</param>
     /// <param name="node">The member's name.</param>
-    /// <param name="request">The request's span, as <see cref="Protocol.Messages.CommandBatch.Spans"/> has it.</param>
+    /// <param name="request">The request's span, from <see cref="Protocol.Messages.CommandBatch.Spans"/>.</param>
     public static Activity? StartReplication(string group, string node, string request)
     {
         if (!Source.HasListeners() || !ActivityContext.TryParse(request, traceState: null, isRemote: true, out var parent))
@@ -45,14 +46,18 @@ internal static class SmrTracing
         return StartApart("smr.replicate", ActivityKind.Server, parent, group)?.SetTag("smr.node", node);
     }
 
-    /// <summary>The replica answers the command: it is applied, or this replica has nothing more to do with it.</summary>
+    /// <summary>
+    /// Ends the span of a command at a replica, when the command is applied or the replica has otherwise finished with it.
+    /// </summary>
     public static void EndReplication(Activity? replication, in Reply reply)
     {
         if (replication is not null)
             EndApart(replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
     }
 
-    /// <summary>A state machine begins to apply entries; it ends when the activity is disposed of, in the same turn.</summary>
+    /// <summary>
+    /// Starts the span in which a state machine applies entries. Dispose of it before the actor handles its next message.
+    /// </summary>
     public static Activity? StartApply(string group, long first, int count)
     {
         if (!Source.HasListeners())
@@ -65,7 +70,8 @@ internal static class SmrTracing
         return activity;
     }
 
-    // Actors answer in another turn than they accept: what the thread is doing is neither this span's parent, nor changed by it.
+    // An actor replies while handling a later message, so the thread's current span must neither become this span's parent nor be changed
+    // by it.
     private static Activity? StartApart(string name, ActivityKind kind, ActivityContext parent, string group)
     {
         var current = Activity.Current;
@@ -86,6 +92,6 @@ internal static class SmrTracing
         GoOnWith(current);
     }
 
-    // Threads keep the span in which they were started, which for an actor system's is the application's start.
+    // A thread keeps the span in which it was started. For the threads of an actor system, that is the span of the application's start-up.
     private static void GoOnWith(Activity? current) => Activity.Current = current is { IsStopped: false } ? current : null;
 }

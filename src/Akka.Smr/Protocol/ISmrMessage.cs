@@ -1,4 +1,4 @@
 namespace Akka.Smr.Protocol;
 
-/// <summary>Marks what the plugin itself sends over the wire or writes to a journal: all of it is bound to the plugin's own serializer.</summary>
+/// <summary>Marks the messages that the plugin sends or stores. They are bound to the plugin's serializer.</summary>
 internal interface ISmrMessage;

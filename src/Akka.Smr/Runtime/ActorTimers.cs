@@ -3,12 +3,11 @@ using Akka.Actor;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// The timers of one actor, as <see cref="IWithTimers"/> gives them, but on the <see cref="DedicatedThreadScheduler"/>: they go off while an application
-/// blocks .NET's thread pool. What was called off or started anew never reaches the actor, even if it lies in the mailbox already.
-/// <para>
-/// For that the actor asks <see cref="Admit"/> about each message, in <c>AroundReceive</c>; a persistent one in <c>OnCommand</c>, where
-/// messages come that Akka had stashed. When it stops it calls <see cref="CancelAll"/>.
-/// </para>
+/// Per-actor timers like those of <see cref="IWithTimers"/>, but on the <see cref="DedicatedThreadScheduler"/>, so they fire even while the
+/// application blocks the .NET thread pool. The message of a cancelled or restarted timer never reaches the actor, even if it is already in
+/// the mailbox.
+/// <para>The actor must pass each message to <see cref="Admit"/> in <c>AroundReceive</c>. A persistent actor does so in <c>OnCommand</c>,
+/// which also receives the messages that Akka.NET has stashed. The actor calls <see cref="CancelAll"/> when it stops.</para>
 /// </summary>
 internal sealed class ActorTimers(IActorContext context)
 {
@@ -16,7 +15,9 @@ internal sealed class ActorTimers(IActorContext context)
     private readonly IActorRef _self = context.Self;
     private readonly Dictionary<object, Ring> _rings = [];
 
-    /// <summary>Sends the actor a message of its own after a delay, in place of what is still to come under the same key. A delay that is over is none.</summary>
+    /// <summary>
+    /// Sends the actor a message after a delay, replacing any pending timer with the same key. A negative delay counts as zero.
+    /// </summary>
     public void StartSingleTimer(object key, object message, TimeSpan delay)
     {
         Cancel(key);
@@ -25,17 +26,17 @@ internal sealed class ActorTimers(IActorContext context)
         ring.Timer = _scheduler.ScheduleTellOnceCancelable(delay > TimeSpan.Zero ? delay : TimeSpan.Zero, _self, ring, _self);
     }
 
-    /// <summary>Whether a message is still to come under this key.</summary>
+    /// <summary>Returns true if a timer with this key is pending.</summary>
     public bool IsTimerActive(object key) => _rings.ContainsKey(key);
 
-    /// <summary>Calls off what is to come under this key, if there is anything.</summary>
+    /// <summary>Cancels the timer with this key, if there is one.</summary>
     public void Cancel(object key)
     {
         if (_rings.Remove(key, out var ring))
             ring.Timer?.Cancel();
     }
 
-    /// <summary>Calls off everything.</summary>
+    /// <summary>Cancels all timers.</summary>
     public void CancelAll()
     {
         foreach (var ring in _rings.Values)
@@ -44,8 +45,8 @@ internal sealed class ActorTimers(IActorContext context)
     }
 
     /// <summary>
-    /// Whether the actor is to see a message: false for that of a timer that was called off. Of one that has gone off, the actor's own message
-    /// takes the place; any other stays as it is.
+    /// Returns false for the message of a cancelled timer, which the actor must ignore. For a timer that has fired, replaces the wrapper
+    /// with the actor's own message. Other messages pass unchanged.
     /// </summary>
     public bool Admit(ref object message)
     {
@@ -58,7 +59,7 @@ internal sealed class ActorTimers(IActorContext context)
         return true;
     }
 
-    // A class and no record, for each is another one.
+    // A class rather than a record, because instances are compared by reference.
     private sealed class Ring(object key, object message) : ILocalMessage, IWrappedMessage
     {
         public object Key => key;

@@ -5,18 +5,18 @@ using Akka.Actor;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// Addresses and paths of nodes, made once for all groups: a thousand of them name the same few nodes, several times each. What is
-/// remembered here equals what would be made, so nothing depends on it.
+/// Caches parsed node addresses and paths for all groups, because a thousand groups refer to the same few nodes many times. A cached value
+/// equals a newly parsed one, so the cache does not affect behaviour.
 /// </summary>
 internal static class AddressCache
 {
-    // Beyond so many, all are forgotten.
+    // The cache is cleared when it reaches this size.
     private const int MaxRemembered = 4096;
 
     private static readonly ConcurrentDictionary<string, Address> Addresses = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<Address, ActorPath> Systems = new();
 
-    /// <summary>As <see cref="Address.TryParse(string, out Address)"/>.</summary>
+    /// <summary>A cached <see cref="Address.TryParse(string, out Address)"/>.</summary>
     public static bool TryParse(string? text, [NotNullWhen(true)] out Address? address)
     {
         address = null;
@@ -27,7 +27,7 @@ internal static class AddressCache
         return address is not null;
     }
 
-    /// <summary>The path of "system" on a node, as that spells it.</summary>
+    /// <summary>Returns the <c>/system</c> path of a node, with the address in normalized form.</summary>
     public static ActorPath SystemAt(Address node) =>
         Systems.TryGetValue(node, out var path) ? path : Remember(Systems, node, new RootActorPath(NodeAddress.Spell(node)) / "system");
 

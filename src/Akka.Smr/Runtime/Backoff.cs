@@ -1,13 +1,16 @@
 namespace Akka.Smr.Runtime;
 
-/// <summary>Pauses that double up to a bound, each shortened by chance by up to a half, so that many proxies do not come at once.</summary>
+/// <summary>
+/// Exponential backoff with jitter. Delays double up to a limit, and each is randomly shortened by up to half, so that many proxies do not
+/// retry at the same time.
+/// </summary>
 internal sealed class Backoff(TimeSpan first, TimeSpan most, Func<int, int> chance)
 {
     private int _doublings;
 
     public TimeSpan Next() => Next(most);
 
-    /// <summary>The next pause, bounded more closely this time.</summary>
+    /// <summary>Returns the next delay, with an additional upper limit for this call.</summary>
     public TimeSpan Next(TimeSpan atMost)
     {
         var bound = atMost < most ? atMost : most;

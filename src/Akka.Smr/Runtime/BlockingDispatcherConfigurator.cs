@@ -1,13 +1,13 @@
 using Akka.Configuration;
 using Akka.Dispatch;
 
-#pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
+#pragma warning disable RS0030 // A dispatcher needs threads and a lock.
 
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// A dispatcher type: some threads of its own, which sleep while there is nothing to do. Those of Akka.NET's ForkJoinDispatcher go on
-/// asking for work for a while each time, which took half of the processor from a node that does one thing after the other.
+/// A dispatcher type with dedicated threads that block while idle. The threads of Akka.NET's ForkJoinDispatcher spin for a while after each
+/// task, which used half of the CPU on a node with a sequential workload.
 /// </summary>
 internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
@@ -23,7 +23,8 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     {
         _dispatcher = new SleepingDispatcher(this);
 
-        // An executor in the dispatcher's own section is the application's choice. The given config also has the default dispatcher's.
+        // Respect an executor set in the dispatcher's own section. The config parameter cannot be used to detect one, because it also
+        // contains the default dispatcher's executor.
         if (prerequisites.Settings.Config.GetString($"{_dispatcher.Id}.executor", "") is { Length: > 0 })
             _chosen = new DispatcherConfigurator(config, prerequisites);
     }
@@ -46,10 +47,10 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     /// <inheritdoc />
     public override MessageDispatcher Dispatcher() => _chosen?.Dispatcher() ?? _dispatcher;
 
-    /// <summary>Has the threads run the work of another dispatcher.</summary>
+    /// <summary>Runs a task of another dispatcher on these threads.</summary>
     public void Run(IRunnable run) => _dispatcher.Run(run);
 
-    /// <summary>They end when they have done what waits. For further work there are new ones.</summary>
+    /// <summary>Stops the threads once they have run the queued tasks. A later task starts new threads.</summary>
     public void EndThreads() => _dispatcher.EndThreads();
 
     private sealed class SleepingDispatcher : MessageDispatcher
@@ -72,7 +73,10 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
             _watch = config.GetBoolean("pass-turns", false) ? BlockingWorkerPool.Watch : null;
         }
 
-        /// <summary>Akka.NET ends a dispatcher that has no actors for a while, and may need it again.</summary>
+        /// <summary>
+        /// Runs a task, restarting the pool if necessary: Akka.NET shuts down a dispatcher that has had no actors for a while, and may use
+        /// it again later.
+        /// </summary>
         public void Run(IRunnable run)
         {
             while (!(Volatile.Read(ref _crew) ?? Hire()).Take(run))

@@ -1,28 +1,32 @@
 using Akka.Dispatch;
 using Akka.Event;
 
-#pragma warning disable RS0030 // Whoever runs actors has threads and a lock.
+#pragma warning disable RS0030 // A dispatcher needs threads and a lock.
 
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// The threads of <see cref="BlockingDispatcherConfigurator"/> and their work. Each sleeps on a signal of its own, which is given outside the lock: a thread
-/// that is woken often takes the processor from the one that woke it, and would spin for what that one still holds.
+/// The worker threads and task queue of <see cref="BlockingDispatcherConfigurator"/>. Each idle thread blocks on its own signal. The signal
+/// is set outside the lock, because the woken thread often preempts the signalling thread and would then spin on the lock.
 /// </summary>
 /// <remarks>
-/// To wake a thread costs more than most turns of an actor do. So among crews that pass turns, a thread that gives work to an idle crew wakes nobody, and
-/// does that work itself when its turn is over. A turn may block, even for the very work that it has given: so this is done only while a sleeper of that
-/// crew keeps watch, and looks for work by itself now and then.
+/// Waking a thread costs more than most mailbox runs. So between pools with inline hand-off (<c>pass-turns</c>), a thread that submits a
+/// task to an idle pool wakes no worker, and runs the task itself after its current mailbox run. That run may block, even on the submitted
+/// task. Hand-off is therefore used only while one idle worker of the target pool acts as the poller, which checks the queue periodically.
 /// </remarks>
 internal sealed class BlockingWorkerPool
 {
-    /// <summary>So many turns may wait for a thread that is busy; for more another one is woken. A leader gives three at once: to its journal, and to two followers.</summary>
+    /// <summary>
+    /// The maximum number of tasks that may wait for a busy thread before another thread is woken. A leader submits three at once: one to
+    /// its journal and two to its followers.
+    /// </summary>
     public const int MostPassed = 3;
 
-    /// <summary>How long work waits at most for a turn that does not end.</summary>
+    /// <summary>The maximum time for which a handed-off task waits for a mailbox run that does not finish.</summary>
     public static readonly TimeSpan Watch = TimeSpan.FromMilliseconds(100);
 
-    // Of a thread whose crew passes turns: that crew, and another one that has work from it and has woken nobody.
+    // Set on threads of a pool with inline hand-off: the thread's own pool, and another pool to which it has submitted a task without
+    // waking a worker.
     [ThreadStatic]
     private static BlockingWorkerPool? _home;
 
@@ -32,20 +36,20 @@ internal sealed class BlockingWorkerPool
     private readonly Lock _gate = new();
     private readonly Queue<IRunnable> _work = new();
 
-    // Who fell asleep last is woken first: its caches are warm. Who keeps watch is woken last.
+    // The most recently idle thread is woken first, because its caches are warm. The poller is woken last.
     private readonly Stack<AutoResetEvent> _asleep = new();
     private readonly string _id;
     private readonly TimeSpan? _watch;
     private readonly EventStream _log;
     private AutoResetEvent? _watcher;
 
-    // Since the last watch began. A crew without work keeps none.
+    // True if a task has arrived since the last poll interval began. A pool without tasks does not poll.
     private bool _hasHadWork;
 
-    /// <param name="id">What the threads are called after.</param>
-    /// <param name="threads">How many there are.</param>
-    /// <param name="watch">How long a watch is; null for a crew that passes no turns.</param>
-    /// <param name="log">Hears what is thrown.</param>
+    /// <param name="id">The prefix of the thread names.</param>
+    /// <param name="threads">The number of threads.</param>
+    /// <param name="watch">The poll interval; null disables inline hand-off.</param>
+    /// <param name="log">Receives the exceptions that tasks throw.</param>
     public BlockingWorkerPool(string id, int threads, TimeSpan? watch, EventStream log)
     {
         (_id, _watch, _log) = (id, watch, log);
@@ -55,10 +59,10 @@ internal sealed class BlockingWorkerPool
 
     public bool HasEnded { get; private set; }
 
-    /// <summary>Whether a sleeper keeps watch.</summary>
+    /// <summary>True while an idle thread acts as the poller.</summary>
     public bool IsWatched => Volatile.Read(ref _watcher) is not null;
 
-    /// <summary>False if it has ended and takes nothing.</summary>
+    /// <summary>Queues a task. Returns false if the pool has stopped.</summary>
     public bool Take(IRunnable run)
     {
         AutoResetEvent? sleeper;
@@ -85,10 +89,13 @@ internal sealed class BlockingWorkerPool
         }
     }
 
-    /// <summary>Whether the calling thread looks after this crew's work when its turn is over. It does that for its own crew, and for one other.</summary>
+    /// <summary>
+    /// Returns true if the calling thread will run this pool's tasks after its current mailbox run. A thread does that for its own pool and
+    /// for at most one other.
+    /// </summary>
     private bool WillBeBack() => _home is { } home && (home == this || (_owed ??= this) == this);
 
-    /// <summary>Who is to be woken next, and counts as awake from now on; null if all are.</summary>
+    /// <summary>Removes the next thread to wake from the idle threads and returns its signal; null if no thread is idle.</summary>
     private AutoResetEvent? Sleeper()
     {
         if (!_asleep.TryPop(out var sleeper))
@@ -96,7 +103,10 @@ internal sealed class BlockingWorkerPool
         return sleeper;
     }
 
-    /// <summary>What an actor throws is its supervisor's. Anything else is told, and ends neither the thread nor the process.</summary>
+    /// <summary>
+    /// The worker loop. Supervisors handle the exceptions of actors. Any other exception is logged, and ends neither the thread nor the
+    /// process.
+    /// </summary>
     private void Run()
     {
         using var signal = new AutoResetEvent(false);
@@ -114,7 +124,10 @@ internal sealed class BlockingWorkerPool
         }
     }
 
-    /// <summary>The work that this thread has left with another crew. That of its own crew goes first: then the other one is woken after all.</summary>
+    /// <summary>
+    /// Returns a task that this thread has submitted to another pool. If its own pool has tasks, those come first, and a worker of the
+    /// other pool is woken instead.
+    /// </summary>
     private IRunnable? Owed()
     {
         if (_owed is not { } other)
@@ -155,7 +168,8 @@ internal sealed class BlockingWorkerPool
                     _asleep.Push(signal);
             }
 
-            // Who was to be woken just as its watch ended takes that signal, or it would end a later sleep.
+            // A poller that was chosen to be woken just as its wait timed out must consume the signal. Otherwise the signal would end a
+            // later wait.
             if (!signal.WaitOne(time) && !TryEndWatch(signal))
                 signal.WaitOne();
         }

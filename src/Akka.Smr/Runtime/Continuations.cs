@@ -2,12 +2,12 @@ using Akka.Actor;
 
 namespace Akka.Smr.Runtime;
 
-/// <summary>Where code goes on that has waited for an actor of the plugin.</summary>
+/// <summary>Chooses where the continuations of tasks run that an actor of the plugin completes.</summary>
 internal static class Continuations
 {
     /// <summary>
-    /// On .NET's pool, so that a caller holds no actor up. In a simulation at once, within the event that was waited for: virtual time would run
-    /// on for as long as the pool takes.
+    /// Continuations run on the .NET thread pool, so that a caller cannot block an actor. In a simulation they run synchronously, because
+    /// virtual time would keep advancing while the pool schedules them.
     /// </summary>
     public static TaskCreationOptions In(ActorSystem system) =>
         system.Scheduler is ISimulatedScheduler ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously;

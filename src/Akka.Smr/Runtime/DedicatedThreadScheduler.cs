@@ -3,14 +3,14 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 
-#pragma warning disable RS0030 // One thread with a lock keeps the time, so that all else can do with messages.
+#pragma warning disable RS0030 // Timers need one thread and a lock, so that all other code can use messages alone.
 
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// Rings for replicas and proxies from a thread of its own. Akka.NET's scheduler takes its time from .NET's thread pool: while an
-/// application blocks that, no timer goes off, and a leader would lose its group. An actor system with any other scheduler, a test's or a
-/// simulation's, keeps it here too.
+/// Runs the timers of replicas and proxies on a dedicated thread. Akka.NET's default scheduler depends on the .NET thread pool: while the
+/// application blocks the pool, no timer fires and a leader would lose leadership. If the actor system has any other scheduler, as in a
+/// test or a simulation, that scheduler is used instead.
 /// </summary>
 internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
@@ -36,7 +36,7 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     /// <inheritdoc />
     protected override DateTimeOffset TimeNow => _clock.Now;
 
-    /// <summary>The scheduler for what must keep time in an actor system, one for each.</summary>
+    /// <summary>Returns the actor system's scheduler for time-critical timers.</summary>
     public static IScheduler Of(ActorSystem system) => system.WithExtension<Holder, Provider>().Scheduler;
 
     /// <inheritdoc />
@@ -90,7 +90,7 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
         }
     }
 
-    /// <summary>Waits for the next that is due, and gives null once the actor system has ended.</summary>
+    /// <summary>Waits for the next due timer. Returns null once the actor system has terminated.</summary>
     private Ring? Next()
     {
         lock (_rings)
@@ -109,7 +109,7 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
                 }
                 else if (wait > TimeSpan.Zero)
                 {
-                    // Waits are cut to whole milliseconds: rounded up, or the last one would spin.
+                    // Waits are truncated to whole milliseconds. Round up, or the loop would spin during the last millisecond.
                     Sleep(due, TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(wait.TotalMilliseconds), int.MaxValue)));
                 }
                 else

@@ -4,8 +4,9 @@ using Akka.Dispatch;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// A dispatcher on the threads of another one, for an actor that does a little for each group. It has one turn while each of a thousand
-/// replicas has one, and with their thirty messages a turn it would fall behind for as long as the threads are busy.
+/// A dispatcher with a higher throughput setting that shares another dispatcher's threads. It is for an actor that does a little work for
+/// every group. Such an actor gets one mailbox run for every thousand runs of a thousand replicas, so at their thirty messages per run it
+/// would fall behind for as long as the threads are busy.
 /// </summary>
 internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
 {
@@ -16,7 +17,10 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
     private HighThroughputDispatcher(string id, BlockingDispatcherConfigurator host)
         : base(host.Config, host.Prerequisites) => _dispatcher = new Guest(id, this, host);
 
-    /// <summary>Its id. A dispatcher of another type, a simulation's for one, is taken as it is.</summary>
+    /// <summary>
+    /// Registers the dispatcher on top of the given one and returns its id. If the given dispatcher is of another type, as in a simulation,
+    /// returns its id unchanged.
+    /// </summary>
     public static string On(ActorSystem system, string dispatcher)
     {
         if (system.Dispatchers.Lookup(dispatcher).Configurator is not BlockingDispatcherConfigurator host)
@@ -44,7 +48,7 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
 
         protected override void ExecuteTask(IRunnable run) => _host.Run(run);
 
-        // Their own dispatcher may have no actor whose end would end them.
+        // The host dispatcher may have no actors of its own whose termination would stop the threads.
         protected override void Shutdown() => _host.EndThreads();
     }
 }

@@ -2,5 +2,5 @@ using Akka.Actor;
 
 namespace Akka.Smr.Runtime;
 
-/// <summary>Marks what passes between the actors of one replica and never leaves the process.</summary>
+/// <summary>Marks messages between the actors of one replica, which never leave the process.</summary>
 internal interface ILocalMessage : INoSerializationVerificationNeeded;

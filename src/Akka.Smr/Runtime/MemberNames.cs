@@ -4,17 +4,17 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// Members are named by their users and numbered by the core: the number is a hash of the name, the same on every node and for
-/// ever. Name and address stand together in the configuration, in the member's address line.
+/// Maps the member names that users choose to the numeric ids of the Raft core. The id is a hash of the name, so it is the same on every
+/// node and never changes. The Raft configuration stores name and address together in the member's address field.
 /// </summary>
 internal static class MemberNames
 {
     private const char Separator = '|';
 
-    /// <summary>The member's number: positive, and a pure function of the name.</summary>
+    /// <summary>Returns the member's id, which is positive and depends only on the name.</summary>
     public static MemberId IdOf(string name)
     {
-        // FNV-1a, finished by a multiplication so that names that differ in their last letter differ in all bits.
+        // FNV-1a with a final multiplication, so that a difference in the last character affects all bits.
         var hash = 14695981039346656037UL;
         foreach (var b in Encoding.UTF8.GetBytes(name))
             hash = (hash ^ b) * 1099511628211UL;
@@ -24,13 +24,13 @@ internal static class MemberNames
         return new MemberId(id == 0 ? 1 : id);
     }
 
-    /// <summary>Name and address as the configuration carries them.</summary>
+    /// <summary>Combines a name and an address into the value of the member's address field.</summary>
     public static string Line(string name, string address) => $"{name}{Separator}{address}";
 
-    /// <summary>The name in a member's line.</summary>
+    /// <summary>Returns the name from a member's address field.</summary>
     public static string NameOf(Member member) => Split(member.Address).Name;
 
-    /// <summary>The address in a member's line; empty if it has none.</summary>
+    /// <summary>Returns the address from a member's address field; empty if it has none.</summary>
     public static string AddressOf(Member member) => Split(member.Address).Address;
 
     private static (string Name, string Address) Split(string line)

@@ -5,12 +5,12 @@ using Akka.Actor;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// How a node spells its own address. Akka.Remote drops, without a word to the sender, what is addressed to any other spelling: so
-/// people may write host names with capitals and IP addresses in any form, and here they become what the node itself says.
+/// Normalizes addresses to the form that the node itself uses. Akka.Remote drops messages to any other spelling without notifying the
+/// sender. Normalizing lets users write host names with capitals and IP addresses in any notation.
 /// </summary>
 internal static class NodeAddress
 {
-    /// <summary>The same address as its node spells it. Akka's addresses have no capitals in host names already.</summary>
+    /// <summary>Returns the normalized address. Akka.NET has already converted host names to lower case.</summary>
     public static Address Spell(Address address)
     {
         if (!IPAddress.TryParse(address.Host, out var ip))
@@ -19,10 +19,10 @@ internal static class NodeAddress
         return host == address.Host ? address : address.WithHost(host);
     }
 
-    /// <summary>The same for a text; one that is no address stays as it is, for whoever complains of it.</summary>
+    /// <summary>Normalizes an address given as text. An invalid address is returned unchanged, so that validation can report it.</summary>
     public static string Spell(string text) => Address.TryParse(text, out var address) ? Spell(address).ToString() : text;
 
-    /// <summary>Whether an address differs from a node's own only by the system name's case, or by localhost for its IP.</summary>
+    /// <summary>True if an address differs from the node's own only in the case of the system name, or as localhost for its IP.</summary>
     public static bool IsOtherSpelling(string text, Address own) =>
         Address.TryParse(text, out var listed) && listed != own && listed.Port == own.Port
         && listed.System.Equals(own.System, StringComparison.OrdinalIgnoreCase)

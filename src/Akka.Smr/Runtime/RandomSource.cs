@@ -6,11 +6,10 @@ using Akka.Actor;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// A generator of chance, of which every part of the plugin derives its own from the one source of
-/// its actor system. With <c>akka.smr.random-seed</c> set, all of them are a function of that seed, of the node's address, of the moment
-/// at which its actor system started, of the purpose and of how many were derived for that purpose before: so nodes under one seed
-/// differ, and so does an actor from the one whose place it took, and a process from the one before it. Without a seed each comes from
-/// the operating system. Not safe for use by two actors at once.
+/// A random number generator. Each component of the plugin derives its own from the actor system's <see cref="RandomSourceFactory"/>. If
+/// <c>akka.smr.random-seed</c> is set, a generator is determined by that seed, the node's address, the start time of the actor system, the
+/// purpose, and the number of generators already derived for that purpose. So under one seed, different nodes, a restarted actor and a
+/// restarted process all get different numbers. Without a seed, the operating system seeds each generator. Not thread-safe.
 /// </summary>
 internal sealed class RandomSource
 {
@@ -18,10 +17,10 @@ internal sealed class RandomSource
 
     private RandomSource(Xoshiro source) => _source = source;
 
-    /// <summary>The next generator of a system for a purpose.</summary>
+    /// <summary>Derives the actor system's next generator for a purpose.</summary>
     public static RandomSource For(ActorSystem system, string purpose) => system.WithExtension<RandomSourceFactory, ChanceSourceProvider>().Derive(purpose);
 
-    /// <summary>The generator that a text names.</summary>
+    /// <summary>Creates a generator from a text seed.</summary>
     public static RandomSource FromSeed(string seed)
     {
         // FNV-1a over the text.
@@ -31,7 +30,7 @@ internal sealed class RandomSource
         return new RandomSource(Xoshiro.From(ref state));
     }
 
-    /// <summary>A generator that nobody can repeat.</summary>
+    /// <summary>Creates a generator with an unpredictable seed.</summary>
     public static RandomSource FromOperatingSystem()
     {
         Span<byte> bytes = stackalloc byte[4 * sizeof(ulong)];
@@ -43,20 +42,20 @@ internal sealed class RandomSource
             BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..])));
     }
 
-    /// <summary>Any of all 64-bit numbers.</summary>
+    /// <summary>Returns a random unsigned 64-bit number.</summary>
     public ulong NextULong() => _source.Next();
 
-    /// <summary>Any of all 64-bit numbers, negative ones included.</summary>
+    /// <summary>Returns a random 64-bit number, which may be negative.</summary>
     public long NextLong() => (long)NextULong();
 
-    /// <summary>From zero to below <paramref name="max"/>, each equally likely.</summary>
+    /// <summary>Returns a uniformly distributed number from zero to <paramref name="max"/>, exclusive.</summary>
     public int Next(int max)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(max);
         return (int)_source.Below((ulong)max);
     }
 
-    /// <summary>From zero to below <paramref name="max"/>; zero if that is zero.</summary>
+    /// <summary>Returns a duration from zero to <paramref name="max"/>, exclusive; zero if the maximum is zero.</summary>
     public TimeSpan Next(TimeSpan max)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, TimeSpan.Zero);

@@ -3,13 +3,13 @@ using Akka.Actor;
 
 namespace Akka.Smr.Runtime;
 
-/// <summary>The one source of chance of an actor system; see <see cref="RandomSource"/>.</summary>
+/// <summary>Creates all random number generators of an actor system; see <see cref="RandomSource"/>.</summary>
 internal sealed class RandomSourceFactory : IExtension
 {
     private readonly string _seed;
     private readonly string _address;
 
-    // A disk that was wiped must get another name than it had, and a group founded anew another id, also under one seed.
+    // Wiped storage must get a new storage id, and a group that is bootstrapped again a new group id, even under the same seed.
     private readonly long _startedAt;
     private readonly ConcurrentDictionary<string, int> _derived = new(StringComparer.Ordinal);
 

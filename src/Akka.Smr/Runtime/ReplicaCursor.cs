@@ -12,7 +12,7 @@ internal sealed class ReplicaCursor<T>(IReadOnlyList<T> replicas, int first = 0)
     /// <summary>The number of replicas.</summary>
     public int Count => replicas.Count;
 
-    /// <summary>Whether the cursor is on a replica. It is on none before the first round and between rounds.</summary>
+    /// <summary>True if the cursor is on a replica. False before the first round and between rounds.</summary>
     public bool HasCurrent => _visited > 0;
 
     /// <summary>The current replica. Valid only if <see cref="HasCurrent"/>.</summary>

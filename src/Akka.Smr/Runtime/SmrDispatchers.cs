@@ -3,29 +3,29 @@ using Akka.Actor;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// On whose threads the plugin's actors run: on some of their own, so that elections and heartbeats keep their time when the
-/// application blocks .NET's thread pool. Akka.NET gives an actor the default dispatcher, which is that pool, whatever its parent runs
-/// on: so whoever makes an actor here names the dispatcher.
+/// The dispatchers of the plugin's actors. They have dedicated threads, so that elections and heartbeats stay on time when the application
+/// blocks the .NET thread pool. Akka.NET puts an actor on the default dispatcher, which uses that pool, regardless of its parent's
+/// dispatcher. So every actor of the plugin must be created with an explicit dispatcher.
 /// </summary>
 internal static class SmrDispatchers
 {
-    /// <summary>The dispatcher of all that must keep time.</summary>
+    /// <summary>The dispatcher of all time-critical actors.</summary>
     public const string Replicas = "akka.smr.dispatchers.replicas";
 
-    /// <summary>The dispatcher of the users' code: whatever it does, replicas go on.</summary>
+    /// <summary>The dispatcher of user code, which is separate so that it cannot delay replicas.</summary>
     public const string StateMachines = "akka.smr.dispatchers.state-machines";
 
-    /// <summary>The state machine runs where its Props say, or else apart from replicas.</summary>
+    /// <summary>Runs the state machine on the dispatcher named in its Props, or else on <see cref="StateMachines"/>.</summary>
     public static Props OnThreadsOfItsOwn(this Props stateMachine) =>
         stateMachine.OnThreads(stateMachine.Deploy.Dispatcher.Length > 0 ? stateMachine.Deploy.Dispatcher : StateMachines);
 
-    /// <summary>Makes a child that runs where its parent does.</summary>
+    /// <summary>Creates a child actor on its parent's dispatcher.</summary>
     public static IActorRef ActorBeside(this IActorContext context, Props props, string? name = null) =>
         context.ActorOf(props.OnThreads(context.Dispatcher.Id), name);
 
     /// <summary>
-    /// The actor runs on the threads of a dispatcher, and on this node: what it is made of need not be fit for sending, which
-    /// <c>akka.actor.serialize-creators</c> would ask of it otherwise.
+    /// Runs the actor on the given dispatcher, with local scope. The scope exempts its constructor arguments from the check of
+    /// <c>akka.actor.serialize-creators</c>.
     /// </summary>
     public static Props OnThreads(this Props props, string dispatcher) =>
         props.WithDeploy(props.Deploy.WithScope(LocalScope.Instance).WithDispatcher(dispatcher));

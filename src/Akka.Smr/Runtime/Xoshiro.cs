@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Akka.Smr.Runtime;
 
 /// <summary>
-/// The generator xoshiro256**, and SplitMix64, which fills its state. Both never change: numbers that replicas draw are part of the
-/// replicated state, and a simulation is repeated by its seed.
+/// The xoshiro256** generator, seeded by SplitMix64. Neither algorithm may ever change: the numbers that replicas draw are part of the
+/// replicated state, and simulations are reproduced from their seed.
 /// </summary>
 internal struct Xoshiro(ulong a, ulong b, ulong c, ulong d)
 {
@@ -13,7 +13,10 @@ internal struct Xoshiro(ulong a, ulong b, ulong c, ulong d)
     private ulong _c = c;
     private ulong _d = d;
 
-    /// <summary>The generator of a seed, which goes on to its next value. SplitMix64 never gives four zeros in a row: the one state that can't be left.</summary>
+    /// <summary>
+    /// Creates a generator and advances the seed. SplitMix64 never returns four zeros in a row, the only state from which xoshiro cannot
+    /// advance.
+    /// </summary>
     public static Xoshiro From(ref ulong seed) => new(SplitMix(ref seed), SplitMix(ref seed), SplitMix(ref seed), SplitMix(ref seed));
 
     /// <summary>The next number of SplitMix64.</summary>
@@ -26,7 +29,7 @@ internal struct Xoshiro(ulong a, ulong b, ulong c, ulong d)
         return z ^ (z >> 31);
     }
 
-    /// <summary>Any of all 64-bit numbers.</summary>
+    /// <summary>Returns a random 64-bit number.</summary>
     public ulong Next()
     {
         var result = BitOperations.RotateLeft(_b * 5, 7) * 9;
@@ -40,7 +43,9 @@ internal struct Xoshiro(ulong a, ulong b, ulong c, ulong d)
         return result;
     }
 
-    /// <summary>From zero to below <paramref name="max"/>, each equally likely: the few draws that would favour some results are thrown away.</summary>
+    /// <summary>
+    /// Returns a uniformly distributed number from zero to <paramref name="max"/>, exclusive. Draws that would cause bias are rejected.
+    /// </summary>
     public ulong Below(ulong max)
     {
         var unfair = unchecked(0 - max) % max;

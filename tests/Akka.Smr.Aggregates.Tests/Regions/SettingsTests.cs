@@ -61,9 +61,9 @@ public sealed class SettingsTests
         Assert.Contains("RequestTimeout = 00:00:17", Read("akka.smr.group.request-timeout = 17 s"), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("shard = 7", "akka.smr.regions.orders.shard is no setting. Did you mean shards?")]
-    [InlineData("growth.max-shard = 7", "akka.smr.regions.orders.growth.max-shard is no setting.")]
-    [InlineData("group.rad = 7", "akka.smr.regions.orders.group.rad is no setting.")]
+    [InlineData("shard = 7", "akka.smr.regions.orders.shard is not a known setting. The closest valid key is shards.")]
+    [InlineData("growth.max-shard = 7", "akka.smr.regions.orders.growth.max-shard is not a known setting.")]
+    [InlineData("group.rad = 7", "akka.smr.regions.orders.group.rad is not a known setting.")]
     [InlineData("group.members = []", "akka.smr.regions.orders.group.members is not a valid setting: a region configures the members")]
     [InlineData("shards = many", "akka.smr.regions.orders.shards = \"many\" is not a whole number")]
     [InlineData("group.request-timeout = soon", "akka.smr.regions.orders.group.request-timeout = \"soon\" is not a duration")]

@@ -59,7 +59,7 @@ public class SettingsTests
     [InlineData("users { shop = \"\" }", "etcd.users.shop")]
     [InlineData("tls.key = a.pem", "etcd.tls.key")]
     [InlineData("tls.client-authorities = a.pem", "etcd.tls.client-authorities")]
-    [InlineData("hostnam = localhost", "Did you mean hostname?")]
+    [InlineData("hostnam = localhost", "The closest valid key is hostname.")]
     public void What_makes_no_sense_is_refused_by_its_key(string written, string named) =>
         Assert.Contains(named, Assert.Throws<ConfigurationException>(() => Read(written)).Message, StringComparison.Ordinal);
 

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>Queries with a bound: the replica here answers at once or not at all, and whoever is asked then knows the bound as well.</summary>
+/// <summary>
+/// Tests queries with a read bound. The local replica answers immediately or declines, and the fallback query also carries the bound.
+/// </summary>
 public sealed class BoundedQueryTests : ProxyTest
 {
     private static readonly ReadBound SomeBound = ReadBound.AtLeast(3).And(ReadBound.NoOlderThan(TimeSpan.FromSeconds(2)));
@@ -43,7 +45,7 @@ public sealed class BoundedQueryTests : ProxyTest
         ExpectMsg(new Total(5));
         Assert.All([again, elsewhere], batch =>
         {
-            // So a replica that knows nothing of bounds takes it for one, and never answers with an old state.
+            // A replica that does not support bounds therefore treats it as a linearizable query and never returns stale state.
             Assert.Equal((ReadConsistency.Linearizable, false), (batch.Consistency, batch.IsForNow));
             Assert.Equal(SomeBound, batch.Requests.Single().Bound);
         });
@@ -94,7 +96,7 @@ public sealed class BoundedQueryTests : ProxyTest
 
         for (var answered = 0; answered < 2;)
         {
-            // Whoever is here is asked again in its turn, and stays silent.
+            // The local replica is retried in its turn and still does not respond.
             var requests = _n1.Queries().Requests;
             answered += requests.Count;
             foreach (var request in requests)
@@ -152,7 +154,7 @@ public sealed class BoundedQueryTests : ProxyTest
     {
         Assert.Contains("The log begins at 1", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.AtLeast(-1)).Message, StringComparison.Ordinal);
         Assert.All([TimeSpan.Zero, TimeSpan.FromSeconds(-1)], age =>
-            Assert.Contains("give a time above zero", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.NoOlderThan(age)).Message, StringComparison.Ordinal));
+            Assert.Contains("must be greater than zero", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.NoOlderThan(age)).Message, StringComparison.Ordinal));
         Assert.Throws<ArgumentNullException>(() => new SmrBoundedQuery(new Get("x"), null!));
     }
 

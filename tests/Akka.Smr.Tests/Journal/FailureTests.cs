@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>Journals that fail, reject, hang, and do late what they were told.</summary>
+/// <summary>Tests journals whose writes fail, are rejected, hang or complete late.</summary>
 public sealed class FailureTests : JournalTest
 {
     [Fact]
@@ -75,7 +75,7 @@ public sealed class FailureTests : JournalTest
         Tell(second, new WriteRecord(Group, new Raft.Storage.StorageRecord(2, Hard(2), null, null, default)));
         probe.ExpectMsg<JournalReached>();
 
-        // Both land, the late one first.
+        // Both writes reach the store, the late one first.
         Order(JournalFaults.None);
 
         Assert.Contains("Record 2", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
@@ -107,7 +107,7 @@ public sealed class FailureTests : JournalTest
     {
         Order(new JournalFaults { FailWrites = !reject, RejectWrites = reject });
         Begin();
-        Assert.Contains("name of the disk", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
+        Assert.Contains("storage id", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>A journal that was cut says the same as one that was not.</summary>
+/// <summary>Tests that a trimmed journal recovers the same state as an untrimmed one.</summary>
 public sealed class JournalReplayTests
 {
     private const int Histories = 400;
@@ -69,7 +69,7 @@ public sealed class JournalReplayTests
             cut++;
             Assert.Equal(Describe(history.Expected()), Describe(Recover([given, .. kept])));
 
-            // But it hides nothing that is missing.
+            // The late write does not hide missing records.
             var whole = kept.SkipWhile(stored => stored.Record.Number <= history.Declared).ToList();
             if (whole.Count > 0)
                 Damaged("records in between are missing", [given, .. whole]);
@@ -108,8 +108,8 @@ public sealed class JournalReplayTests
         Damaged("copied", first, second with { Self = second.Self with { Storage = new StorageId(99) } });
         Damaged("copied", first, second with { Self = second.Self with { Member = new MemberId(99) } });
         Damaged("belongs to group", first, second with { Group = second.Group with { Epoch = 2 } });
-        Damaged("two have written", first with { Life = 9 }, second);
-        Damaged("two have written", first, second, second);
+        Damaged("two writers", first with { Life = 9 }, second);
+        Damaged("two writers", first, second, second);
     }
 
     [Fact]

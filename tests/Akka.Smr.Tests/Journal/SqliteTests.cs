@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>A real database, and what can be missing from one that calls itself sound.</summary>
+/// <summary>Tests recovery from a real database, including data loss that the database itself does not report.</summary>
 [Trait("Category", "Slow")]
 public sealed class SqliteTests : JournalTest
 {
@@ -52,9 +52,9 @@ public sealed class SqliteTests : JournalTest
     [InlineData("DELETE FROM journal WHERE {0}", "record 5 had been acknowledged")]
     [InlineData("UPDATE journal SET message = substr(message, 1, length(message) - 1) WHERE {0} AND sequence_number = 4", "after record 3 can't be read")]
     [InlineData("UPDATE journal SET message = zeroblob(100) WHERE {0} AND sequence_number = 4", "after record 3 can't be read")]
-    [InlineData("UPDATE journal SET message = (SELECT message FROM journal WHERE {0} AND sequence_number = 3) WHERE {0} AND sequence_number = 4", "two have written")]
+    [InlineData("UPDATE journal SET message = (SELECT message FROM journal WHERE {0} AND sequence_number = 3) WHERE {0} AND sequence_number = 4", "two writers")]
     [InlineData("DELETE FROM journal WHERE NOT ({0}); INSERT INTO journal (deleted, persistence_id, sequence_number, created, message, identifier, manifest, writer_uuid) " +
-        "SELECT 0, 'smr:bank:n1', 1, 0, message, identifier, manifest, writer_uuid FROM journal WHERE {0} AND sequence_number = 1", "not the name of a disk")]
+        "SELECT 0, 'smr:bank:n1', 1, 0, message, identifier, manifest, writer_uuid FROM journal WHERE {0} AND sequence_number = 1", "not a storage id")]
     [Hazard(44)]
     [Hazard("44a")]
     public void Damage_is_found_and_told(string damage, string told)
@@ -140,7 +140,7 @@ public sealed class SqliteTests : JournalTest
         Write(second, Record(7, EntryAt(6)));
     }
 
-    // A database's own actors may log, too, why an event could not be read.
+    // The database plugin's own actors may also log why an event could not be read.
     protected override bool IsExpected(Error error) =>
         error.LogSource.Contains("/akka.persistence.journal.sql", StringComparison.Ordinal) && error.Cause?.GetBaseException() is SerializationException;
 
@@ -158,7 +158,7 @@ public sealed class SqliteTests : JournalTest
             Write(journal, Record(number, EntryAt(number - 1)));
         End(journal);
 
-        // A mark is left behind on the way out; the next life waits for one that covers everything.
+        // A stopping journal saves a mark without waiting. The next incarnation waits for a mark that covers all records.
         var (again, _) = BeginRecovered();
         End(again);
         return recovered.Storage;

@@ -25,5 +25,5 @@ public sealed class MemberListTests
     [InlineData("witnes")]
     [InlineData("n2=akka.tcp://s@h:2")]
     public void What_makes_no_sense_behind_an_address_is_refused_by_its_word(string word) =>
-        Assert.Contains($"\"{word}\" can't stand behind the address of n1", Assert.Throws<ConfigurationException>(() => MemberList.Parse($"n1=akka.tcp://s@h:1 {word}", "members")).Message);
+        Assert.Contains($"\"{word}\" is not allowed after the address of n1", Assert.Throws<ConfigurationException>(() => MemberList.Parse($"n1=akka.tcp://s@h:1 {word}", "members")).Message);
 }

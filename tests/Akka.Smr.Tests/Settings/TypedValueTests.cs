@@ -34,8 +34,8 @@ public sealed class TypedValueTests
     [InlineData("feed.max-bytes = \"1,5 GiB\"", "is not a size")]
     [InlineData("feed.max-bytes = 16 EiB", "is not a size")]
     [InlineData("trim-records = 4294967297", "is not a whole number up to 2147483647")]
-    [InlineData("role = [back]", "is not a text")]
-    [InlineData("Request-TimeOut = 1 s", "Did you mean request-timeout?")]
+    [InlineData("role = [back]", "is not a string")]
+    [InlineData("Request-TimeOut = 1 s", "The closest valid key is request-timeout.")]
     [InlineData("request-timeout = 5\u00a0s\nread = local", "has the unit \"s\" in place of a key")]
     public void An_ambiguous_or_oversized_value_is_refused(string line, string cause) =>
         Assert.Contains(cause, Assert.Throws<ConfigurationException>(() => Read(line)).Message);

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What a group's settings must say for its members to find each other on empty disks.</summary>
+/// <summary>Validates the settings that members with empty storage need to find each other and bootstrap the group.</summary>
 internal static class BootstrapValidator
 {
     public static void Check(ExtendedActorSystem system, GroupSettings settings, ValidationErrors complaints)
@@ -11,26 +11,26 @@ internal static class BootstrapValidator
         var isAlone = settings.Members.Count == 1 && settings.Members[0].Address == own;
         complaints.Require(
             system.Provider.DefaultAddress.Host is not null || isAlone, "members", settings.Members.Count,
-            "with akka.actor.provider = local a group has one member, this node; set the provider to remote or cluster");
+            "with akka.actor.provider = local, this node must be the only member; set the provider to remote or cluster");
         complaints.Require(
             settings.Members.Count == 0 || settings.BootstrapExpect == 0, "bootstrap-expect", settings.BootstrapExpect,
-            "there is a list of members already: set one of the two");
+            "it cannot be combined with a list of members: set only one of the two");
         complaints.Require(
             settings.BootstrapExpect == 0 || IsInCluster(system), "bootstrap-expect", settings.BootstrapExpect,
-            "it counts nodes of the cluster: set akka.actor.provider = cluster, or list the members");
+            "it requires Akka.Cluster: set akka.actor.provider = cluster, or list the members");
         complaints.Require(
             settings.Members.Count <= Raft.Membership.Configuration.MaxVoters, "members", settings.Members.Count,
-            $"a group is founded by at most {Raft.Membership.Configuration.MaxVoters} members; more can be added as learners");
+            $"a group can be bootstrapped with at most {Raft.Membership.Configuration.MaxVoters} members; more can be added as learners");
         var witnesses = settings.Members.Count(member => member.IsWitness);
         complaints.Require(
             settings.Bootstrap == BootstrapMode.Join || (witnesses <= settings.Raft.MaxWitnesses && (witnesses == 0 || witnesses < (settings.Members.Count / 2) + 1)),
             "members", string.Join(", ", settings.Members.Where(member => member.IsWitness).Select(member => member.Name)),
-            $"no more than raft.max-witnesses, {settings.Raft.MaxWitnesses}, may be witnesses, and fewer than make a quorum");
+            $"the number of witnesses must be at most raft.max-witnesses ({settings.Raft.MaxWitnesses}) and less than a quorum");
         if (settings.Bootstrap == BootstrapMode.New)
             CheckOwnPlace(settings, own, complaints);
     }
 
-    /// <summary>Whether the actor system takes part in a cluster.</summary>
+    /// <summary>Returns true if the actor system uses Akka.Cluster.</summary>
     public static bool IsInCluster(ExtendedActorSystem system) => system.HasExtension<Cluster.Cluster>();
 
     private static void CheckOwnPlace(GroupSettings settings, string own, ValidationErrors complaints)
@@ -44,9 +44,9 @@ internal static class BootstrapValidator
         var listed = settings.Members.FirstOrDefault(member => member.Name == settings.NodeName);
         complaints.Require(
             listed is not null, "members", string.Join(", ", settings.Members.Select(member => member.Name)),
-            $"this node, {settings.NodeName} at {own}, is not among them: correct the list or akka.smr.node-name, or set bootstrap = join");
+            $"this node, {settings.NodeName} at {own}, is not in the list: correct the list or akka.smr.node-name, or set bootstrap = join");
         complaints.Require(
             listed is null || listed.Address == own, "members", listed?.Address,
-            $"this node, {settings.NodeName}, is at {own}: the list must say so on all nodes, since Akka takes no other address for it");
+            $"this node, {settings.NodeName}, is at {own}: list exactly this address on all nodes, because Akka.Remote accepts no other address for this node");
     }
 }

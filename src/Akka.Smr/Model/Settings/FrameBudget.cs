@@ -4,31 +4,36 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Model.Settings;
 
 /// <summary>
-/// What fits a frame of the wire. Akka.NET logs and drops what does not, while the connection lives, so the sizes of everything that
-/// is sent must be bounded beforehand.
+/// Computes the sizes that fit in a remoting frame. Akka.NET logs and drops an oversized message while the connection stays up, so every
+/// message size must be limited in advance.
 /// </summary>
-/// <param name="FrameBytes">The largest message on the wire.</param>
+/// <param name="FrameBytes">The maximum size of a message on the wire.</param>
 internal readonly record struct FrameBudget(long FrameBytes)
 {
-    /// <summary>The frame's key.</summary>
+    /// <summary>The HOCON key of the frame size.</summary>
     public const string Key = "akka.remote.dot-netty.tcp.maximum-frame-size";
 
-    /// <summary>What Akka's own envelope takes at most: the paths of receiver and sender with their host names, a serializer's id, and our message's fixed part.</summary>
+    /// <summary>
+    /// The maximum envelope size: the paths of receiver and sender with their host names, the serializer id, and the fixed part of the
+    /// plugin's message.
+    /// </summary>
     public const int EnvelopeBytes = 4096;
 
-    /// <summary>What a request or a reply takes beside its payload.</summary>
+    /// <summary>The overhead of a request or reply, in addition to its payload.</summary>
     public const int BytesPerRequest = 24;
 
-    /// <summary>What an entry takes beside its payload: index, term, kind, cluster time, checksum, and their tags.</summary>
+    /// <summary>
+    /// The overhead of a log entry, in addition to its payload: index, term, kind, cluster time, checksum and their tags.
+    /// </summary>
     public const int BytesPerEntry = 64;
 
-    /// <summary>The fixed part of a session's command.</summary>
+    /// <summary>The size of the fixed header of a command in a session.</summary>
     private const int SessionHeaderBytes = 64;
 
-    /// <summary>The room for our own.</summary>
+    /// <summary>The bytes available for the plugin's content.</summary>
     public long Room => FrameBytes - EnvelopeBytes;
 
-    /// <summary>The frame of an actor system; null if it is not on any wire.</summary>
+    /// <summary>Returns the budget of an actor system; null if it does not use remoting.</summary>
     public static FrameBudget? Of(ExtendedActorSystem system)
     {
         if (system.Provider.DefaultAddress.Host is null)
@@ -36,10 +41,10 @@ internal readonly record struct FrameBudget(long FrameBytes)
         return system.Settings.Config.GetByteSize(Key, null) is { } bytes ? new FrameBudget(bytes) : null;
     }
 
-    /// <summary>The largest command that can be sent, as an append of one.</summary>
+    /// <summary>Returns the size of the largest command that fits in an append with a single entry.</summary>
     public int LargestCommand(SessionOptions sessions) =>
         (int)Math.Clamp(Room - BytesPerEntry - SessionHeaderBytes - sessions.MaxNameBytes, 0, 1 << 30);
 
-    /// <summary>What a command of a size takes in the log.</summary>
+    /// <summary>Returns the size of a command in the log, including its session header.</summary>
     public static int WithSession(int commandBytes, SessionOptions sessions) => (int)Math.Min(int.MaxValue, (long)commandBytes + SessionHeaderBytes + sessions.MaxNameBytes);
 }

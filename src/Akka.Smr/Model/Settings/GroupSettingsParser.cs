@@ -5,15 +5,15 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What stands in HOCON about one group, key by key.</summary>
+/// <summary>Parses the HOCON settings of one group.</summary>
 internal static class GroupSettingsParser
 {
-    /// <summary>Reads <c>akka.smr.groups.NAME</c> over <c>akka.smr.group</c>.</summary>
+    /// <summary>Reads <c>akka.smr.groups.NAME</c>, falling back to <c>akka.smr.group</c>.</summary>
     public static GroupSettings Read(string name, Config whole)
     {
         GroupSettingsValidator.CheckName(name);
         KnownKeys.Check(whole);
-        // A section of the user's own lies over the defaults for all groups; without one there are only these.
+        // The group's own section, if there is one, overrides the defaults for all groups.
         var path = $"akka.smr.groups.\"{name}\"";
         var defaults = whole.GetConfig("akka.smr.group");
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
@@ -21,7 +21,7 @@ internal static class GroupSettingsParser
         return Read(name, whole.GetString("akka.smr.node-name", ""), reader);
     }
 
-    /// <summary>Reads a section that has all keys of <c>akka.smr.group</c>; the reader says where it stands.</summary>
+    /// <summary>Reads a section that has all keys of <c>akka.smr.group</c>. The reader knows the section's path.</summary>
     public static GroupSettings Read(string name, string nodeName, SettingsReader reader) => new()
     {
         Name = name,

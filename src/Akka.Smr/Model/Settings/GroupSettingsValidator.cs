@@ -6,10 +6,12 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What a group's settings must obey in themselves; see <see cref="ActorSystemValidator"/> for what they must obey where they are used.</summary>
+/// <summary>
+/// Validates a group's settings on their own. <see cref="ActorSystemValidator"/> validates them against the actor system.
+/// </summary>
 internal static class GroupSettingsValidator
 {
-    public const string MemberNameRule = "it must have 1 to 128 characters, without white space and any of = | / \"";
+    public const string MemberNameRule = "it must have 1 to 128 characters, with no white space and none of = | / \"";
 
     private const string NameRule = "1 to 64 letters, digits, '-', '_' and '.', the first a letter or a digit";
 
@@ -24,11 +26,11 @@ internal static class GroupSettingsValidator
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    /// <summary>Throws <see cref="ConfigurationException"/> if this can't be a group's name.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> if the text is not a valid group name.</summary>
     public static void CheckName(string name)
     {
         if (!IsName(name))
-            throw new ConfigurationException($"\"{name}\" can't be a group's name: {NameRule}.");
+            throw new ConfigurationException($"\"{name}\" is not a valid group name: it must have {NameRule}.");
     }
 
     private static bool IsName(string name) =>
@@ -37,9 +39,9 @@ internal static class GroupSettingsValidator
     public static bool IsMemberName(string name) =>
         name.Length is > 0 and <= MaxMemberNameLength && !name.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c is '=' or '|' or '/' or '"');
 
-    /// <summary>Throws <see cref="ConfigurationException"/> that names every key that is wrong.</summary>
-    /// <param name="settings">Complete.</param>
-    /// <param name="section">Where they were read; null for the group's own section.</param>
+    /// <summary>Throws a <see cref="ConfigurationException"/> that lists every invalid key.</summary>
+    /// <param name="settings">The settings, with all node-dependent values filled in.</param>
+    /// <param name="section">The path from which they were read; null for the group's own section.</param>
     public static void Check(GroupSettings settings, string? section = null)
     {
         CheckName(settings.Name);
@@ -59,21 +61,23 @@ internal static class GroupSettingsValidator
         CheckSizes(settings.Raft, complaints);
         CheckStorage(settings, complaints);
         complaints.Throw();
-        // The core and its sessions have the last word, whatever the ranges above may have missed.
+        // The core's own validation catches anything that the ranges above miss.
         settings.Raft.Validate();
         settings.Sessions.Validate();
     }
 
-    /// <summary>What is wrong with the terms of a lease, or null. A lease must outlast what passes until the next round has renewed it.</summary>
+    /// <summary>
+    /// Returns the validation error of lease parameters, or null. A lease must last until the next heartbeat round has renewed it.
+    /// </summary>
     public static string? ComplaintAbout(LeaseTerms lease, RaftOptions raft)
     {
         var least = lease.MaxDrift + (2 * raft.HeartbeatInterval);
         return lease.AreValid && lease.Duration >= least
             ? null
-            : $"a lease must exceed its greatest drift, {ValidationErrors.Show(lease.MaxDrift)}, by at least twice raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, and be at most {ValidationErrors.Show(LeaseTerms.MaxDuration)}; the drift can't be negative";
+            : $"a lease must exceed its max-drift, {ValidationErrors.Show(lease.MaxDrift)}, by at least twice raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, and be at most {ValidationErrors.Show(LeaseTerms.MaxDuration)}; the drift must not be negative";
     }
 
-    /// <summary>What is wrong with limits of sessions, by their keys, or null.</summary>
+    /// <summary>Returns the validation errors of session limits, with their keys, or null.</summary>
     public static string? ComplaintAbout(SessionOptions sessions)
     {
         var complaints = new ValidationErrors("sessions");
@@ -136,7 +140,7 @@ internal static class GroupSettingsValidator
         complaints.Between("raft.sleep-after", raft.SleepAfter, TimeSpan.Zero, TimeSpan.FromDays(1));
         complaints.Require(
             raft.ElectionTimeoutMin >= 3 * raft.HeartbeatInterval, "raft.election-timeout-min", raft.ElectionTimeoutMin,
-            $"it must be at least three times raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, so that a lost heartbeat is no lost leader");
+            $"it must be at least three times raft.heartbeat-interval, {ValidationErrors.Show(raft.HeartbeatInterval)}, so that one lost heartbeat does not cause an election");
         complaints.Require(
             raft.ElectionTimeoutMax > raft.ElectionTimeoutMin && raft.ElectionTimeoutMax <= Minute, "raft.election-timeout-max", raft.ElectionTimeoutMax,
             $"it must exceed raft.election-timeout-min, {ValidationErrors.Show(raft.ElectionTimeoutMin)}, and be at most 60 s");
@@ -185,7 +189,7 @@ internal static class GroupSettingsValidator
         complaints.Between("journal-restart-interval", settings.JournalRestartInterval, Tick, TimeSpan.FromMinutes(10));
         complaints.Between("fault-hint-jitter", settings.FaultHintJitter, TimeSpan.Zero, settings.Raft.ElectionTimeoutMin);
         complaints.Require(
-            settings.DigestIntervalEntries is 0 or >= 100, "digest-interval-entries", settings.DigestIntervalEntries, "it must be 0, for never, or at least 100");
+            settings.DigestIntervalEntries is 0 or >= 100, "digest-interval-entries", settings.DigestIntervalEntries, "it must be 0 (disabled) or at least 100");
         complaints.Between("introduction-interval", settings.IntroductionInterval, Tick, Minute);
         complaints.Between("encounter-interval", settings.EncounterInterval, Second, TimeSpan.FromHours(1));
         complaints.Between("rollback-checkpoint-bytes", settings.RollbackCheckpointBytes, 0, GiB);

@@ -4,24 +4,29 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>A misspelt key would be a setting that silently keeps its default: so every key under <c>akka.smr</c> must be in the reference.</summary>
+/// <summary>
+/// Checks that every key under <c>akka.smr</c> exists in the reference configuration. Otherwise a misspelled key would silently leave the
+/// default in effect.
+/// </summary>
 internal static class KnownKeys
 {
-    // Groups are judged one by one, what a dispatcher may have is for Akka to know, and users have names of their own.
+    // Groups are checked individually, dispatcher keys are defined by Akka.NET, and user names are arbitrary.
     private static readonly string[] OpenSections =
         ["akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.coordination.etcd.users"];
 
-    // Packages that are built upon this one judge their own sections, by the other method.
+    // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOthers =
         ["akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.region", "akka.smr.regions"];
 
-    /// <summary>Throws <see cref="ConfigurationException"/> for the first key of a section that the reference of its package lacks.</summary>
+    /// <summary>
+    /// Throws <see cref="ConfigurationException"/> for the first key of a section that is not in its package's reference configuration.
+    /// </summary>
     /// <param name="whole">The whole configuration.</param>
-    /// <param name="reference">That of the package, which has every key of the section.</param>
+    /// <param name="reference">The package's reference configuration, which has every key of the section.</param>
     /// <param name="path">The section.</param>
     public static void Check(Config whole, Config reference, string path) => Check(whole.GetValue(path), reference.GetValue(path), path);
 
-    /// <summary>Throws <see cref="ConfigurationException"/> for the first key that the reference lacks.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> for the first key that is not in the reference configuration.</summary>
     public static void Check(Config whole)
     {
         var known = SmrSettings.Reference.GetValue("akka.smr");
@@ -33,11 +38,13 @@ internal static class KnownKeys
             Check(group, known.GetChildObject("group"), $"akka.smr.groups.{name}");
     }
 
-    /// <summary>Throws <see cref="ConfigurationException"/> for the first key of a section that another one, with all the keys there are, lacks.</summary>
-    /// <param name="written">What the user has written.</param>
+    /// <summary>
+    /// Throws <see cref="ConfigurationException"/> for the first key of <paramref name="written"/> that is not in <paramref name="known"/>.
+    /// </summary>
+    /// <param name="written">The user's section.</param>
     /// <param name="known">The section that has all keys.</param>
-    /// <param name="path">Where it was written.</param>
-    /// <param name="except">A key that is judged elsewhere.</param>
+    /// <param name="path">The path of the user's section.</param>
+    /// <param name="except">A key that is checked elsewhere.</param>
     public static void Check(HoconValue written, HoconValue known, string path, string? except = null)
     {
         if (!written.IsObject())
@@ -51,7 +58,7 @@ internal static class KnownKeys
             if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word))
                 throw new ConfigurationException($"{path} has the unit \"{word}\" in place of a key. {SettingsReader.NoBreakSpaceHint}");
             if (!keys.TryGetValue(key, out var reference))
-                throw new ConfigurationException($"{path}.{key} is no setting. {Advise(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
+                throw new ConfigurationException($"{path}.{key} is not a known setting. {Advise(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
             if (reference.IsObject() && !OpenSections.Contains($"{path}.{key}"))
                 Check(value, reference, $"{path}.{key}");
         }
@@ -60,10 +67,10 @@ internal static class KnownKeys
     private static string Advise(string key, string[] known) =>
         known.MinBy(other => Slips(key.ToLowerInvariant(), other)) is { } nearest
         && Slips(key.ToLowerInvariant(), nearest) <= Math.Max(1, key.Length / 3)
-            ? $"Did you mean {nearest}?"
-            : $"The settings there are: {string.Join(", ", known)}.";
+            ? $"The closest valid key is {nearest}."
+            : $"The valid keys are: {string.Join(", ", known)}.";
 
-    /// <summary>How many letters must be put in, taken out or replaced to make one word of the other.</summary>
+    /// <summary>Returns the Levenshtein distance between two words.</summary>
     private static int Slips(string from, string to)
     {
         var row = Enumerable.Range(0, to.Length + 1).ToArray();

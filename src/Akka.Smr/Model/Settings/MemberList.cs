@@ -7,8 +7,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Model.Settings;
 
 /// <summary>
-/// The static list of members as it is written: "n1=akka.tcp://store@10.0.0.1:4051", or the address alone, whose host and port are the
-/// name then. Behind the address may stand "witness" or "priority=2".
+/// Parses the static member list. An entry is "n1=akka.tcp://store@10.0.0.1:4051", or just the address, in which case host and port are the
+/// name. The address may be followed by "witness" or "priority=2".
 /// </summary>
 internal static partial class MemberList
 {
@@ -31,7 +31,7 @@ internal static partial class MemberList
     }
 
     /// <summary>
-    /// Explains why a node is not in the list if a line differs from it only in spelling; otherwise null. Names are case-sensitive, and
+    /// Explains why a node is not in the list if an entry differs from it only in spelling; otherwise null. Names are case-sensitive, and
     /// Akka.Remote drops messages for any other spelling of its address.
     /// </summary>
     public static string? Misspelling(IReadOnlyList<MemberAddress> members, string nodeName, Address own)
@@ -50,14 +50,14 @@ internal static partial class MemberList
             : null;
     }
 
-    /// <summary>Reads one line of the list. Throws <see cref="ConfigurationException"/>, naming the key.</summary>
+    /// <summary>Parses one entry of the list. Throws a <see cref="ConfigurationException"/> that names the key.</summary>
     public static MemberAddress Parse(string? text, string key)
     {
-        // An object or a list is no text, and HOCON gives nothing for it.
+        // HOCON returns null for an object or a list.
         if (text is null)
-            throw new ConfigurationException($"{key}: a member is one text, as in: {Example}.");
+            throw new ConfigurationException($"{key}: each member must be a single string, as in: {Example}.");
 
-        // An address holds neither space nor '=', a name neither '=' nor '/'.
+        // An address contains no space or '=', and a name contains no '=' or '/'.
         var scheme = text.IndexOf("://", StringComparison.Ordinal);
         var end = scheme < 0 ? text.Length : scheme + text[scheme..].TakeWhile(letter => !char.IsWhiteSpace(letter)).Count();
         var at = text.IndexOf('=', 0, end);
@@ -81,16 +81,16 @@ internal static partial class MemberList
             return line with { Priority = priority };
         }
 
-        throw new ConfigurationException($"{key}: \"{word}\" can't stand behind the address of {line.Name}; witness can, and priority=0 to priority={Member.MaxPriority}.");
+        throw new ConfigurationException($"{key}: \"{word}\" is not allowed after the address of {line.Name}. The valid options are witness and priority=0 to priority={Member.MaxPriority}.");
     }
 
-    /// <summary>The name of a node that has been given none.</summary>
+    /// <summary>Returns the default name of a node.</summary>
     public static string NameOf(Address address) => address.Host is null ? address.System : $"{address.Host}:{address.Port}";
 
-    /// <summary>Whether a line says only where somebody is, and not who: then it means whoever is there.</summary>
+    /// <summary>Returns true if an entry has only an address. Such an entry matches the node at that address, whatever its name.</summary>
     public static bool IsNameless(MemberAddress line) => Address.TryParse(line.Address, out var address) && NameOf(address) == line.Name;
 
-    // A name may contain a comma or a semicolon, but an address may not. So a line ends at the first separator after its address.
+    // A name may contain a comma or a semicolon, but an address may not. So an entry ends at the first separator after its address.
     [GeneratedRegex(@"[^,;\s][^\n]*?://[^,;\n]*|[^,;\s][^\n]*")]
     private static partial Regex Line();
 }

@@ -1,31 +1,31 @@
 namespace Akka.Smr.Model.Settings;
 
 /// <summary>
-/// What the large bounds of a group are where its settings leave them to the node. They follow the memory that .NET may use, which in a
-/// container is less than the machine has, so that a small node is never filled by its log. Members may differ in them.
+/// The defaults of a group's large size limits. They scale with the memory available to .NET, which in a container is less than the
+/// machine's, so that the log cannot exhaust the memory of a small node. They may differ between members.
 /// </summary>
-/// <param name="AvailableBytes">What .NET may use in this process.</param>
+/// <param name="AvailableBytes">The memory available to .NET in this process.</param>
 internal readonly record struct MemoryDefaults(long AvailableBytes)
 {
     private const long MostLogBytes = 256L << 20;
     private const long MostPartBytes = MostLogBytes / 4;
     private const long LeastBytes = 1L << 20;
 
-    /// <summary>This process's.</summary>
+    /// <summary>The defaults for this process.</summary>
     public static MemoryDefaults Here { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The log: an eighth.</summary>
+    /// <summary>The log size limit: an eighth of the available memory.</summary>
     public long LogBytes => Math.Clamp(AvailableBytes / 8, LeastBytes, MostLogBytes);
 
-    /// <summary>What is a part of the log, or waits to become one: a quarter of that.</summary>
+    /// <summary>The limit for parts of the log and for pending requests: a quarter of the log size limit.</summary>
     public long PartBytes => Math.Clamp(AvailableBytes / 32, LeastBytes, MostPartBytes);
 
-    /// <summary>What is wrong with the bounds of a group in this memory, or null.</summary>
+    /// <summary>Returns a warning if a group's limits are too large for the available memory; otherwise null.</summary>
     public string? ComplaintAbout(GroupSettings settings)
     {
         var most = settings.Raft.MaxLogBytes + settings.MaxPendingBytes + settings.Sessions.MaxReplyBytes;
         return most <= AvailableBytes / 2
             ? null
-            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = {settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) may take {most} bytes together, beside the state itself, and .NET may use {AvailableBytes} in this process. Give it more memory, or lower them.";
+            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = {settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) may take {most} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes available to .NET in this process. Give the process more memory, or lower these limits.";
     }
 }

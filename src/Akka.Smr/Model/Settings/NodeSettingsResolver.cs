@@ -3,13 +3,15 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What a group's settings leave to its node: who and where it is, and what fits its frames.</summary>
+/// <summary>
+/// Fills in the group settings that depend on the node: its name, its address and the limits that follow from its frame size.
+/// </summary>
 internal static class NodeSettingsResolver
 {
-    /// <summary>The largest command where there are no frames.</summary>
+    /// <summary>The maximum command size without remoting.</summary>
     private const int LocalCommandBytes = 1 << 20;
 
-    /// <summary>Fills in what was left open. Nothing is validated here, and what makes no sense passes through.</summary>
+    /// <summary>Fills in unset values. Does not validate: invalid values pass through unchanged.</summary>
     public static GroupSettings Complete(ExtendedActorSystem system, GroupSettings asked, bool hostsReplica)
     {
         var own = system.Provider.DefaultAddress;
@@ -31,7 +33,7 @@ internal static class NodeSettingsResolver
             Raft = asked.Raft with { MaxCommandBytes = FrameBudget.WithSession(maxCommandBytes, asked.Sessions) },
         };
 
-        // A list of addresses alone leaves the names to the nodes.
+        // In a list of bare addresses, each node supplies its own name.
         bool IsOwnNameless(MemberAddress line) => line.Address == own.ToString() && MemberList.IsNameless(line);
     }
 

@@ -3,7 +3,9 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>Reads the keys of one section. A value of the wrong form throws, naming the key, the value and what would be right.</summary>
+/// <summary>
+/// Reads the keys of one section. A malformed value causes an exception that gives the key, the value and the expected format.
+/// </summary>
 internal sealed class SettingsReader(Config section, string path)
 {
     /// <summary>Explains the usual reason why a unit that the user wrote is missing.</summary>
@@ -15,7 +17,7 @@ internal sealed class SettingsReader(Config section, string path)
     private static readonly string[] RetentionKeys = ["max-age", "erase-after", "expire-after"];
 
     public string Text(string key) => section.GetValue(key) is { Values.Count: > 0 } value && !value.IsString()
-        ? throw Refuse(key, "a text", "\"name\"")
+        ? throw Refuse(key, "a string", "\"name\"")
         : section.GetString(key, "") ?? "";
 
     /// <summary>The path of a file or directory, with a leading "~" expanded.</summary>
@@ -25,11 +27,11 @@ internal sealed class SettingsReader(Config section, string path)
     {
         // HOCON would read anything else as an empty list.
         if (section.GetValue(key) is { } value && (value.IsString() || value.IsObject()))
-            throw Refuse(key, "a list of texts", "[\"first\", \"second\"]");
+            throw Refuse(key, "a list of strings", "[\"first\", \"second\"]");
         return section.GetStringList(key, []);
     }
 
-    /// <summary>A list of members, or one text with commas between them.</summary>
+    /// <summary>Reads a list of members, or one comma-separated string.</summary>
     public IReadOnlyList<MemberAddress> Members(string key)
     {
         var texts = section.GetValue(key) is { } value && value.IsString() ? [Text(key)] : Texts(key);
@@ -47,7 +49,7 @@ internal sealed class SettingsReader(Config section, string path)
     public long LongBytes(string key) =>
         Read(key, "a size in bytes", "65536, 500 KB or 1.5 GiB", static text => text.Length == 0 ? 0 : ValueText.Bytes(text));
 
-    /// <summary>A size that may be left to the node, by writing zero.</summary>
+    /// <summary>Reads a size for which zero selects the given default.</summary>
     public long LongBytes(string key, long whereZero) => LongBytes(key) is var bytes && bytes != 0 ? bytes : whereZero;
 
     public int Bytes(string key) => LongBytes(key) is >= int.MinValue and <= int.MaxValue and var bytes
@@ -77,12 +79,12 @@ internal sealed class SettingsReader(Config section, string path)
                 return value;
         }
 
-        throw Refuse(key, "one of the values there are", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
+        throw Refuse(key, "one of the allowed values", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
     }
 
     public SettingsReader Section(string key) => new(section.GetConfig(key), $"{path}.{key}");
 
-    /// <summary>How an enumeration's value is written.</summary>
+    /// <summary>Returns the HOCON spelling of an enum value.</summary>
     public static string KeyOf<T>(T value)
         where T : struct, Enum => value.ToString().ToLower(CultureInfo.InvariantCulture);
 

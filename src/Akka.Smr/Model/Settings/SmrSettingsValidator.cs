@@ -1,6 +1,6 @@
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What <see cref="SmrSettings"/> must obey.</summary>
+/// <summary>Validates <see cref="SmrSettings"/>.</summary>
 internal static class SmrSettingsValidator
 {
     public static void Check(SmrSettings settings)
@@ -13,7 +13,7 @@ internal static class SmrSettingsValidator
         complaints.Between("pulse-interval", settings.PulseInterval, TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10));
         complaints.Require(
             settings.PulseTimeout >= 3 * settings.PulseInterval && settings.PulseTimeout <= TimeSpan.FromMinutes(1), "pulse-timeout", settings.PulseTimeout,
-            $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that a lost answer is no lost node, and at most 60 s");
+            $"it must be at least three times pulse-interval, {ValidationErrors.Show(settings.PulseInterval)}, so that one lost reply does not count as a node failure, and at most 60 s");
         complaints.Throw();
     }
 }

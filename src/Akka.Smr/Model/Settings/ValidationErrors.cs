@@ -3,7 +3,9 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>Gathers what is wrong with one section of the settings, so that all of it is said at once: the key, its value, and what would be right.</summary>
+/// <summary>
+/// Collects the validation errors of one settings section, so that all are reported together. Each gives the key, its value and the rule.
+/// </summary>
 internal sealed class ValidationErrors(string path)
 {
     private readonly List<string> _sentences = [];
@@ -20,17 +22,17 @@ internal sealed class ValidationErrors(string path)
     public void Between(string key, TimeSpan value, TimeSpan least, TimeSpan most) =>
         Require(value >= least && value <= most, key, value, $"it must be between {Show(least)} and {Show(most)}");
 
-    /// <summary>All of it; null if there was nothing.</summary>
+    /// <summary>All errors, one per line; null if there are none.</summary>
     public string? Text => _sentences.Count > 0 ? string.Join(Environment.NewLine, _sentences) : null;
 
-    /// <summary>Throws <see cref="ConfigurationException"/> if there was anything.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> if there are errors.</summary>
     public void Throw()
     {
         if (Text is { } text)
             throw new ConfigurationException(text);
     }
 
-    /// <summary>A value as it would be written.</summary>
+    /// <summary>Formats a value as HOCON.</summary>
     public static string Show(object? value) => value switch
     {
         TimeSpan time => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds} ms"),

@@ -32,10 +32,10 @@ internal static partial class ValueText
         _ => null,
     };
 
-    /// <summary>Whether the text is a nonzero number without a unit.</summary>
+    /// <summary>Returns true if the text is a nonzero number without a unit.</summary>
     public static bool LacksUnit(string text) => Split(text) is (not 0, "");
 
-    /// <summary>Whether the text is the unit of a duration or a size.</summary>
+    /// <summary>Returns true if the text is the unit of a duration or a size.</summary>
     public static bool IsUnit(string text) => text.Length > 0 && (TicksOf(text) ?? BytesOf(text)) is not null;
 
     /// <summary>Replaces a leading "~" of a path with the user's home directory.</summary>

@@ -28,82 +28,84 @@ internal sealed record GetLog(LogIndex From, LogIndex To) : ISmrMessage;
 /// <summary>The answer to <see cref="GetLog"/>.</summary>
 internal sealed record LogDescription(IReadOnlyList<LogLine> Lines) : ISmrMessage;
 
-/// <summary>Asks the leader to hand over. <paramref name="To"/> is a member's name, or empty for whoever suits best.</summary>
+/// <summary>Asks the leader to transfer leadership. <paramref name="To"/> is a member's name, or empty to let the leader choose.</summary>
 internal sealed record TransferLeadership(string To) : ISmrMessage;
 
-/// <summary>Asks a replica for a snapshot now.</summary>
+/// <summary>Asks a replica to take a snapshot now.</summary>
 internal sealed record DemandSnapshot : ISmrMessage
 {
     public static DemandSnapshot Instance { get; } = new();
 }
 
-/// <summary>Asks the leader for another membership.</summary>
+/// <summary>Asks the leader to change the membership.</summary>
 internal sealed record ChangeMembership(MembershipStep Step, string Name, string Address) : ISmrMessage
 {
-    /// <summary>Of <see cref="MembershipStep.ChangePriority"/>.</summary>
+    /// <summary>The new priority, for <see cref="MembershipStep.ChangePriority"/>.</summary>
     public long Priority { get; init; }
 
     /// <summary>Makes the change even if it leaves no live majority.</summary>
     public bool Force { get; init; }
 }
 
-/// <summary>The steps of membership that an operator takes.</summary>
+/// <summary>The membership changes that an operator can request.</summary>
 internal enum MembershipStep : byte
 {
-    /// <summary>A voter, after it has caught up as a learner.</summary>
+    /// <summary>Adds a voter, after it has caught up as a learner.</summary>
     Add = 0,
 
-    /// <summary>A member that receives the log and does not count.</summary>
+    /// <summary>Adds a learner, which receives the log but does not vote.</summary>
     AddLearner = 1,
 
-    /// <summary>A learner becomes a voter.</summary>
+    /// <summary>Promotes a learner to voter.</summary>
     Promote = 2,
 
-    /// <summary>The member leaves.</summary>
+    /// <summary>Removes the member.</summary>
     Remove = 3,
 
-    /// <summary>A voter without data, likewise after it has caught up.</summary>
+    /// <summary>Adds a witness, a voter without data, after it has caught up.</summary>
     AddWitness = 4,
 
-    /// <summary>Another priority for a member.</summary>
+    /// <summary>Changes a member's election priority.</summary>
     ChangePriority = 5,
 }
 
-/// <summary>Asks the leader for other terms of lease reads, or, with null, for none.</summary>
+/// <summary>Asks the leader to change the parameters of lease reads. Null disables them.</summary>
 internal sealed record ChangeLease(LeaseTerms? Terms) : ISmrMessage;
 
-/// <summary>Asks the leader for other limits of sessions.</summary>
+/// <summary>Asks the leader to change the session limits.</summary>
 internal sealed record ChangeSessions(SessionOptions Limits) : ISmrMessage;
 
-/// <summary>How an administrative request ended.</summary>
-/// <param name="Succeeded">Whether it is done.</param>
-/// <param name="IsUnknown">Whether nobody here knows if it will be.</param>
-/// <param name="Error">A sentence, if it is not done.</param>
-/// <param name="Leader">The address of the leader's node, as far as known: ask there, if this replica does not lead.</param>
+/// <summary>The result of an administrative request.</summary>
+/// <param name="Succeeded">True if the request has taken effect.</param>
+/// <param name="IsUnknown">True if this replica does not know whether it will take effect.</param>
+/// <param name="Error">The error message, if it has not succeeded.</param>
+/// <param name="Leader">The address of the leader's node, if known. Retry there if this replica is not the leader.</param>
 internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string Error, string? Leader) : ISmrMessage
 {
     /// <summary>Part of the <see cref="Error"/> of a membership change that would succeed if it were forced.</summary>
     public const string NoLiveMajority = "it would leave no live majority";
 
-    /// <summary>Whether it was certainly not begun, for a reason that passes: it is worth asking again, the leader if one is named.</summary>
+    /// <summary>True if the request was not started, for a transient reason. It should be retried, at the leader if one is named.</summary>
     public bool TryAgain { get; init; }
 }
 
-/// <summary>A replica tells its peers the digest of its state at an index that is a multiple of the interval agreed on in the settings.</summary>
+/// <summary>
+/// The digest of a replica's state, sent to its peers at each index that is a multiple of <c>digest-interval-entries</c>.
+/// </summary>
 internal sealed record DigestReport(string Member, LogIndex Applied, ReadOnlyMemory<byte> Chain) : ISmrMessage;
 
 /// <summary>Asks a replica for the next part of a backup.</summary>
-/// <param name="Place">What the part before has named as the next place; empty for the first.</param>
+/// <param name="Place">The cursor that the previous part returned; empty for the first part.</param>
 internal sealed record ReadBackup(ReadOnlyMemory<byte> Place) : ISmrMessage;
 
 /// <summary>The answer to <see cref="ReadBackup"/>.</summary>
-/// <param name="Bytes">Of the backup.</param>
-/// <param name="Next">Where it goes on; empty at its end.</param>
-/// <param name="Address">The node that goes on with it.</param>
-/// <param name="Index">The last index that belongs to it.</param>
+/// <param name="Bytes">The bytes of this part.</param>
+/// <param name="Next">The cursor of the next part; empty after the last part.</param>
+/// <param name="Address">The node that serves the next part.</param>
+/// <param name="Index">The last log index in the backup.</param>
 internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Next, string Address, long Index) : ISmrMessage;
 
-/// <summary>Asks the leader of a restored group to let timers, and calls to the outside, go on.</summary>
+/// <summary>Asks the leader of a restored group to resume timers and effects.</summary>
 internal sealed record ResumeScheduledWork : ISmrMessage
 {
     public static ResumeScheduledWork Instance { get; } = new();

@@ -4,40 +4,53 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Protocol.Messages;
 
-/// <summary>A replica on an empty disk says who it is, again and again, to everybody it is to found its group with.</summary>
+/// <summary>
+/// Announces the identity of a replica with empty storage. It is sent repeatedly to all members with which the replica is to bootstrap.
+/// </summary>
 /// <param name="GroupName">The group's name.</param>
-/// <param name="Self">Who, on which disk, and where.</param>
-/// <param name="MayFound">Whether it may be counted for a founding; false for one that waits to be added.</param>
-/// <param name="Group">The group that its disk belongs to, as a member, as one that was removed, or as one that was told of it; the default for none. It hears no other.</param>
+/// <param name="Self">The replica's member id, storage id and address.</param>
+/// <param name="MayFound">True if the replica may take part in a bootstrap; false if it waits to be added.</param>
+/// <param name="Group">
+/// The group to which its storage belongs, because the replica is a member, was removed, or was told that the group exists; the default for
+/// none. The replica ignores any other group.
+/// </param>
 internal sealed record BootstrapHello(string GroupName, Member Self, bool MayFound, GroupId Group) : ISmrMessage
 {
-    /// <summary>The newest version of entries that it reads; zero for one that does not say so, which is older than the third.</summary>
+    /// <summary>
+    /// The newest entry format version that the replica reads; zero if it does not report one, which means a version before 3.
+    /// </summary>
     public int SupportedVersion { get; init; } = EntryCodec.Version;
 }
 
-/// <summary>The group was founded, and this is how: the answer to an <see cref="BootstrapHello"/> by a member that stands in it.</summary>
+/// <summary>
+/// The initial configuration of the group: the reply to a <see cref="BootstrapHello"/> from a member of that configuration.
+/// </summary>
 internal sealed record BootstrapCompleted(string GroupName, SnapshotMeta Founding) : ISmrMessage;
 
-/// <summary>The group exists and does not know this disk: it is to be added as a new member.</summary>
+/// <summary>Tells a replica that the group exists and does not know its storage id, so it must be added as a new member.</summary>
 /// <param name="GroupName">The group's name.</param>
-/// <param name="Group">Which group it is.</param>
-/// <param name="Without">For one that was a member: where the configuration stands that does not name it, and is committed. Zero in the answer to an <see cref="BootstrapHello"/>.</param>
+/// <param name="Group">The group's id.</param>
+/// <param name="Without">
+/// For a former member: the index of the committed configuration that excludes it. Zero in the reply to a <see cref="BootstrapHello"/>.
+/// </param>
 internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Without) : ISmrMessage;
 
-/// <summary>Asks whoever is at an address for its <see cref="BootstrapHello"/>: who is to be added to a configuration must be known with its disk.</summary>
+/// <summary>
+/// Asks the replica at an address for its <see cref="BootstrapHello"/>. A member can be added to a configuration only with its storage id.
+/// </summary>
 internal sealed record GetIdentity(string GroupName) : ISmrMessage;
 
 /// <summary>
-/// A member asks a node of the cluster that is no member which group lives there under the same name, and says its own, so that both
-/// sides know if there are two.
+/// Asks a cluster node that is not a member for the id of its group with the same name. It carries the sender's group id, so both sides can
+/// detect a duplicate group.
 /// </summary>
 /// <param name="GroupName">The group's name.</param>
-/// <param name="Group">The asker's group.</param>
-/// <param name="Member">The asker's name.</param>
+/// <param name="Group">The sender's group id.</param>
+/// <param name="Member">The sender's member name.</param>
 internal sealed record GetGroupId(string GroupName, GroupId Group, string Member) : ISmrMessage;
 
 /// <summary>The answer to a <see cref="GetGroupId"/>.</summary>
 /// <param name="GroupName">The group's name.</param>
-/// <param name="Group">The group that the replica is a member of; the default for none, on an empty disk or one that waits to be added.</param>
+/// <param name="Group">The id of the replica's group; the default if its storage is empty or it waits to be added.</param>
 /// <param name="Member">The replica's name.</param>
 internal sealed record GroupIdResponse(string GroupName, GroupId Group, string Member) : ISmrMessage;

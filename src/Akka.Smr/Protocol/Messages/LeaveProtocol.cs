@@ -3,15 +3,18 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
-/// To a replica or a proxy, from its node: the node is about to leave. A leader hands over, if anybody can take over; a proxy refuses what
-/// is new and sees to it that all others are answered.
+/// Tells a replica or proxy that its node is about to leave. A leader transfers leadership if another member can take over. A proxy rejects
+/// new requests and completes the pending ones.
 /// </summary>
 internal sealed record PrepareToLeave : ILocalMessage
 {
     public static PrepareToLeave Instance { get; } = new();
 }
 
-/// <summary>From the replica: it knows who leads in its place, or could not hand over. From the proxy: nobody waits for it any more.</summary>
+/// <summary>
+/// The reply to <see cref="PrepareToLeave"/>. A replica sends it when it knows the new leader or the transfer has failed. A proxy sends it
+/// when it has no pending requests.
+/// </summary>
 internal sealed record ReadyToLeave : ILocalMessage
 {
     public static ReadyToLeave Instance { get; } = new();

@@ -1,24 +1,29 @@
 namespace Akka.Smr.Protocol.Messages;
 
-/// <summary>What a replica says to a question that waits until there is something to tell.</summary>
+/// <summary>A replica's reply to a long poll.</summary>
 internal interface ILongPollResponse : ISmrMessage
 {
-    /// <summary>Whose question is answered.</summary>
+    /// <summary>The correlation id of the request.</summary>
     long Id { get; }
 
-    /// <summary>Whether this replica can't say: another one may.</summary>
+    /// <summary>True if this replica cannot serve the request; another replica may.</summary>
     bool IsNotHere { get; }
 }
 
-/// <summary>To a replica, from a node's reader: say so when entries behind this one are applied. Answered by <see cref="IndexKnown"/>.</summary>
-/// <param name="Id">The asker's number for it.</param>
+/// <summary>
+/// A long poll from a node's reader that completes when the replica has applied entries after an index. The reply is an
+/// <see cref="IndexKnown"/>.
+/// </summary>
+/// <param name="Id">The correlation id.</param>
 /// <param name="After">An index of the log.</param>
-/// <param name="Wait">How long the answer may take if nothing comes.</param>
+/// <param name="Wait">The maximum time for which the replica waits.</param>
 internal sealed record AwaitIndex(long Id, long After, TimeSpan Wait) : ISmrMessage;
 
-/// <summary>From a replica: queries that come from now on see everything up to here.</summary>
-/// <param name="Id">Whose question is answered.</param>
-/// <param name="Index">The index; the one that was asked about, or less, if nothing has come. Zero from a replica that can't say.</param>
+/// <summary>The reply to <see cref="AwaitIndex"/>: subsequent queries on this replica see the log up to this index.</summary>
+/// <param name="Id">The correlation id of the request.</param>
+/// <param name="Index">
+/// The index. If the wait timed out, it is at most the requested index. Zero if the replica cannot serve the request.
+/// </param>
 internal sealed record IndexKnown(long Id, long Index) : ILongPollResponse
 {
     public bool IsNotHere => Index == 0;

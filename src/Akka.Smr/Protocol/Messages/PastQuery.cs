@@ -1,14 +1,17 @@
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
-/// A query to be answered on a state of the past. To any replica; answered by a <see cref="ReplyBatch"/> with its answer, and, if that takes
-/// a while, by one without any answer before. It has a form of its own, so that a replica which does not know of past states is silent, and
-/// does not answer with the present one.
+/// A query on a historical state, sent to any replica. The reply is a <see cref="ReplyBatch"/>; if the query takes a while, an empty batch
+/// is sent first. It is a separate message type so that a replica without support for historical queries ignores it instead of answering
+/// from its current state.
 /// </summary>
 /// <param name="Request">The query.</param>
-/// <param name="At">Which state.</param>
+/// <param name="At">The state to query.</param>
 internal sealed record PastQuery(Request Request, StateAt At) : ISmrMessage
 {
-    /// <summary>How long anybody waits, or works for it: to bring a copy of the state machine to a past state takes as long as a start.</summary>
+    /// <summary>
+    /// The time limit for both the caller and the replica. Replaying a copy of the state machine to a historical state takes as long as a
+    /// recovery.
+    /// </summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(60);
 }

@@ -3,19 +3,21 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Messages;
 
-/// <summary>From one of the plugin's actors to its node's post: to be told in its name to one on another node.</summary>
+/// <summary>Asks the node's message batch actor to send a message to a plugin actor on another node, on behalf of the sender.</summary>
 internal sealed record SendLetter(IActorRef To, object Message) : ILocalMessage;
 
-/// <summary>One of the plugin's actors directly below "system".</summary>
+/// <summary>Identifies a plugin actor that is a direct child of <c>/system</c>.</summary>
 /// <param name="Name">The last element of its path.</param>
-/// <param name="Uid">Its incarnation; zero for whichever has the name. What answers a proxy must never reach that of its node's next start.</param>
+/// <param name="Uid">
+/// The actor's incarnation; zero for any actor with that name. A reply to a proxy must never reach the proxy of a restarted node.
+/// </param>
 internal readonly record struct ActorEndpoint(string Name, long Uid)
 {
     public static ActorEndpoint Of(IActorRef actor) => new(actor.Path.Name, actor.Path.Uid);
 }
 
-/// <summary>A message as it would travel alone, and between whom.</summary>
+/// <summary>A serialized message in a batch, with its sender and recipient.</summary>
 internal readonly record struct BatchedMessage(ActorEndpoint To, ActorEndpoint From, string Manifest, byte[] Message);
 
-/// <summary>From post to post: letters of any groups, in the order in which they were sent.</summary>
+/// <summary>Messages of any groups, in send order, from one node's message batch actor to another's.</summary>
 internal sealed record MessageBatch(IReadOnlyList<BatchedMessage> Letters) : ISmrMessage;

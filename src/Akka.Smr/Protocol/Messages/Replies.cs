@@ -4,75 +4,82 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Messages;
 
-/// <summary>How a request ended, at the replica.</summary>
+/// <summary>The outcome of a request at the replica.</summary>
 internal enum ReplyKind : byte
 {
-    /// <summary>Committed and run, or read: the payload is an encoded <see cref="Serialization.UserPayload"/>.</summary>
+    /// <summary>
+    /// The command was committed and applied, or the query was served. The payload is an encoded <see cref="Serialization.UserPayload"/>.
+    /// </summary>
     Done = 0,
 
-    /// <summary>Committed and run, and its handler threw: the state is as it was before, on every replica. The payload is the UTF-8 text of the failure.</summary>
+    /// <summary>
+    /// The command was committed, but its handler threw. The state is unchanged on every replica. The payload is the failure message in
+    /// UTF-8.
+    /// </summary>
     Failed = 1,
 
-    /// <summary>Certainly in no log and without effect; see <see cref="Reply.Reason"/>.</summary>
+    /// <summary>The request is in no log and has no effect; see <see cref="Reply.Reason"/>.</summary>
     Refused = 2,
 
-    /// <summary>It was admitted to a log, and nobody here knows what became of it.</summary>
+    /// <summary>The command was appended to a log, and this replica does not know its outcome.</summary>
     Unknown = 3,
 
-    /// <summary>The session is not there any more: whether it was run before is unknown.</summary>
+    /// <summary>The session has expired, so it is unknown whether the command was already applied.</summary>
     SessionExpired = 4,
 
-    /// <summary>The session has forgotten this sequence number: it was run before, or given up.</summary>
+    /// <summary>The session no longer remembers this sequence number. The command was either applied or abandoned.</summary>
     StaleSequence = 5,
 
-    /// <summary>The sequence number lies too far above what the session remembers; certainly not run.</summary>
+    /// <summary>The sequence number is beyond the session's window. The command was not applied.</summary>
     OutsideWindow = 6,
 
-    /// <summary>There is no room for another session; certainly not run.</summary>
+    /// <summary>The session table is full. The command was not applied.</summary>
     SessionTableFull = 7,
 
-    /// <summary>No handler takes it, or its bytes make no sense; certainly without effect. The payload is the UTF-8 text of the reason.</summary>
+    /// <summary>The message has no handler or cannot be deserialized, and has no effect. The payload is the reason in UTF-8.</summary>
     Invalid = 8,
 
-    /// <summary>Committed and run, or read, and its reply is too large for a frame. The payload is the UTF-8 text of the reason.</summary>
+    /// <summary>The request was executed, but its reply is too large for a frame. The payload is the reason in UTF-8.</summary>
     ReplyTooLarge = 9,
 
-    /// <summary>Committed and run before, and its session remembers the reply no more. The payload is the UTF-8 text of the reason.</summary>
+    /// <summary>The command was already applied, and its reply was evicted from the session. The payload is the reason in UTF-8.</summary>
     ReplyForgotten = 10,
 
-    /// <summary>The replica was to answer at once, and its state is not known to be as new as the query's bound.</summary>
+    /// <summary>The replica was asked to answer immediately, and its state is not known to satisfy the query's bound.</summary>
     TooOld = 11,
 
-    /// <summary>Of a past state: it is older than all that can be made here; <see cref="Reply.At"/> is the first that can.</summary>
+    /// <summary>
+    /// The historical state is older than any that this replica can reconstruct. <see cref="Reply.At"/> is the oldest available.
+    /// </summary>
     PastGone = 12,
 
-    /// <summary>Of a past state: it could not be made. The payload is the UTF-8 text of the reason.</summary>
+    /// <summary>The historical state could not be reconstructed. The payload is the reason in UTF-8.</summary>
     PastUnreadable = 13,
 }
 
 /// <summary>The answer to one <see cref="Request"/>.</summary>
-/// <param name="Id">Echoed.</param>
-/// <param name="Kind">How it ended.</param>
-/// <param name="At">Where the command stands in the log, or the applied index at which a query was served; zero if neither.</param>
-/// <param name="Reason">Why, of <see cref="ReplyKind.Refused"/>.</param>
+/// <param name="Id">The id of the request.</param>
+/// <param name="Kind">The outcome.</param>
+/// <param name="At">The log position of the command, or the applied index at which a query was served; otherwise zero.</param>
+/// <param name="Reason">The reason, for <see cref="ReplyKind.Refused"/>.</param>
 /// <param name="Payload">See <see cref="ReplyKind"/>.</param>
 internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, RefusalReason Reason, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>
-    /// Of <see cref="ReplyKind.Invalid"/>: a member can't read or handle the command, as one of an older version can't. It may be sent again
-    /// when all are of one version.
+    /// For <see cref="ReplyKind.Invalid"/>: a member cannot deserialize or handle the command, for example because it runs an older
+    /// version. The command may be retried once all members run the same version.
     /// </summary>
     public bool IsPremature { get; init; }
 }
 
-/// <summary>Answers to requests of one proxy, from whatever batches.</summary>
+/// <summary>Replies to one proxy's requests, which may come from different batches.</summary>
 /// <param name="Replies">The answers.</param>
-/// <param name="Leader">The address of the leader's node, as far as the replica knows; null for none.</param>
-/// <param name="LeaderName">Its member name.</param>
-/// <param name="RetryAfter">For refusals: when it is worth trying again; zero for at once.</param>
+/// <param name="Leader">The address of the leader's node; null if the replica knows no leader.</param>
+/// <param name="LeaderName">The leader's member name.</param>
+/// <param name="RetryAfter">For rejections: the suggested delay before a retry; zero to retry immediately.</param>
 internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, string? LeaderName, TimeSpan RetryAfter) : ISmrMessage
 {
-    /// <summary>What is wrong with the replica, in a sentence; null if nothing is.</summary>
+    /// <summary>A description of the replica's fault; null if there is none.</summary>
     public string? Fault { get; init; }
 
     /// <inheritdoc cref="GroupDescription.Form" />

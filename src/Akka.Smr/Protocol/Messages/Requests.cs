@@ -4,33 +4,38 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
-/// One command or query on its way from a proxy. The payload was made by the proxy and is never made again: for a command it is the
-/// entry's payload as it stands in the log (see <see cref="Raft.Sessions.SessionCommand"/>), whose body is an encoded
-/// <see cref="Serialization.UserPayload"/>; for a query it is the encoded <see cref="Serialization.UserPayload"/> itself.
+/// A command or query sent by a proxy. The proxy serializes the payload once, and it is never serialized again. For a command it is the
+/// payload of the log entry (see <see cref="Raft.Sessions.SessionCommand"/>), whose body is an encoded
+/// <see cref="Serialization.UserPayload"/>. For a query it is the encoded <see cref="Serialization.UserPayload"/> itself.
 /// </summary>
-/// <param name="Id">The proxy's own number for it; the answer carries it.</param>
+/// <param name="Id">The proxy's correlation id, which the reply carries.</param>
 /// <param name="Kind">The entry's kind; the default for a query.</param>
-/// <param name="Payload">Bytes that nobody changes any more.</param>
+/// <param name="Payload">The payload, which must not be modified.</param>
 internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>
-    /// Of a query that need not see the newest state: whoever is new enough may answer it without the leader. It travels among linearizable
-    /// ones, for a replica that does not know of bounds answers it as such, which is never too old.
+    /// The staleness bound of a query: any replica that is fresh enough may answer without the leader. Bounded queries are sent in
+    /// linearizable batches. A replica without support for bounds then serves them as linearizable, which satisfies any bound.
     /// </summary>
     public ReadBound? Bound { get; init; }
 }
 
-/// <summary>Commands of one proxy, in its order. To the replica that the proxy believes to lead; answered by <see cref="ReplyBatch"/>es to the sender.</summary>
+/// <summary>
+/// Commands of one proxy, in order, sent to the replica that the proxy believes to be the leader. The sender receives one or more
+/// <see cref="ReplyBatch"/> messages.
+/// </summary>
 internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessage
 {
-    /// <summary>By the ids of requests the spans that they belong to, each as W3C's <c>traceparent</c>; null if nobody traces any.</summary>
+    /// <summary>
+    /// The trace spans of the requests by request id, in the W3C <c>traceparent</c> format; null if no request is traced.
+    /// </summary>
     public IReadOnlyDictionary<long, string>? Spans { get; init; }
 }
 
 /// <summary>Queries of one proxy, to any replica; a linearizable one is confirmed through the leader.</summary>
 internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Request> Requests) : ISmrMessage
 {
-    /// <summary>Whether queries with a bound are to be answered at once: if the state is older, by <see cref="ReplyKind.TooOld"/>.</summary>
+    /// <summary>If true, bounded queries are answered immediately, with <see cref="ReplyKind.TooOld"/> if the state is too stale.</summary>
     public bool IsForNow { get; init; }
 }
 
@@ -38,8 +43,8 @@ internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Req
 internal sealed record DescribeGroup(string Group) : ISmrMessage;
 
 /// <summary>
-/// What a proxy must know: which types the state machine takes as commands and which as queries (in the order of declaration; the
-/// first that a message is an instance of decides), where everybody is, who leads, and the largest payload.
+/// The information that a proxy needs about a group: the command and query types of the state machine, the members' addresses, the leader
+/// and the maximum payload size. The types are in declaration order, and the first one that matches a message applies.
 /// </summary>
 internal sealed record GroupDescription(
     string Group,
@@ -48,21 +53,21 @@ internal sealed record GroupDescription(
     string? Leader,
     int MaxPayloadBytes) : ISmrMessage
 {
-    /// <summary>Why the replica knows nothing, in a sentence; null if it does.</summary>
+    /// <summary>The reason why the replica cannot describe the group; null if it can.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>The newest form of users' objects that all members are known to read.</summary>
+    /// <summary>The newest payload format that all members are known to read.</summary>
     public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
 
-    /// <summary>The window of sessions on which the group has agreed; zero for the proxy's own setting.</summary>
+    /// <summary>The group's replicated session window; zero if the proxy is to use its own setting.</summary>
     public int WindowCommands { get; init; }
 }
 
 /// <summary>A type that the state machine handles.</summary>
 /// <param name="TypeName">Full name and simple assembly name, as in "Bank.Deposit, Bank".</param>
-/// <param name="IsQuery">Whether it only reads.</param>
+/// <param name="IsQuery">True for a query, false for a command.</param>
 internal readonly record struct HandledType(string TypeName, bool IsQuery)
 {
-    /// <summary>The name by which proxies and state machines speak of a type.</summary>
+    /// <summary>Returns the name by which proxies and state machines identify a type.</summary>
     public static string NameOf(Type type) => $"{WireNameAttribute.Of(type)}, {type.Assembly.GetName().Name}";
 }

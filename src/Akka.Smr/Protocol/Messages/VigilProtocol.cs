@@ -4,42 +4,44 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Protocol.Messages;
 
-/// <summary>From a replica to its node's vigil: it leads its group in this term, asleep or awake.</summary>
+/// <summary>Tells the node liveness actor that the sending replica leads its group in this term, whether quiesced or active.</summary>
 internal sealed record Leads(string Group, long Term) : ILocalMessage;
 
-/// <summary>From a replica to its node's vigil: it leads its group no more.</summary>
+/// <summary>Tells the node liveness actor that the sending replica no longer leads its group.</summary>
 internal sealed record LeadsNoMore(string Group) : ILocalMessage;
 
-/// <summary>From a replica that sleeps to its node's vigil: tell me when the one on that node does not lead my group in this term any more.</summary>
+/// <summary>Asks the node liveness actor to notify a quiesced replica when the given node no longer leads its group in this term.</summary>
 internal sealed record WatchQuiescedLeader(string Group, long Term, Address Leader) : ILocalMessage;
 
-/// <summary>From a replica to its node's vigil: it hears its leader by itself again.</summary>
+/// <summary>Cancels <see cref="WatchQuiescedLeader"/>, because the replica receives its leader's heartbeats again.</summary>
 internal sealed record UnwatchQuiescedLeader(string Group) : ILocalMessage;
 
-/// <summary>To a replica that sleeps, once: its leader of this term is gone.</summary>
+/// <summary>Notifies a quiesced replica, once, that its leader of this term is lost.</summary>
 internal sealed record LeaderIsGone(long Term) : ILocalMessage;
 
-/// <summary>From a replica to its node's vigil, when it begins: whatever comes for its group is for it.</summary>
+/// <summary>Registers a starting replica with the node liveness actor as the recipient of its group's messages.</summary>
 internal sealed record RegisterReplica(string Group) : ILocalMessage;
 
-/// <summary>From a replica to its node's vigil: to be sent with those of other groups to the same node.</summary>
+/// <summary>Asks the node liveness actor to send a heartbeat together with those of other groups to the same node.</summary>
 internal sealed record SendBeat(Address To, Beat Beat) : ILocalMessage;
 
-/// <summary>A heartbeat, or the answer to one, and whose it is.</summary>
+/// <summary>A heartbeat or heartbeat response, with the name of its group.</summary>
 internal readonly record struct Beat(string Group, Envelope Message);
 
-/// <summary>From vigil to vigil: heartbeats, and answers to them, of many groups.</summary>
+/// <summary>The heartbeats and heartbeat responses of many groups, from one node liveness actor to another.</summary>
 internal sealed record HeartbeatBatch(IReadOnlyList<Beat> All) : ISmrMessage;
 
-/// <summary>From vigil to vigil, again and again while replicas of the sender's node rely on leaders of the receiver's.</summary>
-/// <param name="List">Names the list of those groups. No two lists of any node have the same number.</param>
-/// <param name="Groups">The list, until the receiver has it; then nothing.</param>
+/// <summary>
+/// Sent periodically between node liveness actors, while replicas on the sender's node rely on leaders on the receiver's node.
+/// </summary>
+/// <param name="List">The id of the list of those groups. It is unique across all lists of all nodes.</param>
+/// <param name="Groups">The list, until the receiver has it; after that, empty.</param>
 internal sealed record LivenessProbe(long List, IReadOnlyList<GroupTerm> Groups) : ISmrMessage;
 
-/// <summary>A group, and the term in which it is said to be led.</summary>
+/// <summary>A group and the term in which the probed node is believed to lead it.</summary>
 internal readonly record struct GroupTerm(string Group, long Term);
 
-/// <summary>The answer to a <see cref="LivenessProbe"/>: all of them are led, but for these.</summary>
-/// <param name="List">Echoed; zero where the list is not known, and is to be sent again.</param>
-/// <param name="Gone">Names of groups that are not led there in the term of the list.</param>
+/// <summary>The reply to a <see cref="LivenessProbe"/>: the node still leads all listed groups except these.</summary>
+/// <param name="List">The probe's list id; zero if the list is unknown and must be resent.</param>
+/// <param name="Gone">The groups that the node does not lead in the listed term.</param>
 internal sealed record PulseAnswer(long List, IReadOnlyList<string> Gone) : ISmrMessage;

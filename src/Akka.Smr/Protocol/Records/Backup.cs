@@ -3,19 +3,19 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>A backup that was read, and is whole.</summary>
-/// <param name="Header">What it is.</param>
+/// <summary>A complete, verified backup.</summary>
+/// <param name="Header">The backup's header.</param>
 /// <param name="State">The bytes of its snapshot.</param>
-/// <param name="Entries">What followed, up to the last index.</param>
+/// <param name="Entries">The log entries after the snapshot, up to the last index.</param>
 internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, IReadOnlyList<Entry> Entries)
 {
-    /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> for one that is damaged.</summary>
+    /// <summary>Reads a whole backup. Throws <see cref="InvalidDataException"/> if it is corrupt.</summary>
     public static Backup Read(ReadOnlyMemory<byte> bytes)
     {
         var header = BackupHeader.Read(bytes, out var at);
         var end = bytes.Length - SHA256.HashSizeInBytes;
         if (end - at < header.Snapshot.Length || !SHA256.HashData(bytes.Span[..end]).AsSpan().SequenceEqual(bytes.Span[end..]))
-            throw new InvalidDataException("The backup is damaged: its bytes are not those that were written.");
+            throw new InvalidDataException("The backup is damaged: it is truncated, or its checksum does not match.");
 
         var state = bytes.Slice(at, (int)header.Snapshot.Length);
         var entries = new List<Entry>();
@@ -23,7 +23,7 @@ internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, I
         {
             var entry = EntryCodec.TryRead(bytes[at..end], out var consumed);
             if (entry is null || entry.Index.Value != header.Snapshot.Id.Index.Value + entries.Count + 1)
-                throw new InvalidDataException($"The backup holds no entry {header.Snapshot.Id.Index.Value + entries.Count + 1} that can be read here: was it made by a newer version of Akka.Smr?");
+                throw new InvalidDataException($"Cannot read entry {header.Snapshot.Id.Index.Value + entries.Count + 1} of the backup. The backup may have been written by a newer version of Akka.Smr.");
             entries.Add(entry);
             at += consumed;
         }

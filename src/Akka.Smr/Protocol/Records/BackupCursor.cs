@@ -8,16 +8,16 @@ using Google.Protobuf;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// How far somebody has come who reads a backup from a replica. It is handed out with each part and comes back for the next, so that the
-/// replica need not remember anybody.
+/// The position of a client that reads a backup from a replica. It is returned with each part and sent back with the next request, so the
+/// replica keeps no state per client.
 /// </summary>
-/// <param name="Snapshot">The snapshot that it begins with.</param>
-/// <param name="Last">The last entry that belongs to it. Its term shows whether a new leader has replaced uncommitted entries.</param>
-/// <param name="Piece">The next piece of the snapshot; negative if it has all of them.</param>
-/// <param name="Entry">The next entry, once it has.</param>
+/// <param name="Snapshot">The snapshot with which the backup starts.</param>
+/// <param name="Last">The last entry of the backup. Its term shows whether a new leader has replaced uncommitted entries.</param>
+/// <param name="Piece">The next piece of the snapshot; negative once all pieces have been read.</param>
+/// <param name="Entry">The next entry to read after the snapshot.</param>
 internal sealed record BackupCursor(SnapshotMeta Snapshot, EntryId Last, int Piece, LogIndex Entry)
 {
-    /// <summary>In place of a place: the beginning, of whatever the replica has, be it current or not.</summary>
+    /// <summary>A special cursor that starts a backup of the replica's local data, even if that is stale.</summary>
     public static ReadOnlyMemory<byte> AsItIs { get; } = new byte[] { 1 };
 
     private const int FixedBytes = sizeof(int) + (3 * sizeof(long));

@@ -8,17 +8,17 @@ using Google.Protobuf;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// What stands first in a backup: a mark, its own length, the last index with its times, and what the snapshot is. Behind it come the snapshot's
-/// bytes, the entries of the log up to the last index as <see cref="EntryCodec"/> writes them, and a SHA-256 of everything before. All numbers are
-/// little-endian.
+/// The header of a backup: a magic number, the header's length, the last index with its timestamps, and the snapshot's metadata. It is
+/// followed by the snapshot's bytes, the log entries up to the last index in <see cref="EntryCodec"/> format, and a SHA-256 of all
+/// preceding bytes. All numbers are little-endian.
 /// </summary>
-/// <param name="Snapshot">The state from which the others follow; without bytes it is that of a group's founding.</param>
+/// <param name="Snapshot">The snapshot on which the entries build. If it has no bytes, it is the group's initial state.</param>
 /// <param name="Last">The last index that can be restored.</param>
-/// <param name="ClusterTimeTicks">Cluster time as of then.</param>
-/// <param name="UtcTicks">When the backup was made, by the wall clock.</param>
+/// <param name="ClusterTimeTicks">The cluster time at the last index.</param>
+/// <param name="UtcTicks">The wall-clock time at which the backup was made.</param>
 internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long ClusterTimeTicks, long UtcTicks)
 {
-    /// <summary>The most bytes that a header may have.</summary>
+    /// <summary>The maximum size of a header.</summary>
     public const int MostBytes = 1 << 20;
 
     // Leaves room for the log of the restored group, which starts above the backup's.
@@ -26,7 +26,7 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
 
     private const int FixedBytes = 8 + sizeof(int) + (3 * sizeof(long));
 
-    // The last letter is the format's version.
+    // The last character is the format version.
     private static ReadOnlySpan<byte> Mark => "SMRBACK1"u8;
 
     public byte[] Encode()
@@ -42,23 +42,28 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         return bytes;
     }
 
-    /// <summary>Reads what stands first in some bytes. Throws <see cref="InvalidDataException"/> for anything else.</summary>
+    /// <summary>
+    /// Reads the header at the start of the bytes. Throws <see cref="InvalidDataException"/> if there is no valid header.
+    /// </summary>
     public static BackupHeader Read(ReadOnlyMemory<byte> source, out int length)
     {
         var bytes = source.Span;
         length = bytes.Length < FixedBytes || !bytes.StartsWith(Mark) ? 0 : BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
         if (length < FixedBytes || length > bytes.Length)
-            throw new InvalidDataException("It is no backup of a group, or of a newer version of Akka.Smr, or it ends too early.");
+            throw new InvalidDataException("The data is not a group backup, was written by a newer version of Akka.Smr, or is truncated.");
         var snapshot = ReadSnapshot(source[FixedBytes..length]);
         var last = BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]);
         if (last < snapshot.Id.Index.Value)
-            throw new InvalidDataException("The backup ends before it begins: it is damaged.");
+            throw new InvalidDataException("The backup is damaged: its last index is lower than the index of its snapshot.");
         if (last > MaxIndex)
             throw new InvalidDataException($"The backup is damaged: its last index is {last}, and the limit is {MaxIndex}.");
         return new BackupHeader(snapshot, new LogIndex(last), BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
     }
 
-    /// <summary>Reads the header of a file. What is wrong with the file is an <see cref="IOException"/> or <see cref="InvalidDataException"/>.</summary>
+    /// <summary>
+    /// Reads the header of a file. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if the file is unreadable or
+    /// invalid.
+    /// </summary>
     public static BackupHeader ReadFile(string path)
     {
         using var file = File.OpenRead(path);

@@ -5,25 +5,25 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// What is stored: bytes that were made once, under a checksum of their own. The plugin's serializer passes them on unread, so that it is
-/// the journal that finds damage, and can say where, and not the storage plugin that reports a failure of some kind.
+/// Stored bytes that are serialized once and carry their own checksum. The plugin's serializer passes them through unparsed. So the
+/// replica's journal code detects corruption and can report its location, instead of the storage plugin reporting an unspecific failure.
 /// </summary>
 internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMessage
 {
-    /// <summary>The bytes themselves; nobody changes them.</summary>
+    /// <summary>The bytes, which must not be modified.</summary>
     public ReadOnlyMemory<byte> Bytes => bytes;
 
     /// <summary>Begins a body, whose fields follow. See <see cref="Seal"/>.</summary>
     protected static int BeginBody(ref ProtoWriter writer, int expectedBytes) => writer.Begin(1, expectedBytes);
 
-    /// <summary>Ends the body and puts its checksum behind it.</summary>
+    /// <summary>Ends the body, appends its checksum and returns the bytes.</summary>
     protected static byte[] Seal(ref ProtoWriter writer, int start)
     {
         EndBody(ref writer, start);
         return writer.ToArray();
     }
 
-    /// <summary>The same, and leaves the bytes in the writer.</summary>
+    /// <summary>Ends the body and appends its checksum, leaving the bytes in the writer.</summary>
     protected static void EndBody(ref ProtoWriter writer, int start)
     {
         var length = writer.Written.Length - start;
@@ -31,7 +31,9 @@ internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMes
         writer.Fixed64(2, SnapshotDigest.Of(writer.Written[^length..]));
     }
 
-    /// <summary>A reader of the body. Throws <see cref="CorruptBytesException"/> if it is not what was sealed.</summary>
+    /// <summary>
+    /// Returns a reader of the body. Throws <see cref="CorruptBytesException"/> if the body is malformed or fails its checksum.
+    /// </summary>
     protected ProtoReader Open()
     {
         try
@@ -61,9 +63,9 @@ internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMes
             }
         }
 
-        // A store that lacked the plugin's serializer has kept the type's name alone.
+        // A store without the plugin's serializer has saved only the type name.
         if (body.IsEmpty)
-            throw new CorruptBytesException("It was stored without its content.");
-        return SnapshotDigest.Of(body.Span) == checksum ? new ProtoReader(body) : throw new CorruptBytesException("The checksum is wrong.");
+            throw new CorruptBytesException("The record was stored without its content.");
+        return SnapshotDigest.Of(body.Span) == checksum ? new ProtoReader(body) : throw new CorruptBytesException("The checksum does not match.");
     }
 }

@@ -3,9 +3,9 @@ using System.Buffers.Binary;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// Events as bytes, one behind the other, in chunks, in snapshots and on the wire: of each the length of its payload (int32), the wall clock of
-/// the leader that logged its command (int64), and the payload, a <see cref="Serialization.UserPayload"/>. All is little-endian. Their sequences
-/// follow from that of the first.
+/// The encoding of consecutive events in chunks, in snapshots and on the wire. Each event is the length of its payload (int32), the
+/// wall-clock time of the leader that logged its command (int64), and the payload, a <see cref="Serialization.UserPayload"/>. Numbers are
+/// little-endian. Sequence numbers are derived from that of the first event.
 /// </summary>
 internal static class EventBytes
 {
@@ -23,7 +23,10 @@ internal static class EventBytes
         payload.CopyTo(destination[HeadBytes..]);
     }
 
-    /// <summary>Takes the first event off; false if there is none. Throws <see cref="InvalidDataException"/> for bytes that are no events.</summary>
+    /// <summary>
+    /// Reads the first event and advances past it. Returns false if there is none. Throws <see cref="InvalidDataException"/> for malformed
+    /// bytes.
+    /// </summary>
     public static bool TryRead(ref ReadOnlyMemory<byte> events, out long utcTicks, out ReadOnlyMemory<byte> payload)
     {
         (utcTicks, payload) = (0, default);
@@ -32,14 +35,14 @@ internal static class EventBytes
         var bytes = events.Span;
         var length = bytes.Length < HeadBytes ? -1 : BinaryPrimitives.ReadInt32LittleEndian(bytes);
         if (length < 0 || length > bytes.Length - HeadBytes)
-            throw new InvalidDataException("The events end too early.");
+            throw new InvalidDataException("The event data is truncated.");
         utcTicks = BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(int)..]);
         payload = events.Slice(HeadBytes, length);
         events = events[(HeadBytes + length)..];
         return true;
     }
 
-    /// <summary>How many there are.</summary>
+    /// <summary>Counts the events.</summary>
     public static int Count(ReadOnlyMemory<byte> events)
     {
         var count = 0;
@@ -48,12 +51,12 @@ internal static class EventBytes
         return count;
     }
 
-    /// <summary>Passes over some events, and takes as many of the next as fit so many bytes, at least one.</summary>
+    /// <summary>Skips some events and returns as many of the following ones as fit in the size limit, but at least one.</summary>
     public static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> events, long skip, int mostBytes)
     {
         while (skip-- > 0 && TryRead(ref events, out _, out _))
         {
-            // It was asked for earlier.
+            // Skip an event that was requested earlier.
         }
 
         var rest = events;

@@ -11,7 +11,7 @@ internal static class EventTypeName
 {
     private const string DataKey = "Akka.Smr.EventType";
 
-    // The form, the serializer's id and the length of the manifest; see UserPayload.
+    // The format byte, the serializer's id and the length of the manifest; see UserPayload.
     private const int BytesBeforeManifest = 1 + sizeof(int) + sizeof(ushort);
 
     /// <summary>Lets the serializer of an envelope name the type of the event inside it, in the exception that it throws.</summary>

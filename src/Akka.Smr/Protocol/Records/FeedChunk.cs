@@ -1,15 +1,18 @@
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>A piece of a feed that is full and never changes again: the same on every replica, each of which has its events in its own store.</summary>
-/// <param name="Number">Counts the chunks of the feed, from 1.</param>
-/// <param name="First">The sequence of its first event.</param>
-/// <param name="Count">How many events it has.</param>
+/// <summary>
+/// The metadata of a full, immutable chunk of a feed. It is the same on every replica, and each replica keeps the chunk's events in its own
+/// store.
+/// </summary>
+/// <param name="Number">The chunk's number in the feed, starting at 1.</param>
+/// <param name="First">The sequence number of its first event.</param>
+/// <param name="Count">The number of events.</param>
 /// <param name="EndedAtTicks">The cluster time of its last event.</param>
-/// <param name="Length">The bytes of its events.</param>
-/// <param name="Digest">Their <see cref="Raft.Snapshots.SnapshotDigest"/>.</param>
+/// <param name="Length">The size of its events, in bytes.</param>
+/// <param name="Digest">The <see cref="Raft.Snapshots.SnapshotDigest"/> of its events.</param>
 internal readonly record struct FeedChunk(long Number, long First, int Count, long EndedAtTicks, int Length, ulong Digest)
 {
-    /// <summary>The sequence of its last event.</summary>
+    /// <summary>The sequence number of its last event.</summary>
     public long Last => First + Count - 1;
 }
 

@@ -1,26 +1,28 @@
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>What is to be done with a feed.</summary>
+/// <summary>The operations on a feed.</summary>
 internal enum FeedAction : byte
 {
-    /// <summary>Begins a subscription at the first event that is left, unless there is one of this name. Answered with how far it has come.</summary>
+    /// <summary>
+    /// Creates a subscription at the oldest retained event, unless one with this name exists. The reply is the subscription's position.
+    /// </summary>
     Subscribe = 1,
 
-    /// <summary>A subscription has passed an event and all before it. It never goes back. Answered with how far it has come.</summary>
+    /// <summary>Advances a subscription past an event. The position never moves back. The reply is the subscription's position.</summary>
     Commit = 2,
 
-    /// <summary>Forgets a subscription.</summary>
+    /// <summary>Deletes a subscription.</summary>
     Unsubscribe = 3,
 
-    /// <summary>Lets go of the chunks up to an event. The leader asks for it.</summary>
+    /// <summary>Deletes the chunks up to an event. The leader submits this.</summary>
     Trim = 4,
 }
 
 /// <summary>
-/// A command that every state machine handles without declaring it: so it takes the way of all commands, by sessions, and past members of a
-/// version that could not run it.
+/// A built-in command that every state machine handles without declaring it. It takes the same path as user commands, including sessions
+/// and the check that all members support it.
 /// </summary>
-/// <param name="Action">What.</param>
-/// <param name="Subscription">Whose; empty for nobody's.</param>
-/// <param name="Sequence">Up to which event.</param>
+/// <param name="Action">The operation.</param>
+/// <param name="Subscription">The name of the subscription; empty for none.</param>
+/// <param name="Sequence">The sequence number up to which the operation applies.</param>
 internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence);

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// What a group has told others, and how far they have come: a part of the replicated state. It is immutable, so that the state machine hands it
-/// to whoever serves readers, and goes on. Of full chunks it has only the names.
+/// The replicated state of a feed: the published events and the positions of the subscriptions. It is immutable, so the state machine can
+/// pass it to the actor that serves readers and continue. For full chunks it holds only the metadata.
 /// </summary>
 internal sealed record FeedState
 {
@@ -16,22 +16,22 @@ internal sealed record FeedState
 
     public OpenChunk Open { get; init; } = new(1, 1, 0, 0, default);
 
-    /// <summary>The named subscriptions, and up to where each has passed.</summary>
+    /// <summary>The named subscriptions, each with the last sequence number that it has passed.</summary>
     public ImmutableSortedDictionary<string, long> Subscriptions { get; init; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 
-    /// <summary>The bytes of the full chunks together.</summary>
+    /// <summary>The total size of the full chunks, in bytes.</summary>
     public long ClosedBytes { get; init; }
 
-    /// <summary>The sequence of the first event that is left, or of the next one.</summary>
+    /// <summary>The sequence number of the oldest retained event, or of the next event if there is none.</summary>
     public long First => Closed.IsEmpty ? Open.First : Closed[0].First;
 
-    /// <summary>The sequence of the last event; zero before there was one.</summary>
+    /// <summary>The sequence number of the last event; zero if none was published.</summary>
     public long Last => Open.First + Open.Count - 1;
 
-    /// <summary>Whether nobody has ever used it.</summary>
+    /// <summary>True if no event was ever published and there are no subscriptions.</summary>
     public bool IsUntouched => Last == 0 && Subscriptions.IsEmpty;
 
-    /// <summary>The same with one event more. A chunk that is full by it is closed.</summary>
+    /// <summary>Returns the state with one more event. If the event does not fit in the open chunk, that chunk is closed first.</summary>
     public FeedState Add(ReadOnlySpan<byte> payload, long utcTicks, long nowTicks, List<FilledChunk> closed)
     {
         if (Open.HasRoomFor(payload.Length))
@@ -46,7 +46,7 @@ internal sealed record FeedState
         };
     }
 
-    /// <summary>The same without the full chunks whose events all lie up to here.</summary>
+    /// <summary>Returns the state without the full chunks that end at or before this sequence number.</summary>
     public FeedState Trim(long upTo)
     {
         var (count, bytes) = (0, 0L);
@@ -56,14 +56,15 @@ internal sealed record FeedState
     }
 
     /// <summary>
-    /// That of a group which is founded from a backup. No store has the full chunks, and readers may know events which never were in this group. So it
-    /// begins empty, with sequences far above all that the old group can have given out; whoever stood before is told that events are gone.
+    /// Returns the feed of a group that is restored from a backup. No store has the full chunks, and readers may have seen events that are
+    /// not in the backup. So the feed restarts empty, with sequence numbers far above any that the old group can have issued. Readers with
+    /// an earlier position are told that their events are gone.
     /// </summary>
     public FeedState BeginAnew() => IsUntouched
         ? this
         : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.BeginningBehind(Last) + 1, 0, 0, default) };
 
-    /// <summary>The full chunk that has an event; null if none has.</summary>
+    /// <summary>Returns the full chunk that contains an event; null if there is none.</summary>
     public FeedChunk? ChunkOf(long sequence)
     {
         var (from, to) = (0, Closed.Count);
@@ -79,7 +80,7 @@ internal sealed record FeedState
         return from < Closed.Count && Closed[from].First <= sequence ? Closed[from] : null;
     }
 
-    /// <summary>The full chunk of a number; null if there is none.</summary>
+    /// <summary>Returns the full chunk with this number; null if there is none.</summary>
     public FeedChunk? ChunkAt(long number) =>
         Closed.IsEmpty || number < Closed[0].Number || number > Closed[^1].Number ? null : Closed[(int)(number - Closed[0].Number)];
 }

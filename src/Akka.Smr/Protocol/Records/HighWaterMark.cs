@@ -3,7 +3,10 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>A record of this number was durable on this disk: kept apart from the records, it says when some are missing.</summary>
+/// <summary>
+/// The number of a journal record that was durable in this storage. It is stored separately from the records, so that missing records can
+/// be detected.
+/// </summary>
 internal sealed class HighWaterMark(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     public static HighWaterMark Of(StorageId storage, long number)

@@ -6,14 +6,19 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>The journal's event: one of the core's records, and what says whose it is. See <see cref="StoredRecord"/>.</summary>
+/// <summary>
+/// The event stored in the journal: a record of the Raft core with the identity of its writer. See <see cref="StoredRecord"/>.
+/// </summary>
 internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     private const int OverheadBytes = 192;
 
     public static JournalRecord Of(StoredRecord stored) => new(Write(stored).ToArray());
 
-    /// <summary>Its <see cref="StorageEnvelope"/>, without a copy on the way: under load a record is a large object to .NET.</summary>
+    /// <summary>
+    /// Serializes a record into a <see cref="StorageEnvelope"/> without an intermediate copy, because under load records go on the large
+    /// object heap.
+    /// </summary>
     public static byte[] ToStore(StoredRecord stored) => StorageEnvelope.Write(Manifests.JournalRecord, Write(stored));
 
     private static ProtoWriter Write(StoredRecord stored)
@@ -39,8 +44,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
     }
 
     /// <summary>
-    /// Reads it. Throws <see cref="CorruptBytesException"/> for anything that was not written by <see cref="Of"/>, and another
-    /// <see cref="System.Runtime.Serialization.SerializationException"/> for what a newer version of that has written.
+    /// Deserializes the record. Throws <see cref="CorruptBytesException"/> for bytes that <see cref="Of"/> did not write, and another
+    /// <see cref="System.Runtime.Serialization.SerializationException"/> for a record from a newer version.
     /// </summary>
     public StoredRecord Read()
     {

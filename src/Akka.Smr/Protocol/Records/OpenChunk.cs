@@ -3,27 +3,30 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// The newest events of a feed. Adding one gives another value, which writes behind what this one reads: so a value that was handed to another
-/// actor stays as it is, and nothing is copied. That holds as long as only the newest value is added to, which the machine sees to.
+/// The newest events of a feed. Adding an event returns a new value that shares the buffer and writes after the range that this value
+/// reads. So a value that was passed to another actor does not change, and nothing is copied. This requires that events are added only to
+/// the newest value, which the state machine ensures.
 /// </summary>
-/// <param name="Number">That of the chunk which it will be.</param>
-/// <param name="First">The sequence of its first event, or of the next one if it has none.</param>
-/// <param name="Count">How many events it has.</param>
+/// <param name="Number">The number that the chunk will have when it is closed.</param>
+/// <param name="First">The sequence number of its first event, or of the next event if it is empty.</param>
+/// <param name="Count">The number of events.</param>
 /// <param name="EndedAtTicks">The cluster time of its last event.</param>
-/// <param name="Events">Them, as <see cref="EventBytes"/>.</param>
+/// <param name="Events">The events, encoded by <see cref="EventBytes"/>.</param>
 internal sealed record OpenChunk(long Number, long First, int Count, long EndedAtTicks, ReadOnlyMemory<byte> Events)
 {
-    /// <summary>The most bytes of a chunk. Where chunks end follows from it, so it is the same on every replica, for ever.</summary>
+    /// <summary>
+    /// The maximum size of a chunk. It determines the chunk boundaries, so it must be the same on every replica and can never change.
+    /// </summary>
     public const int MostBytes = 64 * 1024;
 
     private const int LeastBuffer = 1024;
 
     private readonly byte[] _buffer = [];
 
-    /// <summary>Whether an event of so many bytes still belongs to this chunk.</summary>
+    /// <summary>Returns true if an event of this size fits in the chunk.</summary>
     public bool HasRoomFor(int payloadBytes) => Events.Length + EventBytes.SizeOf(payloadBytes) <= MostBytes;
 
-    /// <summary>The same with one event more.</summary>
+    /// <summary>Returns the chunk with one more event.</summary>
     public OpenChunk Add(ReadOnlySpan<byte> payload, long utcTicks, long nowTicks)
     {
         var length = Events.Length + EventBytes.SizeOf(payload.Length);
@@ -39,7 +42,7 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
         return new OpenChunk(Number, First, Count + 1, nowTicks, buffer.AsMemory(0, length), buffer);
     }
 
-    /// <summary>It is full: what it was, for the store.</summary>
+    /// <summary>Returns the full chunk, ready to be stored.</summary>
     public FilledChunk Close() => new(new FeedChunk(Number, First, Count, EndedAtTicks, Events.Length, SnapshotDigest.Of(Events.Span)), Events);
 
     private OpenChunk(long number, long first, int count, long endedAtTicks, ReadOnlyMemory<byte> events, byte[] buffer)

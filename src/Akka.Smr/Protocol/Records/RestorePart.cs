@@ -4,23 +4,23 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
-/// The payload of <see cref="EntryKind.RestorePart"/>: the next part of the backup that a group is founded from, or the word that what rests since
-/// then may go on.
+/// The payload of <see cref="EntryKind.RestorePart"/>: either the next part of the backup from which a group is restored, or the marker
+/// that resumes its suspended timers and effects.
 /// </summary>
-/// <param name="Offset">Where the part stands in the backup.</param>
+/// <param name="Offset">The offset of the part in the backup.</param>
 /// <param name="At">The index that is to be restored; zero for the last.</param>
-/// <param name="IsLast">Whether the backup ends with it.</param>
-/// <param name="Bytes">It.</param>
+/// <param name="IsLast">True for the last part.</param>
+/// <param name="Bytes">The content of the part.</param>
 internal readonly record struct RestorePart(long Offset, long At, bool IsLast, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>What a part costs beside its bytes.</summary>
+    /// <summary>The overhead of a part, in addition to its content.</summary>
     public const int HeaderBytes = 1 + (2 * sizeof(long));
 
     private const byte More = 0;
     private const byte Last = 1;
     private const byte Release = 2;
 
-    /// <summary>The word that timers and calls of a restored group may go on.</summary>
+    /// <summary>The marker that resumes the timers and effects of a restored group.</summary>
     public static byte[] ReleaseAgenda { get; } = [Release];
 
     public static bool IsRelease(ReadOnlySpan<byte> payload) => payload is [Release];

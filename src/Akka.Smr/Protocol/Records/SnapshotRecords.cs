@@ -4,22 +4,27 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>In the store: one piece of a snapshot.</summary>
+/// <summary>One stored piece of a snapshot.</summary>
 internal sealed record SnapshotPiece(ReadOnlyMemory<byte> Bytes) : ISmrMessage;
 
-/// <summary>In the store: what a complete snapshot is, and what its pieces must be. A snapshot without it does not exist.</summary>
+/// <summary>The stored metadata of a complete snapshot and its pieces. A snapshot without a manifest counts as nonexistent.</summary>
 internal sealed record SnapshotManifest(SnapshotMeta Snapshot, IReadOnlyList<PieceSummary> Pieces) : ISmrMessage;
 
-/// <summary>How many bytes a piece has, and their <see cref="SnapshotDigest"/>.</summary>
+/// <summary>The length and <see cref="SnapshotDigest"/> of a piece.</summary>
 internal readonly record struct PieceSummary(int Length, ulong Digest);
 
-/// <summary>In the store: the snapshots that may have left something there, complete or not. A store can't be asked what it holds.</summary>
+/// <summary>
+/// The stored list of all snapshots, complete or not, that may have data in the store. It is needed because a snapshot store cannot be
+/// enumerated.
+/// </summary>
 internal sealed record SnapshotList(IReadOnlyList<KnownSnapshot> Snapshots) : ISmrMessage;
 
-/// <summary>One line of the list: a snapshot, and the last attempt to store it.</summary>
+/// <summary>An entry of the list: a snapshot and the number of the last attempt to store it.</summary>
 internal readonly record struct KnownSnapshot(SnapshotName Name, long Attempt);
 
-/// <summary>What a snapshot's pieces are stored under: the same for one's own and for those that came from elsewhere.</summary>
+/// <summary>
+/// The key under which a snapshot's pieces are stored. Local snapshots and snapshots received from other members use the same scheme.
+/// </summary>
 internal readonly record struct SnapshotName(StorageId Creator, LogIndex Index)
 {
     /// <summary>The name of a snapshot.</summary>

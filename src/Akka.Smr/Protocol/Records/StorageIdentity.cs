@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>The first thing on a disk: its name, and whose it is.</summary>
+/// <summary>The first record written to a storage: its storage id, and the group and member that own it.</summary>
 internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     public static StorageIdentity Of(string group, Identity self)

@@ -3,11 +3,13 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>One record as it stands in the journal.</summary>
-/// <param name="Group">Whose it is.</param>
-/// <param name="Self">The member and the disk that it was written for: a journal copied from elsewhere is noticed.</param>
-/// <param name="Life">Counts the lives of the journal: two writers at once are noticed.</param>
-/// <param name="NeededFrom">Records below this number may have been deleted when this one was written; none above.</param>
-/// <param name="HardState">Term and vote as of this record. They stand in every record, so that any of them may be the first one left.</param>
+/// <summary>The content of one journal record.</summary>
+/// <param name="Group">The group that owns the record.</param>
+/// <param name="Self">The member id and storage id of the writer, to detect a journal that was copied from another member.</param>
+/// <param name="Life">The journal's incarnation number, to detect two concurrent writers.</param>
+/// <param name="NeededFrom">When this record was written, only records below this number may have been deleted.</param>
+/// <param name="HardState">
+/// The term and vote as of this record. Every record has them, because any record may become the oldest one after trimming.
+/// </param>
 /// <param name="Record">The record itself.</param>
 internal sealed record StoredRecord(GroupId Group, Identity Self, long Life, long NeededFrom, HardState HardState, StorageRecord Record);

@@ -5,7 +5,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What operators ask of replicas, and the answers.</summary>
+/// <summary>Serializes administrative requests and their replies.</summary>
 internal static class AdministrationCodec
 {
     public static byte[] Write(StatusReport report)

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>Backups on their way from a replica to whoever keeps them.</summary>
+/// <summary>Serializes the messages with which a client reads a backup from a replica.</summary>
 internal static class BackupCodec
 {
     public static byte[] Write(ReadBackup question) => new Proto.ReadBackup { Place = UnsafeByteOperations.UnsafeWrap(question.Place) }.ToByteArray();

@@ -6,7 +6,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What replicas say before they are a group.</summary>
+/// <summary>Serializes the messages of the bootstrap protocol.</summary>
 internal static class BootstrapCodec
 {
     private const int AnyRole = (int)(MemberRole.Voter | MemberRole.OutgoingVoter);
@@ -34,7 +34,7 @@ internal static class BootstrapCodec
     public static BootstrapHello ReadIntroduction(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.Introduction.Parser.Read(bytes);
-        var self = message.Self ?? throw ProtoReader.Malformed("an introduction names nobody");
+        var self = message.Self ?? throw ProtoReader.Malformed("a bootstrap hello has no member");
         var member = new Member(
             self.Identity.ToCore(),
             (MemberRole)Small(self.Role, AnyRole),
@@ -53,7 +53,7 @@ internal static class BootstrapCodec
     public static BootstrapCompleted ReadFounded(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.GroupFounded.Parser.Read(bytes);
-        return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("a founding is missing"));
+        return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("the initial configuration is missing"));
     }
 
     public static byte[] Write(GroupExists news) =>

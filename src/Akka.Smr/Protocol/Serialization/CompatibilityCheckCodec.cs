@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What a leader asks members about commands before they enter the log, and about versions of the state machine.</summary>
+/// <summary>Serializes the messages with which a leader checks that members support a command or a state machine version.</summary>
 internal static class CompatibilityCheckCodec
 {
     public static byte[] Write(CheckCommandSupport question) => new Proto.TryCommand

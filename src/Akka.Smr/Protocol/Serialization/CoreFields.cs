@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What stands inside many messages: groups, identities, positions, snapshots, entries.</summary>
+/// <summary>Reads and writes the fields that many messages share: groups, identities, positions, snapshots and entries.</summary>
 internal static class CoreFields
 {
     private const int GuidBytes = 16;
@@ -40,7 +40,7 @@ internal static class CoreFields
     }
 
     public static Guid GuidOf(ReadOnlySpan<byte> bytes) =>
-        bytes.Length == GuidBytes ? new Guid(bytes, bigEndian: true) : throw ProtoReader.Malformed("a group's id is no Guid");
+        bytes.Length == GuidBytes ? new Guid(bytes, bigEndian: true) : throw ProtoReader.Malformed("a group id is not a valid Guid");
 
     public static void Identity(this ref ProtoWriter writer, int field, Identity identity)
     {
@@ -138,7 +138,7 @@ internal static class CoreFields
         return transfer;
     }
 
-    /// <summary>What entries take, without the field that holds them.</summary>
+    /// <summary>Returns the encoded size of entries, without the enclosing field.</summary>
     public static int SizeOf(ReadOnlySpan<Entry> entries)
     {
         var bytes = 0;
@@ -156,7 +156,7 @@ internal static class CoreFields
             rest = rest[EntryCodec.Write(entry, rest)..];
     }
 
-    /// <summary>Entries whose payloads refer to the source. Whether they follow each other is for the core to judge.</summary>
+    /// <summary>Reads entries whose payloads refer to the source bytes. The core checks that they are consecutive.</summary>
     public static ReadOnlyMemory<Entry> Entries(this ref ProtoReader reader)
     {
         var bytes = reader.Bytes();

@@ -7,7 +7,10 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What stands inside many generated messages: the core's groups, identities, positions, lease terms, limits of sessions and snapshots.</summary>
+/// <summary>
+/// Converts between generated protobuf messages and the core's groups, identities, positions, lease parameters, session limits and
+/// snapshots.
+/// </summary>
 internal static class CoreMessages
 {
     public static Proto.Group ToProto(this GroupId group) => new()
@@ -16,7 +19,7 @@ internal static class CoreMessages
         Epoch = (ulong)group.Epoch,
     };
 
-    /// <summary>The default for none.</summary>
+    /// <summary>Returns the default if the field is absent.</summary>
     public static GroupId ToCore(this Proto.Group? group) =>
         group is null ? default : new GroupId(group.Id.IsEmpty ? Guid.Empty : CoreFields.GuidOf(group.Id.Span), Count(group.Epoch));
 
@@ -26,7 +29,7 @@ internal static class CoreMessages
         Storage = (ulong)identity.Storage.Value,
     };
 
-    /// <summary>The default for none.</summary>
+    /// <summary>Returns the default if the field is absent.</summary>
     public static Identity ToCore(this Proto.Identity? identity) =>
         identity is null ? default : new Identity(new MemberId((long)identity.Member), new StorageId((long)identity.Storage));
 
@@ -36,7 +39,7 @@ internal static class CoreMessages
         MaxDriftTicks = (ulong)terms.MaxDrift.Ticks,
     };
 
-    /// <summary>Null, for no leases, if there are none.</summary>
+    /// <summary>Returns null, meaning that leases are disabled, if the field is absent.</summary>
     public static LeaseTerms? ToCore(this Proto.LeaseTerms? terms) =>
         terms is null ? null : new LeaseTerms(TimeSpan.FromTicks(Count(terms.DurationTicks)), TimeSpan.FromTicks(Count(terms.MaxDriftTicks)));
 
@@ -50,7 +53,7 @@ internal static class CoreMessages
         MaxExpiredNames = (uint)limits.MaxExpiredNames,
     };
 
-    /// <summary>Null, for limits that nobody has agreed on, if there are none.</summary>
+    /// <summary>Returns null, meaning that the group has no replicated limits, if the field is absent.</summary>
     public static SessionOptions? ToCore(this Proto.SessionLimits? limits) => limits is null ? null : new SessionOptions
     {
         MaxSessions = Small(limits.MaxSessions, int.MaxValue),

@@ -4,7 +4,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What proxies learn about a group from its replicas: what it handles, where it is, and who leads.</summary>
+/// <summary>Serializes the messages from which proxies learn a group's message types, addresses and leader.</summary>
 internal static class DirectoryCodec
 {
     public static byte[] Write(DescribeGroup question) => new Proto.DescribeGroup { Group = question.Group }.ToByteArray();

@@ -5,7 +5,9 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>The core's messages. The first field of every body is its session, or whatever else a reader needs first.</summary>
+/// <summary>
+/// Serializes the messages of the Raft core. The first field of every body is its session, or else the value that a reader needs first.
+/// </summary>
 internal static class EnvelopeCodec
 {
     private const int FixedBytes = 128;
@@ -51,7 +53,7 @@ internal static class EnvelopeCodec
         }
 
         return body is null
-            ? throw ProtoReader.Malformed("an envelope has no body that is known here")
+            ? throw ProtoReader.Malformed("an envelope has no body of a known type")
             : new Envelope(group, from, to, new Term(term), body);
     }
 
@@ -133,7 +135,7 @@ internal static class EnvelopeCodec
 
     private static Message ReadBody(int field, ProtoReader reader)
     {
-        // Every body is made of the same few kinds of fields, so one set of variables serves all.
+        // All bodies consist of the same few kinds of fields, so they share one set of variables.
         var first = 0L;
         var second = 0L;
         var third = 0L;
@@ -207,7 +209,7 @@ internal static class EnvelopeCodec
 
     private static int SmallNumber(long value) => value is >= 0 and <= int.MaxValue ? (int)value : throw ProtoReader.Malformed("a version is out of range");
 
-    /// <summary>The numbers of the bodies, as in <c>frequent.proto</c>.</summary>
+    /// <summary>The field numbers of the bodies, as in <c>frequent.proto</c>.</summary>
     private static class BodyField
     {
         public const int First = AppendEntries;
@@ -242,7 +244,7 @@ internal static class EnvelopeCodec
             Raft.Messages.ReadIndexRequest => ReadIndexRequest,
             Raft.Messages.ReadIndexResponse => ReadIndexResponse,
             Raft.Messages.TimeoutNow => TimeoutNow,
-            _ => throw new SerializationException($"No body of an envelope is known that is a {body.GetType()}."),
+            _ => throw new SerializationException($"Cannot serialize an envelope with a body of the unknown type {body.GetType()}."),
         };
     }
 }

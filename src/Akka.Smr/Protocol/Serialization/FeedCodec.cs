@@ -6,7 +6,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>The feed of a group: in snapshots, in the log, and on its way to readers.</summary>
+/// <summary>Serializes a group's feed state, its feed commands and the messages exchanged with readers.</summary>
 internal static class FeedCodec
 {
     public static byte[] Write(FeedState state)
@@ -43,7 +43,7 @@ internal static class FeedCodec
         }
 
         if (EventBytes.Count(events) != open.Count)
-            throw new InvalidDataException("The feed has not the events that it says.");
+            throw new InvalidDataException("The number of events in the feed's open chunk does not match its metadata.");
         if (message.Subscriptions.DistinctBy(static line => line.Name).Count() != message.Subscriptions.Count)
             throw new InvalidDataException("The feed lists a subscription twice.");
         return FeedState.Empty with

@@ -5,18 +5,19 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// An <see cref="EffectGivenUp"/> whose message is not written anew: <see cref="Mark"/>, the length of the reason (uint16, little-endian), the reason (UTF-8),
-/// and the call's own <see cref="UserPayload"/>. The log holds it without that payload, which every replica has on its agenda: so it fits a command however
-/// large the call is, and the message comes back by its own serializer.
+/// Encodes an <see cref="EffectGivenUp"/> without serializing its message again. The format is <see cref="Mark"/>, the length of the reason
+/// (uint16, little-endian), the reason (UTF-8), and the effect's original <see cref="UserPayload"/>. The log entry omits that payload,
+/// which every replica has in its scheduled work. So the entry fits in a command however large the effect is, and the message is
+/// deserialized by its own serializer.
 /// </summary>
 internal static class GivenUpCodec
 {
-    /// <summary>The first byte, among those of a <see cref="UserPayload"/>.</summary>
+    /// <summary>The format byte, distinct from the others that start a <see cref="UserPayload"/>.</summary>
     public const byte Mark = 5;
 
     private const int HeadBytes = 1 + sizeof(ushort);
 
-    /// <summary>As it enters the log, in at most so many bytes. A longer reason is cut.</summary>
+    /// <summary>Encodes the log entry's form, without the payload. The reason is truncated to fit the size limit.</summary>
     public static byte[] Write(string reason, int mostBytes)
     {
         var bytes = new byte[Math.Min(Math.Min(mostBytes, ushort.MaxValue), HeadBytes + Encoding.UTF8.GetByteCount(reason))];
@@ -26,11 +27,16 @@ internal static class GivenUpCodec
         return bytes[..(HeadBytes + written)];
     }
 
-    /// <summary>What the state machine is given for an answer: one of this form with the call's payload, any other as it is.</summary>
+    /// <summary>
+    /// Returns the bytes that the state machine receives for an effect's result: appends the effect's payload to a result in this format,
+    /// and returns any other result unchanged.
+    /// </summary>
     public static ReadOnlyMemory<byte> Complete(ReadOnlyMemory<byte> answer, ReadOnlyMemory<byte> call) =>
         answer.Span is [Mark, ..] ? (byte[])[.. answer.Span, .. call.Span] : answer;
 
-    /// <summary>Without the payload, as members read it when they are asked whether they can, its message is an empty text.</summary>
+    /// <summary>
+    /// Decodes the command. If the payload is absent, as during the check that members support the command, the message is an empty string.
+    /// </summary>
     public static EffectGivenUp Read(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload)
     {
         var end = payload.Length < HeadBytes ? HeadBytes : HeadBytes + BinaryPrimitives.ReadUInt16LittleEndian(payload.Span[1..]);

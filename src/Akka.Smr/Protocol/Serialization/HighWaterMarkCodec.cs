@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>The high-water marks of groups that share a storage.</summary>
+/// <summary>Serializes the high-water marks of groups that share a storage.</summary>
 internal static class HighWaterMarkCodec
 {
     public static byte[] Write(MarkList list) =>

@@ -4,7 +4,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>Queries on past states.</summary>
+/// <summary>Serializes queries on historical states.</summary>
 internal static class HistoricalQueryCodec
 {
     public static byte[] Write(PastQuery question)

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What nodes ask each other for the sake of groups that sleep.</summary>
+/// <summary>Serializes the liveness probes for quiesced groups, and coalesced heartbeats.</summary>
 internal static class LivenessCodec
 {
     public static byte[] Write(HeartbeatBatch beats) => new Proto.Beats

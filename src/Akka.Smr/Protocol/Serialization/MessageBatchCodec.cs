@@ -2,13 +2,13 @@ using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>Many groups' messages from one node to another.</summary>
+/// <summary>Serializes a batch of messages of many groups.</summary>
 internal static class MessageBatchCodec
 {
     // Tags, lengths and two incarnations.
     private const int OverheadBytes = 48;
 
-    /// <summary>Names of actors and manifests are ASCII.</summary>
+    /// <summary>Returns an upper bound on the encoded size. Actor names and manifests are ASCII.</summary>
     public static int MostBytesOf(in BatchedMessage letter) => OverheadBytes + letter.To.Name.Length + letter.From.Name.Length + letter.Manifest.Length + letter.Message.Length;
 
     public static byte[] Write(MessageBatch packet)
@@ -66,7 +66,8 @@ internal static class MessageBatchCodec
                     manifest = reader.String();
                     break;
                 case 6:
-                    // A copy: entries refer to what they were read from, and one that stays in a quiet group's log must not keep the packet.
+                    // Copy the bytes: log entries refer to their source buffer, and an entry that stays in an idle group's log must not
+                    // keep the whole batch alive.
                     message = reader.Bytes().ToArray();
                     break;
             }
@@ -74,9 +75,9 @@ internal static class MessageBatchCodec
 
         return IsName(to) && IsName(from)
             ? new BatchedMessage(new ActorEndpoint(to, toUid), new ActorEndpoint(from, fromUid), manifest, message)
-            : throw ProtoReader.Malformed("a letter lacks the name of its sender or of its addressee");
+            : throw ProtoReader.Malformed("a batched message has no valid sender or recipient name");
     }
 
-    // Akka would take what follows the sign for an incarnation.
+    // Akka.NET would parse the text after '#' as the actor's uid.
     private static bool IsName(string name) => name.Length > 0 && !name.Contains('#', StringComparison.Ordinal);
 }

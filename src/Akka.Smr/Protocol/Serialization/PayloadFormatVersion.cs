@@ -1,11 +1,15 @@
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>In which form users' objects become bytes. A reply has the form of its command, so that all replicas make the same.</summary>
+/// <summary>
+/// The serialization format of user objects. A reply uses the format of its command, so that all replicas produce the same bytes.
+/// </summary>
 internal enum PayloadFormatVersion : byte
 {
-    /// <summary>The first one: what has no serializer of its own is Akka's JSON, which loses types and time zones. Every version reads it.</summary>
+    /// <summary>
+    /// Objects without their own serializer use Akka.NET's JSON, which loses types and time zones. Every version reads this format.
+    /// </summary>
     First = 1,
 
-    /// <summary>What has no serializer of its own is <see cref="Json.UserJson"/>. To be written only where every member reads it.</summary>
+    /// <summary>Objects without their own serializer use <see cref="Json.UserJson"/>. Written only if every member can read it.</summary>
     Second = 2,
 }

@@ -8,12 +8,12 @@ namespace Akka.Smr.Protocol.Serialization;
 internal static class ProtoMessages
 {
     /// <summary>
-    /// Reads bytes of which nothing is known, and refuses what <see cref="ProtoReader"/> refuses. Google's parser is milder: it passes over
-    /// a known field of another type, replaces what is no text, and cuts numbers that are too large. So whatever is not written again as
-    /// it came is held against the schema. That is damage, or the work of a newer version; reflecting on the schema costs a process
-    /// some tens of milliseconds, once.
+    /// Parses untrusted bytes as strictly as <see cref="ProtoReader"/>. Google's parser is more lenient: it skips a known field with the
+    /// wrong wire type, replaces invalid UTF-8, and truncates numbers that are too large. So a message that does not serialize back to the
+    /// same bytes is checked against the schema. This happens only for corrupt data or data from a newer version. Reflecting on the schema
+    /// takes some tens of milliseconds, once per process.
     /// </summary>
-    /// <exception cref="SerializationException">The bytes make no sense.</exception>
+    /// <exception cref="SerializationException">The bytes are malformed.</exception>
     public static T Read<T>(this MessageParser<T> parser, ReadOnlyMemory<byte> bytes)
         where T : IMessage<T>
     {
@@ -35,13 +35,13 @@ internal static class ProtoMessages
         }
     }
 
-    /// <summary>A number that is never negative.</summary>
+    /// <summary>Checks that a number is not negative.</summary>
     public static long Count(ulong value) => Count((long)value);
 
     /// <inheritdoc cref="Count(ulong)"/>
     public static long Count(long value) => value >= 0 ? value : throw ProtoReader.Malformed("an index, a term or a duration is negative");
 
-    /// <summary>A number from zero to <paramref name="max"/>: the value of an enumeration, or of a small type.</summary>
+    /// <summary>Checks that a number is between zero and <paramref name="max"/>, for the value of an enum or a small type.</summary>
     public static int Small(uint value, int max) =>
         value <= (uint)max ? (int)value : throw ProtoReader.Malformed($"a number is {value}, and {max} is the most");
 

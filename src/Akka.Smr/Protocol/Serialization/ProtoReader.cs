@@ -5,9 +5,9 @@ using System.Text;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// Reads protocol buffers of which nothing is known, not even that they are some: whatever is wrong ends in a
-/// <see cref="SerializationException"/>, and nothing is allocated that the bytes themselves do not pay for. Byte fields refer to the
-/// source. Fields that are not asked for are passed over, since a newer version may have written them.
+/// Reads untrusted protocol buffers. Any malformed input causes a <see cref="SerializationException"/>, and allocations are bounded by the
+/// size of the input. Byte fields refer to the source. Fields that the caller does not read are skipped, because a newer version may have
+/// written them.
 /// </summary>
 internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
 {
@@ -24,10 +24,10 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
     private int _wireType;
     private bool _isRead = true;
 
-    /// <summary>The number of the present field.</summary>
+    /// <summary>The number of the current field.</summary>
     public int Field { get; private set; }
 
-    /// <summary>Goes to the next field, over the present one if it was not read. False at the end.</summary>
+    /// <summary>Moves to the next field, skipping the current one if it was not read. Returns false at the end.</summary>
     public bool Next()
     {
         if (!_isRead)
@@ -52,14 +52,14 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
 
     public long Int64() => (long)UInt64();
 
-    /// <summary>A number that is never negative.</summary>
+    /// <summary>Reads a number that must not be negative.</summary>
     public long Count()
     {
         var value = Int64();
         return value >= 0 ? value : throw Malformed($"field {Field} is negative");
     }
 
-    /// <summary>A number from zero to <paramref name="max"/>: the value of an enumeration, or of a small type.</summary>
+    /// <summary>Reads a number between zero and <paramref name="max"/>, for the value of an enum or a small type.</summary>
     public int Small(int max)
     {
         var value = UInt64();
@@ -92,7 +92,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
         }
     }
 
-    /// <summary>A reader of the message inside.</summary>
+    /// <summary>Returns a reader of the nested message.</summary>
     public ProtoReader Message() => new(Bytes());
 
     public static SerializationException Malformed(string what) => new($"The bytes are malformed: {what}.");

@@ -6,9 +6,9 @@ using System.Text;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// Writes protocol buffers by hand, straight from the messages, without an object for each part of them: for what accompanies commands
-/// and pieces of snapshots. As proto3 has it, a field of its default value is left away; <c>frequent.proto</c> says what the fields are,
-/// and the tests hold both together. What it writes into is borrowed, and given back by <see cref="ToArray"/>, which ends it.
+/// Writes protocol buffers directly, without intermediate objects, for the frequent messages that carry commands and snapshot chunks. As in
+/// proto3, fields with their default value are omitted. <c>frequent.proto</c> defines the fields, and tests check that the code matches it.
+/// The buffer is rented from a pool. <see cref="ToArray"/> returns it, after which the writer must not be used.
 /// </summary>
 internal ref struct ProtoWriter(int expectedBytes)
 {
@@ -17,7 +17,7 @@ internal ref struct ProtoWriter(int expectedBytes)
     private byte[] _bytes = ArrayPool<byte>.Shared.Rent(expectedBytes);
     private int _length;
 
-    /// <summary>What was written.</summary>
+    /// <summary>Returns a copy of the written bytes and releases the buffer.</summary>
     public byte[] ToArray()
     {
         var written = Written.ToArray();
@@ -25,21 +25,21 @@ internal ref struct ProtoWriter(int expectedBytes)
         return written;
     }
 
-    /// <summary>Ends it, for whoever has taken what was <see cref="Written"/>.</summary>
+    /// <summary>Releases the buffer. Call this after consuming <see cref="Written"/>.</summary>
     public void GiveBack()
     {
         ArrayPool<byte>.Shared.Return(_bytes);
         _bytes = [];
     }
 
-    /// <summary>What was written so far, without a copy; good until something is written.</summary>
+    /// <summary>The bytes written so far, without a copy. Valid until the next write.</summary>
     public readonly ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);
 
     public static int VarintBytes(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;
 
     public void Bool(int field, bool value) => UInt64(field, value ? 1UL : 0UL);
 
-    /// <summary>A number that is seldom negative.</summary>
+    /// <summary>Writes a varint, for numbers that are rarely negative.</summary>
     public void Int64(int field, long value) => UInt64(field, (ulong)value);
 
     public void UInt64(int field, ulong value)
@@ -48,14 +48,14 @@ internal ref struct ProtoWriter(int expectedBytes)
             Present(field, value);
     }
 
-    /// <summary>A number whose presence says something, be it zero.</summary>
+    /// <summary>Writes a varint even if it is zero, for fields with explicit presence.</summary>
     public void Present(int field, ulong value)
     {
         Tag(field, ProtoReader.Varint);
         Varint(value);
     }
 
-    /// <summary>A number that is spread over all its bits.</summary>
+    /// <summary>Writes a fixed-size number, for values that use all their bits.</summary>
     public void Fixed64(int field, ulong value)
     {
         if (value == 0)
@@ -67,7 +67,7 @@ internal ref struct ProtoWriter(int expectedBytes)
 
     public void Fixed64(int field, long value) => Fixed64(field, (ulong)value);
 
-    /// <summary>A text; null is written as absent, and so is an empty one unless its presence says something.</summary>
+    /// <summary>Writes a string. Null is omitted, and so is an empty string unless <paramref name="keepEmpty"/> is set.</summary>
     public void String(int field, string? value, bool keepEmpty = false)
     {
         if (value is null || (value.Length == 0 && !keepEmpty))
@@ -81,7 +81,7 @@ internal ref struct ProtoWriter(int expectedBytes)
             value.CopyTo(Bytes(field, value.Length));
     }
 
-    /// <summary>Room for so many bytes, to be filled by the caller.</summary>
+    /// <summary>Reserves a byte field of this length, which the caller must fill.</summary>
     public Span<byte> Bytes(int field, int count)
     {
         Tag(field, ProtoReader.Delimited);
@@ -91,7 +91,9 @@ internal ref struct ProtoWriter(int expectedBytes)
         return room;
     }
 
-    /// <summary>Begins a message inside; what is returned goes to <see cref="End"/>. A good guess at its size saves moving it.</summary>
+    /// <summary>
+    /// Begins a nested message. Pass the result to <see cref="End"/>. A good size estimate avoids moving the content later.
+    /// </summary>
     public int Begin(int field, int expectedBytes = 0)
     {
         Tag(field, ProtoReader.Delimited);

@@ -4,10 +4,10 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>Commands, queries and replies between proxies and replicas.</summary>
+/// <summary>Serializes the commands, queries and replies between proxies and replicas.</summary>
 internal static class RequestCodec
 {
-    /// <summary>What a request or a reply takes beside its payload, at most.</summary>
+    /// <summary>The maximum overhead of a request or reply, in addition to its payload.</summary>
     private const int OverheadBytes = 64;
 
     public static byte[] Write(CommandBatch batch)
@@ -137,7 +137,7 @@ internal static class RequestCodec
         return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter)) { Fault = fault, Form = form };
     }
 
-    // Whoever says nothing means the first; and of what a newer version adds, this one writes its own newest.
+    // An absent field means the first format. A format from a newer version maps to the newest format that this version writes.
     public static uint NumberOf(PayloadFormatVersion form) => form == PayloadFormatVersion.First ? 0U : (byte)form;
 
     public static PayloadFormatVersion FormOf(int number) => number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;

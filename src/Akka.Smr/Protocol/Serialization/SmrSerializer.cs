@@ -10,10 +10,10 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Serialization;
 
 /// <summary>
-/// Everything that the plugin sends, except users' objects, which it carries as bytes (see <see cref="UserPayload"/>), and what earlier
-/// versions have stored: today's goes to stores in a <see cref="StorageEnvelope"/>.
-/// Commands, replies, entries and pieces of snapshots refer to the bytes that they were read from. It throws nothing but
-/// <see cref="SerializationException"/>: anything else would end the connection to the peer.
+/// The serializer of all messages that the plugin sends. User objects are carried as opaque bytes (see <see cref="UserPayload"/>). It also
+/// reads the records that earlier versions stored; the current version stores them in a <see cref="StorageEnvelope"/>. Deserialized
+/// commands, replies, entries and snapshot chunks refer to the source bytes. It throws only <see cref="SerializationException"/>, because
+/// any other exception would close the connection to the peer.
 /// </summary>
 public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -118,7 +118,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
-            throw new SerializationException($"What came as {manifest} makes no sense: {failure.Message}", failure);
+            throw new SerializationException($"Cannot deserialize the message with manifest {manifest}: {failure.Message}", failure);
         }
     }
 
@@ -127,12 +127,12 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
 
     private static MessageCodec CodecOf(object? message) => message is not null && ByType.TryGetValue(message.GetType(), out var codec)
         ? codec
-        : throw new SerializationException($"{message?.GetType().ToString() ?? "null"} is no message of the plugin.");
+        : throw new SerializationException($"{message?.GetType().ToString() ?? "null"} is not an Akka.Smr message.");
 
     private static MessageCodec CodecFor(string? manifest) => manifest is not null && ByManifest.TryGetValue(manifest, out var codec)
         ? codec
         : throw new SerializationException(
-            $"No form is known by the manifest '{manifest}': a newer version, or another program, may have written it.");
+            $"Unknown manifest '{manifest}': a newer version, or another program, may have written the message.");
 
     private sealed record MessageCodec(Type Type, string Manifest, Func<object, byte[]> Write, Func<byte[], object> Read);
 }

@@ -6,7 +6,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What passes between replicas beside the core: pieces of snapshots, and digests of the state.</summary>
+/// <summary>Serializes the messages between replicas that bypass the Raft core: snapshot chunks and state digests.</summary>
 internal static class SnapshotCodec
 {
     private const int OverheadBytes = 192;

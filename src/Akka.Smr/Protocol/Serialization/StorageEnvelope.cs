@@ -9,14 +9,13 @@ using Akka.Smr.Serialization;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// What goes to a journal or a snapshot store: bytes, which Akka writes and reads as they are. A store keeps the serializers of the
-/// moment at which it started, and one that lacks the plugin's own would write empty JSON instead of a record, and say that all is well.
-/// <para>
-/// This is the stored format 2. Layout: "smr", the format's number, the length of the form's name, the name in ASCII (see
-/// <see cref="Manifests"/>), the <see cref="SnapshotDigest"/> of the body (little-endian), the body as <see cref="SmrSerializer"/>
-/// makes it. In format 1 the body stood by itself, under that serializer's number, and the store's columns held the name. It is read
-/// wherever it is met, one by one, so a disk may hold both; it goes as records are trimmed and snapshots are replaced.
-/// </para>
+/// The envelope of everything written to a journal or snapshot store. It is a byte array, which Akka.NET stores unchanged. A store keeps
+/// the serializers that existed when it started. Without the plugin's serializer it would write empty JSON instead of a record, and report
+/// success.
+/// <para>This is storage format 2. Layout: "smr", the format number, the length of the manifest, the manifest in ASCII (see
+/// <see cref="Manifests"/>), the <see cref="SnapshotDigest"/> of the body (little-endian), and the body as <see cref="SmrSerializer"/>
+/// writes it. In format 1 the body was stored alone, under that serializer's id, with the manifest in the store's own columns. The format
+/// is detected per record, so one storage may hold both. Format 1 disappears as records are trimmed and snapshots are replaced.</para>
 /// </summary>
 internal static class StorageEnvelope
 {
@@ -24,7 +23,7 @@ internal static class StorageEnvelope
 
     private static ReadOnlySpan<byte> Mark => "smr"u8;
 
-    /// <summary>Makes the bytes.</summary>
+    /// <summary>Serializes a record into an envelope.</summary>
     public static byte[] Write(ISmrMessage message)
     {
         if (message is SnapshotPiece piece)
@@ -37,12 +36,12 @@ internal static class StorageEnvelope
             MarkList m => (Manifests.MarkList, HighWaterMarkCodec.Write(m)),
             SnapshotManifest m => (Manifests.SnapshotManifest, StoredSnapshotCodec.Write(m)),
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
-            _ => throw new ArgumentException($"A {message.GetType().Name} is not stored.", nameof(message)),
+            _ => throw new ArgumentException($"{message.GetType().Name} is not a type of stored record.", nameof(message)),
         };
         return Write(form.Name, form.Body.Span);
     }
 
-    /// <summary>The same of a large body, without a copy on the way. It ends the writer.</summary>
+    /// <summary>Wraps a large body without an intermediate copy, and releases the writer's buffer.</summary>
     public static byte[] Write(string name, ProtoWriter body)
     {
         var bytes = Write(name, body.Written);
@@ -63,35 +62,35 @@ internal static class StorageEnvelope
     }
 
     /// <summary>
-    /// Reads what a store has given back, of either format. Throws <see cref="CorruptBytesException"/> for what nobody can read any
-    /// more, and any other <see cref="SerializationException"/> for what another version or another configuration can.
+    /// Reads a stored object in either format. Throws <see cref="CorruptBytesException"/> if it is corrupt, and any other
+    /// <see cref="SerializationException"/> if another version or configuration may be able to read it.
     /// </summary>
     public static ISmrMessage Read(object stored) => stored switch
     {
         byte[] bytes => Read(bytes),
         ISmrMessage formatOne => formatOne,
         Tagged tagged => Read(tagged.Payload),
-        _ => throw new SerializationException($"The store gives back a {stored.GetType()}: its serializers or its event adapters make something else of what was stored."),
+        _ => throw new SerializationException($"The store returned a {stored.GetType()} instead of the stored bytes: its serializers or event adapters have transformed them."),
     };
 
-    /// <summary>The sentence about what another version or another configuration can read.</summary>
+    /// <summary>Returns the error message for data that another version or configuration may be able to read.</summary>
     public static string Unreadable(string what, Exception reason) =>
-        $"{what} can't be read here, and nothing says that it is damaged: {reason.Message} Keep it, and start this node with the version, the serializers and the event adapters that wrote it.";
+        $"{what} can't be read on this node, but shows no sign of corruption: {reason.Message} Keep it, and start this node with the version, the serializers and the event adapters that wrote it.";
 
     private static ISmrMessage Read(byte[] bytes)
     {
         if (bytes.Length < Mark.Length + 2 || !bytes.AsSpan().StartsWith(Mark))
-            throw new CorruptBytesException("The bytes are not the plugin's.");
+            throw new CorruptBytesException("The bytes do not start with an Akka.Smr header.");
         if (bytes[Mark.Length] > Format)
-            throw new SerializationException($"It has the format {bytes[Mark.Length]}, which a newer version has written; this one reads formats up to {Format}.");
+            throw new SerializationException($"The record has format {bytes[Mark.Length]}, written by a newer version. This version reads formats up to {Format}.");
 
         var nameLength = bytes[Mark.Length + 1];
         var header = HeaderBytes(nameLength);
         if (bytes[Mark.Length] != Format || bytes.Length < header)
-            throw new CorruptBytesException("The bytes end too early.");
+            throw new CorruptBytesException("The record's header is truncated or invalid.");
         var body = bytes.AsMemory(header);
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(header - sizeof(ulong))) != SnapshotDigest.Of(body.Span))
-            throw new CorruptBytesException("The checksum is wrong.");
+            throw new CorruptBytesException("The checksum does not match.");
 
         var name = Encoding.ASCII.GetString(bytes, Mark.Length + 2, nameLength);
         return name switch
@@ -103,7 +102,7 @@ internal static class StorageEnvelope
             Manifests.SnapshotPiece => StoredSnapshotCodec.ReadPiece(body),
             Manifests.SnapshotManifest => StoredSnapshotCodec.ReadManifest(body),
             Manifests.SnapshotList => StoredSnapshotCodec.ReadList(body),
-            _ => throw new SerializationException($"Its form, '{name}', is unknown here: a newer version has written it."),
+            _ => throw new SerializationException($"The record has the unknown manifest '{name}': a newer version has written it."),
         };
     }
 

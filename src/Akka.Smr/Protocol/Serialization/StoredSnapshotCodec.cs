@@ -7,10 +7,10 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>What stands in the snapshot store of a snapshot. Its pieces are vouched for by the digests in its manifest.</summary>
+/// <summary>Serializes the records of a snapshot in the snapshot store. The digests in the manifest verify the pieces.</summary>
 internal static class StoredSnapshotCodec
 {
-    /// <summary>Reads what stands in a store by itself: without a checksum, what makes no sense is damaged.</summary>
+    /// <summary>Reads a record in storage format 1. That format has no checksum, so a malformed record counts as corrupt.</summary>
     public static T ReadFormatOne<T>(ReadOnlyMemory<byte> bytes, Func<ReadOnlyMemory<byte>, T> read)
     {
         try

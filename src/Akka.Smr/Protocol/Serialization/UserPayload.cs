@@ -7,15 +7,16 @@ using Akka.Smr.Protocol.Serialization.Json;
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// A user's object as bytes. Made once where the object enters, read once on each replica; equal objects give equal bytes on every node.
-/// The first byte says what follows:
+/// The byte encoding of a user's object. An object is serialized once, where it enters the system, and deserialized once on each replica.
+/// Equal objects produce equal bytes on every node. The first byte selects the format:
 /// <list type="bullet">
-/// <item>0: nothing; it is null, and no serializer's business.</item>
-/// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and what the serializer made; all little-endian.</item>
-/// <item>2: <see cref="UserJson"/>, for what has no serializer of its own. What it can carry stands there.</item>
-/// <item>3: as 1, from one who would have written 2.</item>
-/// <item>4: a <see cref="FeedCommand"/>, which is no user's object. It is read whatever serializers the actor system knows.</item>
-/// <item>5: that a call is given up, see <see cref="GivenUpCodec"/>.</item>
+/// <item>0: null; no serializer is involved and nothing follows.</item>
+/// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and the serializer's output. Numbers are
+/// little-endian.</item>
+/// <item>2: <see cref="UserJson"/>, for objects without their own serializer. That class lists the supported types.</item>
+/// <item>3: like 1, from a writer that uses the second payload format.</item>
+/// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
+/// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
 /// </list>
 /// </summary>
 internal static class UserPayload
@@ -26,7 +27,7 @@ internal static class UserPayload
     private const byte OfSerializerInSecondForm = 3;
     private const byte OfFeedOrder = 4;
 
-    // Its id in every actor system; it has no manifest.
+    // The id of Akka.NET's JSON serializer in every actor system. It uses no manifest.
     private const byte AkkasJson = 1;
     private const int HeaderBytes = 1 + sizeof(int) + sizeof(ushort);
 
@@ -36,25 +37,24 @@ internal static class UserPayload
     [ThreadStatic]
     private static int _nestedPayloads;
 
-    /// <summary>Null as bytes; nobody changes them.</summary>
+    /// <summary>The encoding of null. Must not be modified.</summary>
     public static byte[] NullPayload { get; } = [Null];
 
-    /// <summary>Makes the bytes of an object in the form that every version reads. What the serializer throws passes through.</summary>
+    /// <summary>Serializes an object in the format that every version reads. Exceptions of the serializer propagate.</summary>
     public static byte[] Encode(Akka.Serialization.Serialization serialization, object? message) =>
         Encode(serialization, message, PayloadUse.State, PayloadFormatVersion.First);
 
     /// <summary>
-    /// Makes the bytes of an object, with whatever serializer is bound to its type. What the serializer throws passes through.
-    /// <c>limitDepth</c> is false for entries that are not checked: version 1.0 writes the first form at any depth, and all
-    /// replicas must agree.
+    /// Serializes an object with the serializer that is bound to its type. Exceptions of the serializer propagate. <c>limitDepth</c> is
+    /// false for entries that are not checked: version 1.0 writes the first format at any depth, and all replicas must agree.
     /// </summary>
     public static byte[] Encode(
         Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion form, bool limitDepth = true) =>
         message is null ? NullPayload : Encode(0, serialization, message, use, form, limitDepth);
 
     /// <summary>
-    /// Serializes a client's request after <paramref name="room"/> free bytes. Without type names no member can read the first form, so the
-    /// second is used from the start.
+    /// Serializes a client's request after <paramref name="room"/> unused bytes. Without type names no member can read the first format, so
+    /// the second is used from the start.
     /// </summary>
     public static byte[] EncodeBehind(
         int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form)
@@ -63,11 +63,13 @@ internal static class UserPayload
         return Encode(room, serialization, message, use, readable, limitDepth: true);
     }
 
-    /// <summary>The form in which a request came, and its reply is to go.</summary>
+    /// <summary>Returns the format of a request, which is also the format of its reply.</summary>
     public static PayloadFormatVersion FormOf(ReadOnlyMemory<byte> payload) =>
         payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder or GivenUpCodec.Mark, ..] ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
-    /// <summary>Form, serializer and manifest: what comes before the serializer's own bytes, or nothing for bytes of an unknown form.</summary>
+    /// <summary>
+    /// Returns the header that precedes the serializer's output: format byte, serializer id and manifest. Empty for an unknown format.
+    /// </summary>
     public static ReadOnlySpan<byte> HeadOf(ReadOnlySpan<byte> payload)
     {
         if (payload is [OfJson or OfFeedOrder or GivenUpCodec.Mark, ..])
@@ -78,7 +80,7 @@ internal static class UserPayload
         return length <= payload.Length ? payload[..length] : [];
     }
 
-    /// <summary>What is known of the bytes without reading them, to begin a sentence with.</summary>
+    /// <summary>Describes a payload from its header alone, as the start of a sentence.</summary>
     public static string Describe(ReadOnlyMemory<byte> payload)
     {
         var head = HeadOf(payload.Span);
@@ -90,7 +92,9 @@ internal static class UserPayload
         return $"A message of serializer {BinaryPrimitives.ReadInt32LittleEndian(head[1..])}{(manifest.Length > 0 ? $" and manifest '{manifest}'" : "")}";
     }
 
-    /// <summary>Makes the object again. Throws <see cref="InvalidDataException"/> for bytes of another form; what the serializer throws passes through.</summary>
+    /// <summary>
+    /// Deserializes an object. Throws <see cref="InvalidDataException"/> for an unknown format. Exceptions of the serializer propagate.
+    /// </summary>
     public static object? Decode(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload)
     {
         var bytes = payload.Span;
@@ -114,8 +118,8 @@ internal static class UserPayload
     }
 
     /// <summary>
-    /// Makes a reply again for somebody who asked for a type. In the first form a <see cref="Guid"/> was any text, an enum any number and a
-    /// text at times a date: who knows what it should be reads it so.
+    /// Deserializes a reply for a caller that expects a type. The first format writes a <see cref="Guid"/> as a plain string and an enum as
+    /// a number, and may read a string as a date. The expected type restores such values.
     /// </summary>
     public static object? DecodeReply(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, Type? expected)
     {
@@ -146,7 +150,7 @@ internal static class UserPayload
         int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form, bool limitDepth) =>
         message is FeedCommand order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
 
-            // Refs are written with this node's address, whoever writes them, and whether their actors live or not.
+            // Actor refs are written with this node's address, regardless of the calling thread and of whether their actors are alive.
             : Akka.Serialization.Serialization.WithTransport(
                 serialization.System,
                 (room, serialization, message, use, form, limitDepth),

@@ -2,7 +2,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Cleanup;
 
-/// <summary>From an <see cref="EraserActor"/> to its parent, once.</summary>
-/// <param name="Failure">Why something may be left; null if nothing is.</param>
+/// <summary>The result of an <see cref="EraserActor"/>, sent once to its parent.</summary>
+/// <param name="Failure">The reason why some data may remain; null on success.</param>
 [ExtensionApi]
 internal sealed record Erased(string? Failure) : ILocalMessage;

@@ -15,17 +15,18 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Storage.Cleanup;
 
 /// <summary>
-/// Deletes what a member has stored of a group: records, snapshots and events. Whoever makes it sees to it that the group counts the member no more, and
-/// that no replica of it runs here until this has ended.
+/// Deletes a member's stored data of a group: records, snapshots and events. The creator must ensure that the member has been removed from
+/// the group, and that no local replica of the group runs until this actor has finished.
 /// </summary>
 /// <remarks>
-/// It may be cut off anywhere. The name of the disk goes first, so a replica that begins here afterwards finds either all that it had, or an empty disk
-/// under a new name; never a part. The old name is noted before that, for the next attempt to find the rest by. The member stays in the register
-/// of the storage: with an old plan, members that were all erased would found their group a second time.
+/// It is safe to interrupt at any point. The storage id is deleted first, so a replica that starts later finds either all of its data or
+/// empty storage with a new id, never partial data. Before that, the old id is saved, so that the next attempt can find the remaining data.
+/// The member stays in the storage owner registry: otherwise, members that were all erased could bootstrap their group a second time from
+/// an outdated plan.
 /// </remarks>
 internal sealed class EraserActor : UntypedActor
 {
-    // Deleted at a time, so that the store is not held for long.
+    // The number of chunks deleted at a time, so that the store is not blocked for long.
     private const int StepChunks = 256;
 
     private readonly ActorTimers _timers = new(Context);
@@ -34,7 +35,7 @@ internal sealed class EraserActor : UntypedActor
     private readonly IActorRef _journal;
     private readonly IEnumerator<Action> _steps;
 
-    // What the last steps have found.
+    // The results of the latest steps.
     private StoreOutcome _stored;
     private IPersistentRepresentation? _replayed;
     private long _highest;
@@ -47,7 +48,7 @@ internal sealed class EraserActor : UntypedActor
         _steps = Steps().GetEnumerator();
     }
 
-    /// <summary>Of a group that has run here with these settings, or might have.</summary>
+    /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
     public static Props Props(ExtendedActorSystem system, GroupSettings asked)
     {
         var settings = PluginInstances.Give(system, Model.Settings.NodeSettingsResolver.Complete(system, asked, hostsReplica: false));
@@ -96,7 +97,7 @@ internal sealed class EraserActor : UntypedActor
         }
     }
 
-    /// <summary>Each is one call to journal or store. The next is asked for when it has been answered.</summary>
+    /// <summary>Each step is one call to the journal or the snapshot store. The next step starts when that call has completed.</summary>
     private IEnumerable<Action> Steps()
     {
         var (identity, notes) = (JournalIds.Identity(_settings), JournalIds.Erasing(_settings));
@@ -120,11 +121,12 @@ internal sealed class EraserActor : UntypedActor
             foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Events(ids)))
                 yield return step;
             yield return () => _store.Delete(notes, number, Hear);
-            Context.GetLogger().Info("Group {0}: what member {1} had stored as disk {2} is erased.", _settings.Name, _settings.NodeName, storage);
+            Context.GetLogger().Info("Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
         }
     }
 
-    // No journal can be asked where its records begin. As a rule they reach back to the snapshot before the last; the first step takes what is older.
+    // A journal cannot report where its records begin. They usually reach back to the second-last snapshot; the first step deletes anything
+    // older.
     private IEnumerable<Action> Records(StorageId storage)
     {
         var id = JournalIds.Records(_settings, storage);
@@ -151,14 +153,17 @@ internal sealed class EraserActor : UntypedActor
         yield return DeleteUpTo(ChunkStore.ListOf(ids.Events));
     }
 
-    /// <summary>Rising numbers a step apart, from at most so far below the highest one up to it; none if that is zero.</summary>
+    /// <summary>
+    /// Returns ascending numbers, one step apart, that end at the highest number and start at most <paramref name="reach"/> below it. Empty
+    /// if the highest number is zero.
+    /// </summary>
     private static IEnumerable<long> Bounds(long highest, long reach, long step)
     {
         for (var below = Math.Min(reach, highest - 1) / step * step; highest > 0 && below >= 0; below -= step)
             yield return highest - below;
     }
 
-    private static T As<T>(object? stored) => stored is T wanted ? wanted : throw new SerializationException($"what stands there is no {typeof(T).Name}");
+    private static T As<T>(object? stored) => stored is T wanted ? wanted : throw new SerializationException($"the stored record is not a {typeof(T).Name}");
 
     private Action LoadHighest(string id) => () => _store.LoadHighest(id, long.MaxValue, Hear);
 

@@ -6,17 +6,17 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Storage.Feeds;
 
 /// <summary>
-/// A replica's own copies of the full chunks, in the snapshot store. They are written in the order of their numbers, so that the highest one says
-/// what is there; but a member that has installed a snapshot lacks chunks below it. Those stand on a list in the store, which is written before
-/// anything above them.
+/// A replica's copies of the full feed chunks, in the snapshot store. Chunks are written in order, so the highest stored number shows which
+/// chunks exist. The exception is a member that has installed a snapshot and lacks earlier chunks. Those are recorded in a stored list,
+/// which is written before any later chunk.
 /// </summary>
 /// <remarks>
-/// All attempts to write a chunk write the same bytes, each under a number of its own: a store deletes late what it has failed to write, and would
-/// take a later copy with it.
+/// Every attempt to write a chunk writes the same bytes, under its own sequence number. A store may delete a failed write late, which would
+/// otherwise also delete a later copy.
 /// </remarks>
-/// <param name="store">Where it is.</param>
-/// <param name="persistenceId">Under which id.</param>
-/// <param name="failed">Told when something can't be written or read. Nothing more is done until <see cref="Resume"/>.</param>
+/// <param name="store">The snapshot store.</param>
+/// <param name="persistenceId">The persistence id of the chunks.</param>
+/// <param name="failed">Called when a read or write fails. Work then pauses until <see cref="Resume"/>.</param>
 internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId, Action<string> failed)
 {
     private const int AttemptBits = 16;
@@ -33,22 +33,22 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     private bool _isResting;
     private bool _isLooping;
 
-    /// <summary>The chunks that are named by the feed and are not here.</summary>
+    /// <summary>The chunks that the feed refers to and that are not stored locally.</summary>
     public IReadOnlyCollection<long> Missing => _missing;
 
-    /// <summary>Where the list of missing chunks stands.</summary>
+    /// <summary>Returns the persistence id of the list of missing chunks.</summary>
     public static string ListOf(string persistenceId) => persistenceId + "-missing";
 
-    /// <summary>Which chunk stands under a number of the store.</summary>
+    /// <summary>Returns the number of the chunk that is stored under a sequence number.</summary>
     public static long ChunkOf(long number) => number >> AttemptBits;
 
-    /// <summary>The highest number of the store under which a chunk may stand.</summary>
+    /// <summary>Returns the highest sequence number under which a chunk may be stored.</summary>
     public static long LastNumberOf(long chunk) => (chunk << AttemptBits) | AttemptMask;
 
-    /// <summary>Finds out what is there. Whatever is asked for before that waits.</summary>
+    /// <summary>Determines which chunks are stored. Later operations wait for this.</summary>
     public void Open() => Do(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
     {
-        // What is damaged tells nothing, so that all chunks count as missing: others have them.
+        // Corrupt data gives no information, so all chunks count as missing and are fetched from other members.
         if ((highest.IsDamage ? null : highest.Failure) is { } unread)
         {
             done(unread);
@@ -68,13 +68,13 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         done(null);
     })));
 
-    /// <summary>The feed names these chunks, and their events did not come with it: those that are not here are missing.</summary>
+    /// <summary>Registers chunks that the feed refers to without their events. Those that are not stored are marked as missing.</summary>
     public void Expect(IReadOnlyList<FeedChunk> chunks, Action done) => Do(end =>
     {
         var absent = chunks.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
         _missing.UnionWith(absent);
 
-        // Even if none of them is new: an attempt before this one may have failed to write the list.
+        // Write the list even if no chunk is newly missing, because an earlier attempt may have failed to write it.
         if (absent.Count > 0)
             WriteList(End);
         else
@@ -88,7 +88,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
     });
 
-    /// <summary>Writes a chunk, unless it is here already, as after a restart, when the log is run again.</summary>
+    /// <summary>Writes a chunk unless it is already stored, as when the log is replayed after a restart.</summary>
     public void Put(FilledChunk filled, Action done) => Do(end =>
     {
         var number = filled.Chunk.Number;
@@ -105,7 +105,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             {
                 _highest = Math.Max(_highest, number);
 
-                // Until the list says so, too, a restart fetches it once more.
+                // Until the stored list is updated, a restart fetches this chunk again.
                 if (_missing.Remove(number) && _missing.Count % ListEvery == 0)
                     WriteListLater();
             }
@@ -116,14 +116,14 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         });
     });
 
-    /// <summary>Says when all that was to be written before is written.</summary>
+    /// <summary>Calls back when all earlier writes have completed.</summary>
     public void Await(Action done) => Do(end =>
     {
         end(null);
         done();
     });
 
-    /// <summary>Reads the events of a chunk. Gives none if they are not here, or not what they were.</summary>
+    /// <summary>Reads the events of a chunk. The result is empty if they are missing or corrupt.</summary>
     public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
     {
         var isHere = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && IsRight(chunk, piece.Bytes.Span);
@@ -132,7 +132,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         done(isHere ? ((SnapshotPiece)outcome.Found!).Bytes : default);
     });
 
-    /// <summary>The chunks below this one are not needed any more.</summary>
+    /// <summary>Deletes the chunks below this number.</summary>
     public void DeleteBelow(long number)
     {
         if (number <= _deletedBelow)
@@ -140,18 +140,18 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         _deletedBelow = number;
         _missing.RemoveWhere(missing => missing < number);
 
-        // What is not deleted now goes with the next ones.
+        // If this fails, the next deletion covers these chunks too.
         Do(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
     }
 
-    /// <summary>After a rest, what has failed is done again.</summary>
+    /// <summary>Retries the failed operation after a pause.</summary>
     public void Resume()
     {
         _isResting = false;
         Next();
     }
 
-    /// <summary>Whether these are a chunk's events.</summary>
+    /// <summary>Checks events against the length and digest of a chunk.</summary>
     public static bool IsRight(in FeedChunk chunk, ReadOnlySpan<byte> events) => events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
 
     private void WriteListLater() => Do(WriteList);
@@ -183,7 +183,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         Next();
     }
 
-    /// <summary>One thing at a time. Many of them have nothing to do, and end at once: they must not end inside each other.</summary>
+    /// <summary>Runs the jobs one at a time. Many complete synchronously, so this uses a loop to avoid deep recursion.</summary>
     private void Next()
     {
         if (_isLooping)

@@ -1,4 +1,4 @@
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>What is on the disk can't be what was written there. The message says what is wrong, and where.</summary>
+/// <summary>The journal's content differs from what was written. The message describes the corruption and its location.</summary>
 internal sealed class CorruptJournalException(string message) : Exception(message);

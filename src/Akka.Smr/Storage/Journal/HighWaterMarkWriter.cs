@@ -8,28 +8,27 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Keeps the number of the last record that was acknowledged, in the snapshot store: apart from the records, so that a database that
-/// has lost its tail is found out (it calls itself sound). A mark is saved at once after a record that follows a pause, and otherwise
-/// at most once in <see cref="Interval"/>; it never says more than is durable. Records do not wait for it: it costs the snapshot store
-/// one small write and one deletion in that time, while there is something to write.
-/// <para>
-/// What the lag means: a loss that reaches back further than <see cref="Interval"/> before the end is always told. One that does not,
-/// after a crash under load, is not told by the mark. The one thing it can do is to make this member forget an entry that it had
-/// acknowledged within that second; for the group to lose it, every other member of the quorum that committed it must be gone too,
-/// the leader before it has spoken to this one again, for it remembers what it was told. A disk that breaks its promise, a crash of
-/// this process and the loss of a leader must fall into one second.
-/// </para>
-/// <para>Groups that share a storage keep to that time by its <see cref="SharedHighWaterMarkStore"/>, and save their own marks more seldom.</para>
+/// Persists the number of the last acknowledged journal record in the snapshot store. It is kept apart from the records to detect a
+/// database that has lost its tail, which such a database does not report itself. After an idle period the mark is saved immediately, and
+/// otherwise at most once per <see cref="Interval"/>. It never exceeds the last durable record. Journal writes do not wait for it. While
+/// there are writes, it costs the snapshot store one small write and one deletion per interval.
+/// <para>Because the mark lags, it detects every loss that reaches back further than <see cref="Interval"/>, but not a shorter loss after a
+/// crash under load. Such a loss can only make this member forget an entry that it acknowledged within that second. For the group to lose
+/// the entry, every other member of the quorum that committed it must be lost too, and the leader, which remembers acknowledgements, must
+/// be lost before it contacts this member again. So storage that loses durable writes, a crash of this process and the loss of the leader
+/// must coincide within one second.</para>
+/// <para>Groups that share a storage meet that interval through its <see cref="SharedHighWaterMarkStore"/>, and save their own marks less
+/// often.</para>
 /// </summary>
 internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRef journal, ActorTimers timers, IActorRef store, IActorRef? board, TimeSpan patience)
 {
     /// <summary>The shortest time between two marks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // The lag of who does not find the board after a crash: an older version, or this one with another storage-name.
+    // The lag seen after a crash by a reader that does not find the shared marks: an older version, or a node with another storage-name.
     private static readonly TimeSpan IntervalWithBoard = TimeSpan.FromSeconds(20);
 
-    // What identifies a mark is its number alone.
+    // A mark is identified by its number alone.
     private static readonly DateTime NoTime = DateTime.UnixEpoch;
 
     private long _reached;
@@ -39,17 +38,17 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
     private long _saving = -1;
     private long _onBoard = -1;
 
-    /// <summary>What the mark in the store says; -1 for none.</summary>
+    /// <summary>The record number of the stored mark; -1 for none.</summary>
     public long Saved { get; private set; } = -1;
 
-    /// <summary>The last record that is known to have been acknowledged, once all is loaded.</summary>
+    /// <summary>The last record that is known to have been acknowledged. Valid once loading has completed.</summary>
     public long Acknowledged => Math.Max(Saved, _onBoard);
 
     public static string NotWritten(Exception cause) => $"The high-water mark could not be written: {cause.Message}";
 
-    public static string NotAnswered(TimeSpan patience) => $"The snapshot store has not answered for {patience}, and it keeps the high-water mark.";
+    public static string NotAnswered(TimeSpan patience) => $"The snapshot store, which holds the high-water mark, has not answered for {patience}.";
 
-    /// <summary>Asks the board, if there is one, and then the store. Both answer the actor.</summary>
+    /// <summary>Queries the shared mark store, if there is one, and then the snapshot store. Both reply to the owning actor.</summary>
     public void Load()
     {
         if (board is null)
@@ -58,7 +57,7 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
             board.Tell(new ReadBoard(id), journal);
     }
 
-    /// <summary>The board has answered.</summary>
+    /// <summary>Loads the group's own mark, given the shared mark store's number.</summary>
     public void LoadOwn(long onBoard)
     {
         _onBoard = onBoard;
@@ -66,22 +65,24 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
         Await();
     }
 
-    /// <summary>The store has answered. Throws what <see cref="RecoveryFailureClassifier"/> judges if there is a mark that is none, or that can't be read.</summary>
+    /// <summary>
+    /// Handles the loaded mark. If it is invalid or unreadable, throws an exception for <see cref="RecoveryFailureClassifier"/>.
+    /// </summary>
     public void Loaded(SelectedSnapshot? found)
     {
         timers.Cancel(Overdue.Instance);
         if (found is null)
             return;
         if (StorageEnvelope.Read(found.Snapshot) is not HighWaterMark mark)
-            throw new CorruptJournalException("What stands in place of its high-water mark is none.");
+            throw new CorruptJournalException("The record stored as its high-water mark has another type.");
         var (of, number) = mark.Read();
         if (of != storage)
-            throw new CorruptJournalException($"Its high-water mark is of disk {of}.");
+            throw new CorruptJournalException($"Its high-water mark belongs to another storage id, {of}.");
         Saved = number;
         board?.Tell(new HighWaterMarkSaved(id, Saved), journal);
     }
 
-    /// <summary>Everything up to this record is durable.</summary>
+    /// <summary>Reports that all records up to this number are durable.</summary>
     public void Reach(long number)
     {
         _recovered ??= number;
@@ -92,7 +93,10 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
             board?.Tell(new NoteMark(id, number), journal);
     }
 
-    /// <summary>Takes the store's answer, or a timer's message; returns false for what is none of these. What is wrong with the store, if anything, comes out.</summary>
+    /// <summary>
+    /// Handles a reply of the store or a timer message, and returns false for any other message. A store failure is returned in
+    /// <paramref name="failure"/>.
+    /// </summary>
     public bool TryTake(object message, out string? failure)
     {
         failure = null;
@@ -111,14 +115,14 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
                 Reach(_reached);
                 return true;
             case DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
-                // An old mark that stays does no harm: the highest counts.
+                // An old mark that remains is harmless, because the highest one counts.
                 return true;
             default:
                 return false;
         }
     }
 
-    /// <summary>The actor stops: a last mark, of whose outcome only the board hears.</summary>
+    /// <summary>Saves a last mark when the actor stops. Only the shared mark store receives the outcome.</summary>
     public void Leave()
     {
         if (_reached > Saved && Saved >= 0)
@@ -140,9 +144,9 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
         _saving = -1;
         timers.Cancel(Overdue.Instance);
 
-        // Marks of earlier numbers, of which there is one as a rule. Numbered from one, since sequence numbers are: behind the first mark
-        // there is none, and "up to zero" means all of them to Akka's store in memory.
-        // They stay if this save may be a repetition: when the earlier attempt fails late, the store deletes this mark too.
+        // Delete the earlier marks; usually there is one. Sequence numbers start at one, so the first mark has no predecessor, and
+        // Akka.NET's in-memory store treats "up to zero" as all. Keep the earlier marks if this save may be a retry: when the earlier
+        // attempt fails late, the store deletes this mark too.
         if (Saved > _recovered)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
         board?.Tell(new HighWaterMarkSaved(id, Saved), journal);

@@ -4,9 +4,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// What a replica knows of its disk: one life of its journal. It finds the disk's name and has the records read; who writes the next
-/// ones takes them from the replica without a detour. It ends itself after <see cref="JournalDamaged"/> and <see cref="JournalFailed"/>,
-/// which come once; the replica then begins another life under another name, so answers of this one reach nobody.
+/// One incarnation of a replica's journal. It has the storage id read or created, and then starts the actor that recovers the records. The
+/// replica sends its writes directly to that actor. This actor sends <see cref="JournalDamaged"/> or <see cref="JournalFailed"/> at most
+/// once and then stops. The replica starts the next incarnation under another actor name, so late replies to this one are dropped.
 /// </summary>
 internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 {
@@ -17,7 +17,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 
     protected override void PreStart() => _identity = Context.Watch(Context.ActorBeside(StorageIdActor.Props(settings), "identity"));
 
-    // What failed must not go on with what it holds in memory (the disk may hold more, or less).
+    // A failed child must not continue with its in-memory state, because the storage may hold more or less.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
     protected override void OnReceive(object message)
@@ -36,7 +36,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 End((ILocalMessage)message);
                 break;
             case Terminated:
-                End(new JournalFailed("The journal's actor has stopped by an error of its own; see the log."));
+                End(new JournalFailed("The journal's actor has stopped because of an internal error; see the log."));
                 break;
             default:
                 Unhandled(message);

@@ -3,15 +3,15 @@ using Akka.Configuration;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Refuses, at start, storage that can't keep what a replica promises: a journal that forgets, one that would repair by dropping
-/// events, and a snapshot store in whatever folder the process was started in.
+/// Rejects, at start-up, storage that cannot keep a replica's acknowledged data: a volatile journal, a journal that repairs itself by
+/// dropping events, and a snapshot store in the working directory.
 /// </summary>
 internal static class JournalGuard
 {
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
 
-    /// <summary>Throws <see cref="ConfigurationException"/>, naming the key and what would be right.</summary>
+    /// <summary>Throws a <see cref="ConfigurationException"/> that names the key and the remedy.</summary>
     /// <param name="config">The configuration of the actor system, with the defaults of Akka.Persistence and of the plugins.</param>
     /// <param name="settings">The group.</param>
     public static void Check(Config config, GroupSettings settings)
@@ -27,8 +27,8 @@ internal static class JournalGuard
         if (mode != "fail")
         {
             throw new ConfigurationException(
-                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or passes on what two writers have mixed up, " +
-                "and a replica would go on with a journal that is damaged.");
+                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or delivers the interleaved events of two writers, " +
+                "so a replica would continue with a corrupt journal.");
         }
     }
 
@@ -40,7 +40,7 @@ internal static class JournalGuard
         if (!settings.AllowVolatileJournal && IsVolatile(id, type, plugin))
         {
             throw new ConfigurationException(
-                $"The journal of group '{settings.Name}', {id}, forgets everything when the process ends, and with it what this replica has promised. " +
+                $"The journal of group '{settings.Name}', {id}, loses all data when the process ends, including this replica's votes and acknowledged entries. " +
                 $"Set {KeyOf(settings, "journal-plugin-id")} to a journal on disk, or, for tests only, {KeyOf(settings, "allow-volatile-journal")} = on.");
         }
     }
@@ -60,7 +60,7 @@ internal static class JournalGuard
         if (!settings.AllowVolatileJournal && IsVolatile(id, type, plugin))
         {
             throw new ConfigurationException(
-                $"The snapshot store of group '{settings.Name}', {id}, forgets everything when the process ends, and the journal is cut behind snapshots. " +
+                $"The snapshot store of group '{settings.Name}', {id}, loses all data when the process ends, but the journal is trimmed up to each snapshot. " +
                 $"Set {KeyOf(settings, "snapshot-plugin-id")} to a store on disk, or, for tests only, {KeyOf(settings, "allow-volatile-journal")} = on.");
         }
     }
@@ -71,11 +71,11 @@ internal static class JournalGuard
         if (id.Length == 0)
             throw new ConfigurationException($"Neither {KeyOf(settings, key)} nor {systems} names a plugin.");
         if (!config.HasPath(id))
-            throw new ConfigurationException($"{(own.Length > 0 ? KeyOf(settings, key) : systems)} names {id}, and the configuration has nothing there.");
+            throw new ConfigurationException($"{(own.Length > 0 ? KeyOf(settings, key) : systems)} names {id}, but the configuration has no such section.");
         return id;
     }
 
-    /// <summary>The plain name of the plugin's type.</summary>
+    /// <summary>Returns the simple name of the plugin's class.</summary>
     private static string ClassOf(Config plugin, string id)
     {
         var name = plugin.GetString("class", "") ?? "";

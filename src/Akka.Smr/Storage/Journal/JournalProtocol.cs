@@ -6,33 +6,42 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>From the journal, once: what is on disk. <paramref name="State"/> is null on a disk that was never written to by this member.</summary>
-/// <param name="Storage">The disk's name, drawn and made durable when it was first used.</param>
-/// <param name="State">What the records say, or null.</param>
+/// <summary>
+/// The result of recovery, sent once by the journal. <paramref name="State"/> is null if this member has never written to the storage.
+/// </summary>
+/// <param name="Storage">The storage id, which was generated and persisted on first use.</param>
+/// <param name="State">The state rebuilt from the records, or null.</param>
 /// <param name="Group">The group that the records belong to, if there are any.</param>
-/// <param name="Records">How many records were read: what a restart costs.</param>
-/// <param name="Recorder">Takes <see cref="WriteRecord"/> and <see cref="TrimJournal"/> from now on, until the journal ends.</param>
+/// <param name="Records">The number of records read, which is the cost of a restart.</param>
+/// <param name="Recorder">The actor that handles <see cref="WriteRecord"/> and <see cref="TrimJournal"/> until the journal stops.</param>
 internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State, GroupId? Group, long Records, IActorRef Recorder) : ILocalMessage;
 
-/// <summary>From the journal: what is on disk is damaged, or less than what was once acknowledged. The replica stops, and says so (exit code 3).</summary>
+/// <summary>
+/// Sent by the journal if the storage is corrupt or has lost acknowledged data. The replica stops and reports it (exit code 3).
+/// </summary>
 internal sealed record JournalDamaged(string Detail) : ILocalMessage;
 
-/// <summary>From the journal, before it stops: it could not recover or write; the disk may get well again, so the replica starts a new journal later.</summary>
+/// <summary>
+/// Sent by the journal before it stops, if recovery or a write has failed. The failure may be transient, so the replica starts a new
+/// journal later.
+/// </summary>
 internal sealed record JournalFailed(string Detail) : ILocalMessage;
 
-/// <summary>To the journal's recorder: make this durable. One at a time.</summary>
-/// <param name="Group">The group whose record it is.</param>
-/// <param name="Record">What the core asked for.</param>
+/// <summary>Asks the records actor to persist a record. Only one write may be in flight.</summary>
+/// <param name="Group">The group that owns the record.</param>
+/// <param name="Record">The record that the core has produced.</param>
 internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocalMessage;
 
-/// <summary>From the journal: it is durable, and so are all before it.</summary>
+/// <summary>Sent by the journal when this record and all earlier ones are durable.</summary>
 internal sealed record RecordWritten(long Number) : ILocalMessage;
 
 /// <summary>
-/// To the journal's recorder: the core said <see cref="Raft.EffectKind.Compact"/>. Records that hold only what a durable snapshot covers may
-/// go, at most a thousand at a time and never beside a write.
+/// Passes the core's <see cref="Raft.EffectKind.Compact"/> to the records actor. It deletes records whose content a durable snapshot
+/// covers, at most a thousand at a time and never concurrently with a write.
 /// </summary>
 internal sealed record TrimJournal(LogIndex Covered) : ILocalMessage;
 
-/// <summary>From the journal: this many records lie above the last that a snapshot covers, so that restart stays quick.</summary>
+/// <summary>
+/// Sent by the journal with the number of records since the last snapshot, so that the replica takes a snapshot and restarts stay fast.
+/// </summary>
 internal sealed record JournalGrown(long Records) : ILocalMessage;

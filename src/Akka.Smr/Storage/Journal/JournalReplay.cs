@@ -5,34 +5,34 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Reads records in order and rebuilds the state. A journal that begins with record 1 starts from nothing. One that was cut starts from
-/// the newest snapshot that it points to: what came before it is covered by that snapshot, so older pointers, and entries that the
-/// snapshot covers, no longer matter.
+/// Rebuilds the state from the records, in order. A journal that begins with record 1 starts from an empty state. A trimmed journal starts
+/// from the newest snapshot that it points to. That snapshot covers everything before it, so older snapshot pointers and the covered
+/// entries are ignored.
 /// </summary>
 internal sealed class JournalReplay(Identity self)
 {
     private readonly RecoveredState _whole = RecoveredState.Blank();
 
-    // Of a journal that was cut, since only its end says where to begin.
+    // The buffered records of a trimmed journal. Its starting snapshot is known only after the last record.
     private readonly List<StorageRecord> _held = [];
     private Raft.Snapshots.SnapshotMeta? _newest;
 
-    // What is wrong, unless all before the first record may be missing.
+    // The description of a gap, which is an error unless all records before it were allowed to be deleted.
     private string? _gap;
 
     /// <summary>The group that the records belong to.</summary>
     public GroupId? Group { get; private set; }
 
-    /// <summary>How many records there are.</summary>
+    /// <summary>The number of records.</summary>
     public long Records { get; private set; }
 
-    /// <summary>The number of the first record that is there, or zero.</summary>
+    /// <summary>The number of the first existing record, or zero.</summary>
     public long First { get; private set; }
 
     /// <summary>The number of the last record, or zero.</summary>
     public long Last { get; private set; }
 
-    /// <summary>The last life of the journal, or zero.</summary>
+    /// <summary>The journal's last incarnation number, or zero.</summary>
     public long Life { get; private set; }
 
     /// <summary>Term and vote.</summary>
@@ -43,7 +43,7 @@ internal sealed class JournalReplay(Identity self)
 
     private bool IsCut => First > 1;
 
-    /// <summary>Takes the next record. Throws <see cref="CorruptJournalException"/> if it can't be that.</summary>
+    /// <summary>Adds the next record. Throws <see cref="CorruptJournalException"/> if it is not a valid successor.</summary>
     public void Add(StoredRecord stored)
     {
         Check(stored);
@@ -63,7 +63,7 @@ internal sealed class JournalReplay(Identity self)
             Replay(_whole, record);
     }
 
-    /// <summary>What the records say; null if there are none.</summary>
+    /// <summary>Returns the recovered state; null if there are no records.</summary>
     public RecoveredState? Finish()
     {
         if (Records == 0)
@@ -74,7 +74,7 @@ internal sealed class JournalReplay(Identity self)
             return _whole;
 
         if (_newest is null)
-            throw new CorruptJournalException($"The journal begins with record {First} and points to no snapshot: the record that did is missing.");
+            throw new CorruptJournalException($"The journal begins with record {First} and points to no snapshot: the record with the snapshot pointer is missing.");
         var state = RecoveredState.Founded(_newest);
         foreach (var record in _held)
             Replay(state, record);
@@ -82,8 +82,9 @@ internal sealed class JournalReplay(Identity self)
     }
 
     /// <summary>
-    /// A write that was given up may land long after its life, when the records around it have been deleted. What stands alone before those
-    /// of a later life is no part of them; whether they are whole without it, they say themselves.
+    /// Discards the records before a gap. An abandoned write may land long after its incarnation has ended, when the records around it have
+    /// been deleted. Such a stray record is not part of the later incarnation's records, which declare themselves whether they are complete
+    /// without it.
     /// </summary>
     private void BeginWith(StorageRecord record, long life)
     {
@@ -101,13 +102,13 @@ internal sealed class JournalReplay(Identity self)
         if (number <= 0)
             throw new CorruptJournalException("A record has no number.");
         if (Records > 0 && number <= Last)
-            throw new CorruptJournalException($"Record {number} follows record {Last}: two have written here.");
+            throw new CorruptJournalException($"Record {number} follows record {Last}: the journal had two writers.");
         if (stored.Self != self)
             throw new CorruptJournalException($"Record {number} was written by {stored.Self}, and this is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group)
             throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Life < Life)
-            throw new CorruptJournalException($"Record {number} was written in life {stored.Life} after records of life {Life}: two have written here.");
+            throw new CorruptJournalException($"Record {number} was written in incarnation {stored.Life} after records of incarnation {Life}: the journal had two writers.");
     }
 
     private void Hold(StorageRecord record)
@@ -128,7 +129,7 @@ internal sealed class JournalReplay(Identity self)
         while (covered < record.Entries.Length && record.Entries.Span[covered].Index <= snapshot.Id.Index)
             covered++;
 
-        // A copy, so that the entries left away can be forgotten.
+        // Copy, so that the dropped entries can be garbage-collected.
         return covered == 0
             ? record
             : new StorageRecord(record.Number, record.HardState, null, record.TruncateFrom, record.Entries[covered..].ToArray());

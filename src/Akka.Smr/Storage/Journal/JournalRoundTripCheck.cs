@@ -8,30 +8,30 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Tries, before anything is written, what the configuration does to bytes on their way to a journal and back. They need no serializer
-/// of the plugin's; but another one may be bound to them, and event adapters may be bound to everything.
+/// Checks, before anything is written, that a byte array passes through the journal's configuration unchanged. Byte arrays need no
+/// serializer of the plugin, but another serializer may be bound to them, and event adapters may be bound to any type.
 /// </summary>
 internal static class JournalRoundTripCheck
 {
-    /// <summary>Throws <see cref="ConfigurationException"/> unless the bytes come back.</summary>
+    /// <summary>Throws <see cref="ConfigurationException"/> unless the bytes round-trip.</summary>
     public static void Check(ExtendedActorSystem system, string journal)
     {
         var written = StorageEnvelope.Write(HighWaterMark.Of(new StorageId(1), 1));
         string? trouble;
         try
         {
-            trouble = ThereAndBack(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written) ? null : "something else comes back.";
+            trouble = ThereAndBack(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written) ? null : "the value read back differs from the value written.";
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // What adapters and serializers throw is their own business: any of it means the same here.
+            // Adapters and serializers may throw any exception, and each means that the round trip has failed.
             trouble = failure.Message;
         }
 
         if (trouble is not null)
         {
             throw new ConfigurationException(
-                $"{journal} can't keep bytes as they are: {trouble} See its event-adapter-bindings, and akka.actor.serialization-bindings for System.Byte[].");
+                $"{journal} does not store byte arrays unchanged: {trouble} Check its event-adapter-bindings, and akka.actor.serialization-bindings for System.Byte[].");
         }
     }
 

@@ -6,10 +6,10 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Gives each group a journal and a snapshot store of its own: further instances of the plugins that it names, with their
-/// configuration, so that they use the same database. Whoever shares an instance shares its fate: its transactions, its circuit
-/// breaker, and the order of its answers, in which one write that hangs holds back all that come after it, of whatever persistence id.
-/// An instance of one's own is also started when the plugin's serializers are known, which reading format 1 needs.
+/// Gives each group its own instances of the journal and snapshot store plugins that it names. They have the plugins' configuration, so
+/// they use the same database. Users of one instance would share its transactions, its circuit breaker and the order of its replies, in
+/// which one hanging write delays all later ones, for any persistence id. A separate instance also starts after the plugin's serializers
+/// are registered, which is required to read storage format 1.
 /// </summary>
 internal static class PluginInstances
 {
@@ -20,10 +20,13 @@ internal static class PluginInstances
     private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.BlockingExecutorConfigurator, Akka.Persistence.Log";
     private const string FormerEmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";
 
-    /// <summary>The same settings with the instances' ids. Throws <see cref="ConfigurationException"/> if they are not fit for a replica.</summary>
+    /// <summary>
+    /// Declares and validates the instances, and returns the settings with their ids. Throws <see cref="ConfigurationException"/> if they
+    /// are unsuitable for a replica.
+    /// </summary>
     public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
     {
-        // What the user has written under the instance's own id goes over the plugin's: it is judged like that.
+        // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
         var own = Declare(system, settings);
         JournalGuard.Check(system.Settings.Config, own);
         JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
@@ -31,16 +34,16 @@ internal static class PluginInstances
         return own;
     }
 
-    /// <summary>The same settings with the instances' ids. Their sections are in the configuration then, and nothing has been started.</summary>
+    /// <summary>Adds the instances' sections to the configuration without starting them, and returns the settings with their ids.</summary>
     public static GroupSettings Declare(ExtendedActorSystem system, GroupSettings settings)
     {
-        // No name of a group has a tilde, and a dot would begin a section inside another group's.
+        // A dot would open a section inside another group's section. A tilde is safe because no group name contains one.
         var name = (settings.StorageName.Length > 0 ? settings.StorageName : settings.Name).Replace('.', '~');
         var config = system.Settings.Config;
         var (journalId, journal) = InstanceOf(config, settings.JournalPluginId, Journal, $"akka.persistence.smr.{name}.journal");
         var (snapshotsId, snapshots) = InstanceOf(config, settings.SnapshotPluginId, SnapshotStore, $"akka.persistence.smr.{name}.snapshot-store");
 
-        // Each layer of a configuration makes it slower to read, and a thousand groups may share one instance.
+        // Each fallback layer makes the configuration slower to read, and a thousand groups may share one instance.
         var sections = InstanceDefaults.ReplayFilter(config, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
             sections = sections.SafeWithFallback(BesideReplicas(system, journalId, journal)).WithFallback(snapshots);
@@ -51,8 +54,8 @@ internal static class PluginInstances
     }
 
     /// <summary>
-    /// The actor of the embedded journal only hands records on to the thread that writes them: it runs where replicas do, and no thread is woken for it.
-    /// Threads that the user has chosen for it stay.
+    /// Moves the embedded journal's actor to the replicas' threads, which saves a thread wake-up; it only forwards records to its writer
+    /// thread. A dispatcher that the user has chosen is kept.
     /// </summary>
     private static Config BesideReplicas(ActorSystem system, string id, Config journal)
     {
@@ -74,6 +77,9 @@ internal static class PluginInstances
         return (id, id.Split('.').Reverse().Aggregate(section, static (value, key) => value.AtKey(key).Root).ToConfig());
     }
 
-    /// <summary>Proxies of a store elsewhere: they go by their own name, or are told where the store is by somebody who knows only that.</summary>
+    /// <summary>
+    /// Returns true for proxies of a remote store. They depend on their own plugin id, or are told the store's location by code that knows
+    /// only that id.
+    /// </summary>
     private static bool IsTiedToItsId(Type type) => type == typeof(PersistencePluginProxy) || type.IsSubclassOf(typeof(AsyncWriteProxy));
 }

@@ -5,13 +5,13 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Reads events of one persistence id, a portion at a time: the next is asked for when the one before has been taken. In a recovery of
-/// Akka's own the journal pushes them all, as fast as it can, and however many there are they wait in memory.
+/// Reads the events of one persistence id in batches, requesting each batch after the previous one has been processed. In Akka.NET's own
+/// recovery the journal pushes all events as fast as it can, and any number of them may wait in memory.
 /// </summary>
 internal sealed class RecordReader(
     string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal, Action<IPersistentRepresentation> take, Action<Exception?> done)
 {
-    // How long the journal may take is said in its own configuration, for recoveries of Akka's.
+    // Use the timeout that the journal's configuration sets for Akka.NET's own recovery.
     private readonly TimeSpan _patience = context.System.Settings.Config.GetTimeSpan(
         $"{(settings.JournalPluginId.Length > 0 ? settings.JournalPluginId : "akka.persistence.journal-plugin-fallback")}.recovery-event-timeout", TimeSpan.FromSeconds(30));
 
@@ -19,15 +19,15 @@ internal sealed class RecordReader(
     private long _next;
     private long _end;
 
-    // While the first event is looked for: none up to the one number, and one, if there is any, at the other.
+    // The bounds of the search for the first event: none exists up to _missing, and one exists at _present if any does.
     private long _missing;
     private long _present;
     private bool _isLooking;
     private bool _hasSeen;
 
     /// <summary>
-    /// Reads everything up to a sequence number. Where the events begin, behind those that were deleted, no journal can be asked; a single
-    /// event can be asked for, so the beginning is found by halving.
+    /// Reads all events up to a sequence number. A journal cannot report the first event that was not deleted, so it is found by binary
+    /// search with single-event reads.
     /// </summary>
     public void ReadUpTo(long end)
     {
@@ -46,7 +46,7 @@ internal sealed class RecordReader(
         AskNext();
     }
 
-    /// <summary>Takes the journal's answers, or a timer's message; returns false for what is none of these.</summary>
+    /// <summary>Handles a reply of the journal or a timer message, and returns false for any other message.</summary>
     public bool TryTake(object message)
     {
         switch (message)
@@ -114,7 +114,7 @@ internal sealed class RecordReader(
         Ask(from, _next - 1);
     }
 
-    // The bound is the last number, and not a count: a database reads as many rows at once as its plugin likes, whatever the count.
+    // Limit by sequence number, not by count: a database plugin chooses how many rows it reads at once, regardless of the count.
     private void Ask(long from, long to)
     {
         journal.Tell(new ReplayMessages(from, to, long.MaxValue, id, _self), _self);

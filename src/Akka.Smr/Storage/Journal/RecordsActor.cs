@@ -11,8 +11,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Reads and writes the records of one disk. Nothing that it says is said before it is durable; a failure of any kind ends it, for
-/// then only the disk knows what is on the disk.
+/// Reads and writes the journal records of one storage. It acknowledges a record only once it is durable. Any failure stops it, because the
+/// content of the storage is then unknown.
 /// </summary>
 internal sealed class RecordsActor : UntypedPersistentActor
 {
@@ -25,7 +25,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly RecordReader _reader;
     private readonly long _grownStep;
 
-    // Until the replica was told what is on the disk.
+    // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
     private RecoveredState? _recovered;
 
@@ -33,13 +33,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private long _life;
     private long _last;
 
-    // What a durable record says may be deleted: everything below this number.
+    // A durable record declares that all records below this number may be deleted.
     private long _declared;
 
     private StoredRecord? _writing;
     private long? _deleting;
 
-    // A write that waits for a deletion under way; there is one at most.
+    // A write that waits for a deletion in progress; there is at most one.
     private WriteRecord? _waiting;
 
     public RecordsActor(GroupSettings settings, Identity self, IActorRef replica)
@@ -59,7 +59,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     public override string PersistenceId { get; }
 
-    // Akka finds out where the journal ends, which is where the next record goes; the records themselves are asked for.
+    // Akka.NET's recovery only determines the highest sequence number, for the next write. The records are read separately.
     public override Recovery Recovery => Recovery.None;
 
     public static Props Props(GroupSettings settings, Identity self, IActorRef replica) =>
@@ -100,7 +100,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 GoOn(mayTrim: true);
                 break;
             case DeleteMessagesFailure failure:
-                // What is left over goes when there is more to delete.
+                // The next deletion covers these records too.
                 Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", PersistenceId, failure.Cause.Message);
                 GoOn(mayTrim: false);
                 break;
@@ -132,13 +132,15 @@ internal sealed class RecordsActor : UntypedPersistentActor
     protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"Record {_writing?.Record.Number} could not be written, or may yet be: {cause.Message}"));
+        Context.Parent.Tell(new JournalFailed($"Record {_writing?.Record.Number} failed to be written, although the write may still take effect: {cause.Message}"));
 
-    // Akka goes on after a rejection as if nothing were; the next record would leave a gap.
+    // Akka.NET continues after a rejection, but the next record would then leave a gap.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         End(new JournalFailed($"The journal rejects record {_writing?.Record.Number}: {cause.Message}"));
 
-    /// <summary>Whether it is one of the journal's answers to who reads. What is wrong with the records ends the journal.</summary>
+    /// <summary>
+    /// Handles a journal reply to the reader, and returns false for any other message. An invalid record stops the journal.
+    /// </summary>
     private bool TryRead(object message)
     {
         try
@@ -163,7 +165,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         try
         {
-            var record = StorageEnvelope.Read(payload) as JournalRecord ?? throw new CorruptJournalException($"What follows record {last} is no record.");
+            var record = StorageEnvelope.Read(payload) as JournalRecord ?? throw new CorruptJournalException($"The event after record {last} is not a journal record.");
             return record.Read();
         }
         catch (CorruptBytesException damage)
@@ -172,7 +174,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
     }
 
-    /// <summary>All records were read, or can't be.</summary>
+    /// <summary>Called when all records have been read, or reading has failed.</summary>
     private void Taken(Exception? failure)
     {
         if (failure is not null)
@@ -213,7 +215,10 @@ internal sealed class RecordsActor : UntypedPersistentActor
         TellRecovered();
     }
 
-    /// <summary>The replica may begin: the mark, too, has everything that was found. On an empty disk that is what proves later that there ever was one.</summary>
+    /// <summary>
+    /// Reports recovery to the replica once the high-water mark covers all recovered records. For empty storage, that mark later proves
+    /// that a mark has existed.
+    /// </summary>
     private void TellRecovered()
     {
         if (_replay is null || _mark.Saved < _last)
@@ -228,7 +233,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private void Write(WriteRecord write)
     {
         if (_replay is not null || _writing is not null || write.Record.Number != _last + 1)
-            throw new InvalidOperationException($"Record {write.Record.Number} was to be written after record {_last}, with {_writing?.Record.Number ?? 0} in flight.");
+            throw new InvalidOperationException($"Cannot write record {write.Record.Number}: the last record is {_last}, with record {_writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
         _writing = new StoredRecord(write.Group, _self, _life, _retained.NeededFrom, _hardState, write.Record);
@@ -243,12 +248,12 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _declared = stored.NeededFrom;
         _retained.Add(stored, LastSequenceNr);
 
-        // Every command waits for this: it goes to the replica without a detour, in the name of the journal.
+        // Every command waits for this message, so it goes directly to the replica, with the journal as sender.
         _replica.Tell(new RecordWritten(_last), Context.Parent);
         _mark.Reach(_last);
         TellGrown(force: false);
 
-        // The next write is not here yet: at once is as good a moment as any, and waiting for a better one may be for ever.
+        // Trim now, while no write is pending. A better moment may never come.
         Trim();
     }
 

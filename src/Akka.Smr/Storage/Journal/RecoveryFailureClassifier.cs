@@ -5,16 +5,17 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>What a failed recovery means.</summary>
+/// <summary>Classifies a recovery failure as corruption or as a failure that may pass.</summary>
 internal static class RecoveryFailureClassifier
 {
     /// <summary>
-    /// Damaged is only what nobody can read any more: wrong checksums, gaps, the traces of two writers. What another configuration could
-    /// read is kept, and so is what may be readable when it is tried again.
+    /// Only permanently unreadable data counts as corrupt: wrong checksums, gaps and evidence of two writers. Data that another
+    /// configuration or a retry may be able to read is kept.
     /// </summary>
     public static ILocalMessage Of(Exception reason, string persistenceId)
     {
-        // Akka's replay filter has found two writers when it throws an IllegalStateException, and a journal may find its own file damaged.
+        // Akka.NET's replay filter throws IllegalStateException when it detects two writers. A journal may also report that its own file is
+        // corrupt.
         if (Find(reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException or Pattern.IllegalStateException) is { } damage)
             return Damaged(damage.Message, persistenceId);
         if (Find(reason, static cause => cause is SerializationException) is { } unreadable)
@@ -22,16 +23,19 @@ internal static class RecoveryFailureClassifier
         return new JournalFailed($"The journal {persistenceId} could not be read: {reason.Message}");
     }
 
-    /// <summary>What is damaged, and what to do.</summary>
+    /// <summary>Creates the report of a corrupt journal, with the remedy.</summary>
     public static JournalDamaged Damaged(string what, string persistenceId) => new(
-        $"The journal {persistenceId} is damaged. {what} This replica stays out, for it may have promised what it no longer knows. Remove its member " +
-        "from the group, wipe its journal and its snapshots, and add it again: it gets everything from the others.");
+        $"The journal {persistenceId} is damaged. {what} This replica has stopped, because it may have lost votes or entries that it acknowledged. Remove its member " +
+        "from the group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");
 
-    /// <summary>The records are there, and the snapshot store that belongs to them is not: it may be lost, or another one is configured.</summary>
+    /// <summary>
+    /// Creates the report of a journal that has records but no high-water mark. Its snapshot store was lost, or a different one is
+    /// configured.
+    /// </summary>
     public static JournalFailed Unmarked(StorageId storage, long last) => new(
-        $"The snapshot store knows nothing of disk {storage}, whose journal has records up to {last}: the high-water mark is missing, which stood there before the " +
-        "first record. Give this node the snapshot store that it had, by its configuration or its volume, and nothing is lost. If that one is lost for good, remove " +
-        "this member from the group, wipe its journal, and add it again: it gets everything from the others.");
+        $"The journal of storage id {storage} has records up to {last}, but its high-water mark is missing from the snapshot store, although it was saved before the " +
+        "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. If that store is permanently lost, remove " +
+        "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
 
     private static Exception? Find(Exception? reason, Predicate<Exception> isIt)
     {

@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// What of the journal may go. A prefix of records may be deleted that holds no entry above a snapshot; the newest record that points
-/// to a snapshot stays, and so does all after it.
+/// Tracks which journal records may be deleted: a prefix that holds no entry above a snapshot. The newest record that points to a snapshot
+/// is always kept, with all records after it.
 /// </summary>
 internal sealed class RetainedRecords
 {
@@ -17,13 +17,15 @@ internal sealed class RetainedRecords
     private LogIndex _pointsTo;
     private long _last;
 
-    /// <summary>Records below this number are not needed. Declared in the next record, and deleted only once that is durable.</summary>
+    /// <summary>
+    /// Records below this number are not needed. The next record declares this, and they are deleted only once that record is durable.
+    /// </summary>
     public long NeededFrom { get; private set; } = 1;
 
-    /// <summary>How many records a restart would have to read beyond the last snapshot.</summary>
+    /// <summary>The number of records after the last snapshot, which a restart would have to read.</summary>
     public long SinceSnapshot => _last - _pointer;
 
-    /// <summary>How many records are there.</summary>
+    /// <summary>The number of retained records.</summary>
     public int Count => _lines.Count;
 
     public void Add(StoredRecord stored, long sequenceNr)
@@ -41,7 +43,7 @@ internal sealed class RetainedRecords
         _lines.Enqueue(new Line(record.Number, sequenceNr, highest));
     }
 
-    /// <summary>Everything up to an index is in a durable snapshot.</summary>
+    /// <summary>Reports that a durable snapshot covers the log up to this index.</summary>
     public void Cover(LogIndex covered)
     {
         covered = LogIndex.Min(covered, _pointsTo);
@@ -53,9 +55,9 @@ internal sealed class RetainedRecords
         }
     }
 
-    /// <summary>The sequence number up to which to delete next, or null for nothing to do.</summary>
-    /// <param name="declared">What a durable record says may be missing.</param>
-    /// <param name="limit">The most records of one step.</param>
+    /// <summary>Returns the sequence number up to which to delete next; null if there is nothing to delete.</summary>
+    /// <param name="declared">A durable record declares that records below this number may be deleted.</param>
+    /// <param name="limit">The maximum number of records to delete in one step.</param>
     public long? NextStep(long declared, int limit)
     {
         long? upTo = null;
@@ -69,7 +71,7 @@ internal sealed class RetainedRecords
         return upTo;
     }
 
-    /// <summary>The journal holds no event up to this sequence number any more.</summary>
+    /// <summary>Reports that the events up to this sequence number have been deleted.</summary>
     public void Deleted(long upToSequenceNr)
     {
         while (_lines.TryPeek(out var line) && line.SequenceNr <= upToSequenceNr)

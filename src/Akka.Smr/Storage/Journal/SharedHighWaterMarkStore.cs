@@ -8,21 +8,21 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// The high-water marks of all groups that share a storage, in one entry of its snapshot store, saved as often as a <see cref="HighWaterMarkWriter"/> saves
-/// one by itself. So a second costs the store one write, however many groups are busy. Their own marks follow slowly, and what those
-/// say is taken off the board.
+/// Persists the high-water marks of all groups that share a storage in one snapshot store entry, as often as a single
+/// <see cref="HighWaterMarkWriter"/> would save its own. So the store gets one write per second, however many groups are busy. The groups
+/// save their own marks less often, and a shared mark is removed once the group's own mark has caught up.
 /// </summary>
 internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan patience) : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
 
-    // With the journal that has noted each, while it runs.
+    // Each mark with the journal that reported it, while that journal runs.
     private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
     private readonly List<(string Id, IActorRef Journal)> _readers = [];
     private bool _isLoaded;
     private bool _hasNews;
 
-    // Of the last saving that was tried. One that has failed may yet land, so none is used twice.
+    // The sequence number of the last attempted save. A failed save may still land, so no number is reused.
     private long _sequenceNr;
 
     private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder => _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
@@ -76,7 +76,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
                 SaveIfDue();
                 break;
             case ISnapshotResponse:
-                // It comes late, or is about an old entry, which does no harm: the highest counts.
+                // A late reply, or a reply about an old entry. Both are harmless, because the highest entry counts.
                 break;
             default:
                 Unhandled(message);
@@ -112,7 +112,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         try
         {
             var list = found is null ? new MarkList([]) : StorageEnvelope.Read(found.Snapshot) as MarkList;
-            foreach (var (mark, number) in list?.Marks ?? throw new CorruptJournalException("What stands in place of its high-water marks is none."))
+            foreach (var (mark, number) in list?.Marks ?? throw new CorruptJournalException("The record stored as its shared high-water marks has another type."))
                 _marks[mark] = (number, null);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
@@ -125,7 +125,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         AnswerReaders(verdict: null);
     }
 
-    /// <summary>After a failure the next reader has it tried again.</summary>
+    /// <summary>Replies to the waiting readers. After a failure, the next reader triggers another load.</summary>
     private void AnswerReaders(ILocalMessage? verdict)
     {
         _timers.CancelAll();
@@ -144,7 +144,10 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         WaitFor(Signal.Overdue, patience);
     }
 
-    /// <summary>Who relies on the board ends, as if its own mark had failed. Its next life saves that before it begins.</summary>
+    /// <summary>
+    /// Fails the journals that rely on the shared marks, as if their own marks had failed. A journal's next incarnation saves its own mark
+    /// before it starts.
+    /// </summary>
     private void NotSaved(string detail)
     {
         foreach (var (mark, (number, journal)) in InOrder.ToList())
@@ -156,7 +159,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         WaitFor(Signal.Rested, HighWaterMarkWriter.Interval);
     }
 
-    // One timer: it waits for the store, or rests, or may save.
+    // The single timer waits either for the store's reply or for the save interval. A save may start only while it is inactive.
     private void WaitFor(Signal signal, TimeSpan time) => _timers.StartSingleTimer(typeof(Signal), signal, time);
 
     private enum Signal

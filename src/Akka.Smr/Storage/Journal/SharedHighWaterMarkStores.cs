@@ -4,13 +4,16 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>The <see cref="SharedHighWaterMarkStore"/>s of an actor system. Each is made for the first group that needs it, and stays.</summary>
+/// <summary>
+/// The <see cref="SharedHighWaterMarkStore"/> actors of an actor system. Each is created for the first group that needs it, and is never
+/// stopped.
+/// </summary>
 internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<IActorRef>> _boards = new(StringComparer.Ordinal);
     private int _count;
 
-    /// <summary>That of a group's storage; null if it shares none.</summary>
+    /// <summary>Returns the actor for a group's storage; null if the group does not share its storage.</summary>
     public static IActorRef? For(ActorSystem system, GroupSettings settings, IActorRef store, string dispatcher) =>
         settings.StorageName.Length > 0 ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher) : null;
 

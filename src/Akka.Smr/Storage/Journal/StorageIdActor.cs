@@ -8,12 +8,12 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
 
-/// <summary>To the journal, from its <see cref="StorageIdActor"/>: the disk has this name, durably.</summary>
+/// <summary>Tells the journal actor the durable storage id that its <see cref="StorageIdActor"/> has read or created.</summary>
 internal sealed record StorageIdentified(Identity Self) : ILocalMessage;
 
 /// <summary>
-/// Finds the name of the disk, or gives it one: the first thing that is ever written there. It stands under an id of its own, so that
-/// the records can be found by it; a disk that was wiped gets another name, and its member is a stranger to its group.
+/// Reads the storage id, or creates it as the first record of empty storage. It has its own persistence id, because the persistence id of
+/// the records is derived from it. Wiped storage gets a new id, so the group no longer recognizes its member.
 /// </summary>
 internal sealed class StorageIdActor : UntypedPersistentActor
 {
@@ -46,7 +46,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 Announce(null);
                 break;
             case RecoveryCompleted:
-                // The first thing that is written here is read back before anything relies on this journal.
+                // Read the first record back before anything relies on this journal.
                 Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, Draw())), _ => _reader.ReadOne(LastSequenceNr));
                 break;
             default:
@@ -73,24 +73,24 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     protected override void OnRecoveryFailure(Exception reason, object? message = null) => Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"The name of the disk could not be written: {cause.Message}"));
+        Context.Parent.Tell(new JournalFailed($"The storage id could not be written: {cause.Message}"));
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"The journal rejects the name of the disk: {cause.Message}"));
+        Context.Parent.Tell(new JournalFailed($"The journal rejects the storage id: {cause.Message}"));
 
     private void Announce(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
             ? new StorageIdentified(self)
-            : new JournalFailed($"The journal has confirmed the name of the disk, and does not give it back: {failure?.Message ?? "there is nothing."}"));
+            : new JournalFailed($"The journal acknowledged the write of the storage id, but does not return it: {failure?.Message ?? "no record was found."}"));
 
     private void Recognize(object stored)
     {
-        var identity = StorageEnvelope.Read(stored) as StorageIdentity ?? throw new CorruptJournalException("What stands there is not the name of a disk.");
+        var identity = StorageEnvelope.Read(stored) as StorageIdentity ?? throw new CorruptJournalException("The stored record is not a storage id.");
         var (group, self) = identity.Read();
         if (group != _settings.Name || self.Member != _member)
-            throw new CorruptJournalException($"The disk belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
+            throw new CorruptJournalException($"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
         if (_self is not null && _self != self)
-            throw new CorruptJournalException($"The disk has two names, {_self} and {self}: two have written here.");
+            throw new CorruptJournalException($"The journal contains two storage identities, {_self} and {self}: it had two writers.");
         _self = self;
     }
 

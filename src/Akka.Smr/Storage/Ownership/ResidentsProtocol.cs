@@ -2,20 +2,26 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Ownership;
 
-/// <summary>To the register: whose records of this group are in this storage? Answered by <see cref="ResidentsFound"/> or <see cref="ResidentsUnknown"/>.</summary>
+/// <summary>
+/// Asks the registry which members of the group have records in this storage. The reply is <see cref="ResidentsFound"/> or
+/// <see cref="ResidentsUnknown"/>.
+/// </summary>
 internal sealed record FindResidents : ILocalMessage
 {
     public static FindResidents Instance { get; } = new();
 }
 
-/// <summary>To the register: this node's member has records in this storage now. Not answered.</summary>
+/// <summary>Tells the registry that this node's member now has records in this storage. There is no reply.</summary>
 internal sealed record RegisterStorageOwner : ILocalMessage
 {
     public static RegisterStorageOwner Instance { get; } = new();
 }
 
-/// <summary>From the register: these members, by name; null for a name that this version can't read. No more of them than an operator wants to read.</summary>
+/// <summary>
+/// The names of the members that have records in the storage; null for a name that this version cannot read. The list is limited to a
+/// length that suits an error message.
+/// </summary>
 internal sealed record ResidentsFound(IReadOnlyList<string?> Names) : ILocalMessage;
 
-/// <summary>From the register: the storage does not say. It may do so later.</summary>
+/// <summary>The registry could not be read. A later attempt may succeed.</summary>
 internal sealed record ResidentsUnknown(string Detail) : ILocalMessage;

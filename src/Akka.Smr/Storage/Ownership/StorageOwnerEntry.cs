@@ -3,8 +3,8 @@ using System.Text;
 namespace Akka.Smr.Storage.Ownership;
 
 /// <summary>
-/// One name in the register of a storage: plain bytes with a header of their own, which any serialization system carries unchanged. The
-/// header ends in the number of the form; a form that is not known here still says that somebody lives there.
+/// One member name in the storage owner registry, as plain bytes with a header, which any serialization setup stores unchanged. The header
+/// ends with the format version. An entry in an unknown format still shows that some member has data in the storage.
 /// </summary>
 internal static class StorageOwnerEntry
 {
@@ -12,7 +12,7 @@ internal static class StorageOwnerEntry
 
     public static byte[] Of(string name) => [.. _header, .. Encoding.UTF8.GetBytes(name)];
 
-    /// <summary>The name, or null if this version can't read it.</summary>
+    /// <summary>Returns the name; null if this version cannot read it.</summary>
     public static string? Read(object? entry) =>
         entry is byte[] bytes && bytes.AsSpan().StartsWith(_header) ? Encoding.UTF8.GetString(bytes.AsSpan(_header.Length)) : null;
 }

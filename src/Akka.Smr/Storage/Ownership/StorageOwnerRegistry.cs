@@ -6,11 +6,11 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Ownership;
 
 /// <summary>
-/// The register of a storage: which members of a group have their records in it. Records stand under their member's name, so a node
-/// that comes back under another one finds nothing, and would found its group anew over what it has. The register is found without
-/// a name. It is in the snapshot store, an entry a member, each under the member's own number: several may share a database, and
-/// none writes over another's. Every life of a replica writes its entry, which mends a register that was lost, or was not yet kept when
-/// the disk was first used; only a replica without records reads it.
+/// Records which members of a group have data in a storage. Records are stored under their member's name, so a node that restarts under
+/// another name would find nothing and bootstrap the group again over its existing data. The registry can be found without a member name.
+/// It is in the snapshot store, with one entry per member under the member's id, so members that share a database do not overwrite each
+/// other. Every incarnation of a replica writes its entry, which repairs a registry that was lost or did not exist when the storage was
+/// first used. Only a replica without records reads it.
 /// </summary>
 internal sealed class StorageOwnerRegistry : UntypedActor
 {
@@ -32,7 +32,7 @@ internal sealed class StorageOwnerRegistry : UntypedActor
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageOwnerRegistry(settings));
 
-    /// <summary>What puts this node's member into the register.</summary>
+    /// <summary>Creates the request that adds this node's member to the registry.</summary>
     public static SaveSnapshot MovingIn(GroupSettings settings, ActorSystem system) =>
         new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime), StorageOwnerEntry.Of(settings.NodeName));
 
@@ -56,22 +56,22 @@ internal sealed class StorageOwnerRegistry : UntypedActor
                 Answer(new ResidentsFound([.. _names]));
                 break;
             case LoadSnapshotFailed failed:
-                Answer(new ResidentsUnknown($"The snapshot store can't say whose records are in it: {failed.Cause.Message}"));
+                Answer(new ResidentsUnknown($"Cannot read the list of storage owners from the snapshot store: {failed.Cause.Message}"));
                 break;
             case ReceiveTimeout:
-                Answer(new ResidentsUnknown($"The snapshot store has not said for {_settings.JournalWriteTimeout.TotalSeconds} s whose records are in it."));
+                Answer(new ResidentsUnknown($"The snapshot store has not returned the list of storage owners within {_settings.JournalWriteTimeout.TotalSeconds} s."));
                 break;
             case RegisterStorageOwner:
                 _store.Tell(MovingIn(_settings, Context.System), Self);
                 break;
             case SaveSnapshotFailure failed:
                 _log.Warning(
-                    "Group {0}: the snapshot store has not taken the name of member {1}, which is tried again at the next start: {2}",
+                    "Group {0}: could not register member {1} as a storage owner in the snapshot store. This is retried at the next start: {2}",
                     _settings.Name, _settings.NodeName, failed.Cause.Message);
                 Context.Stop(Self);
                 break;
             case SaveSnapshotSuccess:
-                // A life that has records asks nothing more.
+                // An incarnation that has records sends no further requests.
                 Context.Stop(Self);
                 break;
             default:
@@ -80,10 +80,10 @@ internal sealed class StorageOwnerRegistry : UntypedActor
         }
     }
 
-    // No member has this name.
+    // No member name can collide with this id.
     private static string IdOf(GroupSettings settings) => $"smr:{settings.Name}:=names";
 
-    /// <summary>A store gives the highest entry up to a number, one at a time.</summary>
+    /// <summary>Loads the highest entry below a number. A store returns only one entry at a time.</summary>
     private void FindBelow(long number)
     {
         _store.Tell(new LoadSnapshot(_id, new SnapshotSelectionCriteria(number - 1, DateTime.MaxValue), long.MaxValue), Self);

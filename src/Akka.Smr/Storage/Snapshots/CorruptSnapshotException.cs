@@ -1,6 +1,8 @@
 namespace Akka.Smr.Storage.Snapshots;
 
-/// <summary>The snapshot on which everything stands is missing or damaged. The message says what of it, and what to do.</summary>
+/// <summary>
+/// The snapshot on which the replica's log builds is missing or corrupt. The message gives the affected part and the remedy.
+/// </summary>
 internal sealed class CorruptSnapshotException(string what) : Exception(
-    $"The snapshot store is damaged. {what} This replica stays out, for its log was cut behind that snapshot. Remove its member from the " +
-    "group, wipe its journal and its snapshots, and add it again: it gets everything from the others.");
+    $"The snapshot store is damaged. {what} This replica has stopped, because its log was trimmed up to that snapshot. Remove its member from the " +
+    "group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");

@@ -3,9 +3,9 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Which snapshots may have left something in the store, kept in the store itself: a snapshot stands here before its first piece is
-/// written, and until its last one is deleted. Every change is written under a higher number, so that one that was given up and
-/// lands late is not mistaken for the present state. That number is also the attempt of the snapshot that a change adds.
+/// The list of snapshots that may have data in the store, kept in the store itself. A snapshot is listed from before its first piece is
+/// written until its last piece is deleted. Each change is written under a higher sequence number, so that an abandoned write that lands
+/// late is not mistaken for the current list. That number is also the attempt number of the snapshot that the change adds.
 /// </summary>
 internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persistenceId)
 {
@@ -14,17 +14,22 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
     private long _number;
     private bool _isBusy;
 
-    /// <summary>What stands in it; empty until it was read.</summary>
+    /// <summary>The listed snapshots; empty until the list has been loaded.</summary>
     public IReadOnlyList<KnownSnapshot> Known => _known ?? [];
 
-    /// <summary>Reads it, unless it was read before. Gives a reason if that fails.</summary>
+    /// <summary>Loads the list unless it is already loaded. The callback receives the failure reason, or null.</summary>
     public void Open(Action<string?> done) => Enqueue(new Change(default, false, (_, _, failure) => done(failure)));
 
-    /// <summary>Adds a snapshot, for a new attempt. Gives what stands there now, and what stood there for an earlier attempt.</summary>
+    /// <summary>
+    /// Adds a snapshot for a new attempt. The callback receives the new entry, the entry of an earlier attempt that it replaces, and the
+    /// failure reason.
+    /// </summary>
     public void Add(SnapshotName name, Action<KnownSnapshot, KnownSnapshot?, string?> done) =>
         Enqueue(new Change(new KnownSnapshot(name, 0), true, done));
 
-    /// <summary>Takes a line out, unless there has been another attempt meanwhile. What fails is done again by whoever finds the line.</summary>
+    /// <summary>
+    /// Removes an entry unless a newer attempt has replaced it. If this fails, the next sweep that finds the entry retries.
+    /// </summary>
     public void Remove(KnownSnapshot known, Action done) => Enqueue(new Change(known, false, (_, _, _) => done()));
 
     private void Enqueue(Change change)
@@ -59,12 +64,12 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
             {
                 _known = [.. (outcome.Found as SnapshotList)?.Snapshots ?? []];
 
-                // What a former life has left on its way to the store was numbered before this moment.
+                // Writes of an earlier incarnation that are still in flight have numbers below the current time.
                 _number = Math.Max(outcome.Number, store.Hundredths);
             }
             else
             {
-                End(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its form is unknown"}");
+                End(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its format is unknown"}");
             }
 
             Next();

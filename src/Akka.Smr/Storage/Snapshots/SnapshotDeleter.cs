@@ -4,30 +4,31 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Deletes snapshots, one after the other: what a former life has left unfinished, whatever the snapshot that is kept has made superfluous,
-/// and what its writer has given up. The manifest goes first, so that what is half deleted does not exist, then the pieces in steps that do
-/// not hold the store for long, then the line in the catalog. What fails stays in the catalog, and is found there again.
+/// Deletes snapshots one at a time: those that an earlier incarnation left unfinished, those that the kept snapshot makes obsolete, and
+/// those that their writer abandoned. The manifest is deleted first, so that a partly deleted snapshot counts as nonexistent. The pieces
+/// follow in steps that do not block the store for long, and then the catalog entry. After a failure the entry stays in the catalog, where
+/// a later sweep finds it.
 /// </summary>
 internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog catalog, SnapshotIds ids, Func<SnapshotName, bool> isInUse)
 {
-    /// <summary>How many pieces are deleted at a time.</summary>
+    /// <summary>The number of pieces deleted at a time.</summary>
     private const int StepPieces = 256;
 
     private readonly Queue<KnownSnapshot> _due = [];
     private bool _isBusy;
     private bool _hasCleaned;
 
-    /// <summary>The snapshot that must stay; null as long as nobody has said which one.</summary>
+    /// <summary>The snapshot to keep; null until the replica has named one.</summary>
     public SnapshotMeta? Keep { get; set; }
 
-    /// <summary>Older ones that stay beside it.</summary>
+    /// <summary>Older snapshots that are also kept.</summary>
     public IReadOnlyList<SnapshotName> Spared { get; set; } = [];
 
-    /// <summary>Whether the snapshot that is kept makes this one superfluous.</summary>
+    /// <summary>Returns true if the kept snapshot makes this one obsolete.</summary>
     public bool IsObsolete(SnapshotName name) =>
         Keep is { } keep && name.Index <= keep.Id.Index && name != SnapshotName.Of(keep) && !Spared.Contains(name);
 
-    /// <summary>Looks for what is to be deleted. What is in use is left for the next time.</summary>
+    /// <summary>Finds and deletes the snapshots that are no longer needed. Snapshots in use are left for the next sweep.</summary>
     public void Sweep() => catalog.Open(failure =>
     {
         if (failure is not null)
@@ -45,7 +46,7 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
         _hasCleaned = true;
     });
 
-    /// <summary>Deletes what an attempt, and those before it under the same name, have left.</summary>
+    /// <summary>Deletes the data of an attempt, and of earlier attempts under the same name.</summary>
     public void Delete(KnownSnapshot known)
     {
         if (_due.Contains(known))
@@ -94,7 +95,7 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
             End();
     });
 
-    /// <summary>The last step takes everything that is left, whatever its number.</summary>
+    /// <summary>Deletes pieces in steps. The last step deletes everything that remains, regardless of its number.</summary>
     private void DeletePieces(KnownSnapshot known, string id, long number, long pieces, long deleted)
     {
         var upTo = deleted + StepPieces;

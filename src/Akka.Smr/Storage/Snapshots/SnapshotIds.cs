@@ -4,17 +4,17 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Storage.Snapshots;
 
-/// <summary>The persistence ids under which one replica's disk has its snapshots.</summary>
+/// <summary>The persistence ids of one replica's data in the snapshot store.</summary>
 internal sealed class SnapshotIds(GroupSettings settings, StorageId storage)
 {
     private readonly string _prefix = string.Create(CultureInfo.InvariantCulture, $"smr-{settings.Name}-{settings.NodeName}-{storage.Value:x}");
 
-    /// <summary>Where the <see cref="SnapshotList"/> is.</summary>
+    /// <summary>The persistence id of the <see cref="SnapshotList"/>.</summary>
     public string List => _prefix + "-snaps";
 
-    /// <summary>Where the full chunks of the feed are.</summary>
+    /// <summary>The persistence id of the feed's full chunks.</summary>
     public string Events => _prefix + "-events";
 
-    /// <summary>Where a snapshot's pieces and its manifest are.</summary>
+    /// <summary>Returns the persistence id of a snapshot's pieces and manifest.</summary>
     public string Of(SnapshotName name) => string.Create(CultureInfo.InvariantCulture, $"{_prefix}-snap-{name.Creator.Value:x}-{name.Index.Value}");
 }

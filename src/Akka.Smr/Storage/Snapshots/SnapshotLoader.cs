@@ -3,21 +3,26 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Storage.Snapshots;
 
-/// <summary>Gives a snapshot that is stored here to the state machine, which asks for one piece after the other.</summary>
-/// <param name="store">Where it is.</param>
-/// <param name="ids">Under which ids.</param>
-/// <param name="ended">Told when the machine needs it no more: it has all of it, or can't have it.</param>
+/// <summary>Serves a locally stored snapshot to the state machine, which requests one piece at a time.</summary>
+/// <param name="store">The snapshot store.</param>
+/// <param name="ids">The replica's persistence ids.</param>
+/// <param name="ended">
+/// Called when the state machine no longer needs the snapshot, because it has read all of it or reading has failed.
+/// </param>
 internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids, Action ended)
 {
     private SnapshotReader? _reader;
 
-    /// <summary>What is being read, and must not be deleted. Who stops in the middle holds it only until the next is read.</summary>
+    /// <summary>
+    /// The snapshot that is being read, which must not be deleted. If the reader stops midway, this lasts only until another snapshot is
+    /// read.
+    /// </summary>
     public SnapshotMeta? Snapshot { get; private set; }
 
-    /// <summary>Answers the machine with the piece that it asks for, or with why it can't be had.</summary>
+    /// <summary>Replies to the state machine with the requested piece, or with the reason why it cannot be read.</summary>
     public void Load(ReadSnapshot read, IActorRef machine)
     {
-        // Whoever begins to read looks at the manifest; the same bytes may have been stored anew since it was read before.
+        // Each new read reloads the manifest, because the same snapshot may have been stored again since the last read.
         if (read.Piece > 0 && _reader is { } opened && opened.Snapshot.Transfer == read.Snapshot.Transfer)
         {
             Load(opened, read, machine);

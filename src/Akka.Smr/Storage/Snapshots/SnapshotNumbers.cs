@@ -1,13 +1,13 @@
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// The sequence numbers in the store. Each attempt to store a snapshot has a range of its own, above all earlier ones: a write that
-/// was given up may still land, and a store deletes what it failed to write, either of them late. Within an attempt the pieces come
-/// first, and the manifest has the highest number: what lies on top says whether the snapshot is complete.
+/// Computes the sequence numbers of a snapshot's records in the store. Each attempt has its own range, above all earlier ones, because an
+/// abandoned write may land late and a store may delete a failed write late. Within an attempt the pieces come first and the manifest has
+/// the highest number, so the highest record shows whether the snapshot is complete.
 /// </summary>
 internal static class SnapshotNumbers
 {
-    /// <summary>The most pieces of one snapshot: a terabyte of them, at their default size.</summary>
+    /// <summary>The maximum number of pieces in one snapshot: a terabyte at the default piece size.</summary>
     public const int MaxPieces = (1 << PieceBits) - 2;
 
     private const int PieceBits = 24;
@@ -18,9 +18,9 @@ internal static class SnapshotNumbers
     /// <summary>The number of an attempt's manifest, which no piece exceeds.</summary>
     public static long Manifest(long attempt) => (attempt << PieceBits) + MaxPieces + 1;
 
-    /// <summary>Whose number it is.</summary>
+    /// <summary>Returns the attempt to which a sequence number belongs.</summary>
     public static long AttemptOf(long number) => number >> PieceBits;
 
-    /// <summary>How many pieces there are at most, if this is the highest number of an attempt.</summary>
+    /// <summary>Returns the maximum number of pieces of an attempt whose highest sequence number is the given one.</summary>
     public static long PiecesBelow(long number) => number - (AttemptOf(number) << PieceBits);
 }

@@ -9,68 +9,87 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// To <see cref="SnapshotsActor"/>, from the machine: the next piece of a snapshot of one's own. Answered by <see cref="SnapshotAppended"/> once it is
-/// stored, so that no more than one piece is in memory beside the state. After the last one the store writes the manifest, and
-/// tells both <see cref="SnapshotStored"/>.
+/// The next piece of a local snapshot, from the state machine to <see cref="SnapshotsActor"/>. <see cref="SnapshotAppended"/> is sent once
+/// the piece is stored, so that at most one piece is in memory in addition to the state. After the last piece the actor writes the manifest
+/// and sends <see cref="SnapshotStored"/> to the state machine and the replica.
 /// </summary>
 internal sealed record AppendSnapshot(EntryId Id, ReadOnlyMemory<byte> Bytes, bool IsLast) : ILocalMessage
 {
     /// <summary>
-    /// Reads back what of the state has become bytes with this piece, and gives what is wrong with it, or null. The store takes no piece
-    /// for which there is anything.
+    /// Deserializes the part of the state that was serialized with this piece, and returns the error, or null. A piece with an error is not
+    /// stored.
     /// </summary>
     public Func<string?>? ReadBack { get; init; }
 }
 
-/// <summary>To the machine: go on.</summary>
+/// <summary>Tells the state machine that the piece is stored and it may send the next.</summary>
 internal sealed record SnapshotAppended(EntryId Id) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the machine: a snapshot of one's own was begun and will not be finished.</summary>
+/// <summary>From the state machine to <see cref="SnapshotsActor"/>: a local snapshot that was started will not be finished.</summary>
 internal sealed record AbandonSnapshot(EntryId Id, string Reason) : ILocalMessage;
 
-/// <summary>From <see cref="SnapshotsActor"/>, to the machine and then to the replica: the snapshot of one's own is durable; length and digest are filled in.</summary>
+/// <summary>
+/// From <see cref="SnapshotsActor"/> to the state machine and then to the replica: the local snapshot is durable. Length and digest are
+/// filled in.
+/// </summary>
 internal sealed record SnapshotStored(SnapshotMeta Snapshot) : ILocalMessage;
 
-/// <summary>From <see cref="SnapshotsActor"/>, to the replica and a machine that feeds it: the snapshot of one's own will not come.</summary>
+/// <summary>
+/// From <see cref="SnapshotsActor"/> to the replica and to the state machine that supplies the pieces: the local snapshot has failed.
+/// </summary>
 internal sealed record SnapshotNotStored(EntryId Id, string Reason) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica, before <see cref="StateMachines.TakeSnapshot"/>: a snapshot of one's own begins, replacing an unfinished one.</summary>
+/// <summary>
+/// From the replica to <see cref="SnapshotsActor"/>, before <see cref="StateMachines.TakeSnapshot"/>: starts a local snapshot, replacing
+/// any unfinished one.
+/// </summary>
 internal sealed record BeginSnapshot(SnapshotMeta Snapshot) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the machine: the piece of this number, from zero, of a snapshot that is complete here.</summary>
+/// <summary>
+/// From the state machine to <see cref="SnapshotsActor"/>: requests a piece, numbered from zero, of a complete stored snapshot.
+/// </summary>
 internal sealed record ReadSnapshot(SnapshotMeta Snapshot, int Piece) : ILocalMessage;
 
-/// <summary>To the machine: the piece asked for.</summary>
+/// <summary>The piece that the state machine has requested.</summary>
 internal sealed record SnapshotRead(EntryId Id, int Piece, ReadOnlyMemory<byte> Bytes, bool IsLast) : ILocalMessage;
 
-/// <summary>To the machine: the snapshot can't be read.</summary>
+/// <summary>Tells the state machine that the snapshot cannot be read.</summary>
 internal sealed record SnapshotUnreadable(EntryId Id, SnapshotReadFailure Failure) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica (the core's SendSnapshot): send this to a peer's replica.</summary>
+/// <summary>
+/// From the replica to <see cref="SnapshotsActor"/>, for the core's SendSnapshot effect: sends a snapshot to a peer's replica.
+/// </summary>
 internal sealed record SendSnapshotTo(Identity To, IActorRef Peer, SnapshotMeta Snapshot) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica: stop sending.</summary>
+/// <summary>From the replica to <see cref="SnapshotsActor"/>: cancels sending a snapshot.</summary>
 internal sealed record CancelSnapshotTo(Identity To, TransferId Transfer) : ILocalMessage;
 
-/// <summary>From <see cref="SnapshotsActor"/>, to the replica: the sending has ended.</summary>
+/// <summary>From <see cref="SnapshotsActor"/> to the replica: sending a snapshot has succeeded or failed.</summary>
 internal sealed record SnapshotSent(MemberId To, TransferId Transfer, bool Succeeded) : ILocalMessage
 {
-    /// <summary>Whether it failed because the snapshot here is damaged or missing: to send it again is in vain.</summary>
+    /// <summary>True if it failed because the local snapshot is corrupt or missing, so a retry would fail too.</summary>
     public bool IsDamaged { get; init; }
 }
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica (the core's StageSnapshot): receive this from a peer, instead of any other.</summary>
+/// <summary>
+/// From the replica to <see cref="SnapshotsActor"/>, for the core's StageSnapshot effect: receives this snapshot from a peer, replacing any
+/// other incoming transfer.
+/// </summary>
 internal sealed record StageSnapshotFrom(Identity From, SnapshotMeta Snapshot) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica, with the peer as sender's ref: a chunk or an acknowledgement came.</summary>
+/// <summary>
+/// From the replica to <see cref="SnapshotsActor"/>: forwards a chunk or an acknowledgement, with the ref of the peer that sent it.
+/// </summary>
 internal sealed record FromPeer(IActorRef Peer, ISmrMessage Message) : ILocalMessage;
 
-/// <summary>From <see cref="SnapshotsActor"/>, to the replica: all chunks of a staged transfer are durable, and the digest is right.</summary>
+/// <summary>
+/// From <see cref="SnapshotsActor"/> to the replica: all chunks of a staged transfer are durable, and the digest matches.
+/// </summary>
 internal sealed record SnapshotStagedHere(TransferId Transfer) : ILocalMessage;
 
-/// <summary>To <see cref="SnapshotsActor"/>, from the replica: snapshots below this one are not needed any more.</summary>
+/// <summary>From the replica to <see cref="SnapshotsActor"/>: snapshots older than this one are no longer needed.</summary>
 internal sealed record DeleteSnapshotsBelow(SnapshotMeta Keep) : ILocalMessage
 {
-    /// <summary>Those below it that are still needed.</summary>
+    /// <summary>The older snapshots that are still needed.</summary>
     public IReadOnlyList<SnapshotName> Spared { get; init; } = [];
 }

@@ -1,17 +1,16 @@
 namespace Akka.Smr.Storage.Snapshots;
 
-/// <summary>Why something of a snapshot can't be had.</summary>
-/// <param name="Reason">What is missing, damaged, or not answered.</param>
+/// <summary>The reason why a part of a snapshot cannot be read.</summary>
+/// <param name="Reason">A description of what is missing, corrupt or has timed out.</param>
 /// <param name="IsDamage">
-/// Whether the store has answered, and what it has is not what was stored there: then trying again is in vain. A store that fails may
-/// be well again.
+/// True if the store replied and its data is corrupt or missing, so a retry would fail too. Other store failures may be transient.
 /// </param>
 internal sealed record SnapshotReadFailure(string Reason, bool IsDamage)
 {
-    /// <summary>The store has failed, or can't make sense of its own bytes.</summary>
+    /// <summary>Creates the failure for a store call that has failed or has found corrupt data.</summary>
     public static SnapshotReadFailure Of(string what, in StoreOutcome outcome) =>
         outcome.IsDamage ? Damage($"{what} is damaged: {outcome.Failure}") : new SnapshotReadFailure($"{what} can't be read: {outcome.Failure}.", false);
 
-    /// <summary>What was stored is not there, or not as it was.</summary>
+    /// <summary>Creates the failure for missing or corrupt data.</summary>
     public static SnapshotReadFailure Damage(string reason) => new(reason, true);
 }

@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Reads a snapshot that is complete, and believes nothing that it has not compared with what it should be. Pieces are given with null, or
-/// without bytes and with what is wrong.
+/// Reads a complete snapshot and verifies everything that it reads. Callbacks receive either the bytes and a null failure, or no bytes and
+/// the failure.
 /// </summary>
 internal sealed class SnapshotReader
 {
@@ -20,16 +20,16 @@ internal sealed class SnapshotReader
     private SnapshotReader(SnapshotStoreClient store, SnapshotMeta snapshot, string id, long attempt, IReadOnlyList<PieceSummary> pieces) =>
         (_store, Snapshot, _id, _attempt, _pieces) = (store, snapshot, id, attempt, pieces);
 
-    /// <summary>What it is.</summary>
+    /// <summary>The snapshot's metadata.</summary>
     public SnapshotMeta Snapshot { get; }
 
-    /// <summary>How many pieces it has.</summary>
+    /// <summary>The number of pieces.</summary>
     public int Pieces => _pieces.Count;
 
-    /// <summary>Reads the manifest, and compares it with what is asked for. Gives a reader of the pieces, or says why not.</summary>
+    /// <summary>Reads the manifest and checks it against the requested snapshot. The callback receives a reader or the failure.</summary>
     public static void Open(SnapshotStoreClient store, SnapshotIds ids, SnapshotMeta snapshot, Action<SnapshotReader?, SnapshotReadFailure?> done)
     {
-        // A group's founding, and any other empty state, has no bytes to be stored anywhere.
+        // A group's initial snapshot, like any other empty state, has no stored bytes.
         if (snapshot.Length == 0)
         {
             done(new SnapshotReader(store, snapshot, "", 0, []), null);
@@ -54,12 +54,14 @@ internal sealed class SnapshotReader
         else if (outcome.Found is not SnapshotPiece found)
             done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is missing."));
         else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
-            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is damaged: its bytes are not those that were stored."));
+            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is damaged: its length or digest does not match the manifest."));
         else
             done(found.Bytes, null);
     });
 
-    /// <summary>Reads a range of bytes. Where it is one piece, as it is among members of equal settings, nothing is copied.</summary>
+    /// <summary>
+    /// Reads a range of bytes. If the range is exactly one piece, as it is between members with equal settings, nothing is copied.
+    /// </summary>
     public void ReadRange(long offset, int length, Action<ReadOnlyMemory<byte>, SnapshotReadFailure?> done)
     {
         _ends ??= EndsOf(_pieces);

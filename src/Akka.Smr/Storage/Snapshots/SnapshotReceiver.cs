@@ -7,9 +7,10 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Receives one snapshot, instead of any other. What is taken is the rule of <see cref="SnapshotTransfer"/>; here the chunks go to the
-/// store, as they come, and are acknowledged when they are there: the last one when the manifest is. Whoever brings the right bytes is
-/// welcome, so that a new leader goes on where the old one was. A store that fails loses what has come, and the transfer begins anew after a rest.
+/// Receives one snapshot at a time. <see cref="SnapshotTransfer"/> decides which chunks to accept. This class stores them as they arrive
+/// and acknowledges each once it is stored; the last one after the manifest is stored. Matching chunks are accepted from any sender, so a
+/// new leader can continue its predecessor's transfer. If the store fails, the received data is discarded and the transfer restarts after a
+/// delay.
 /// </summary>
 internal sealed class SnapshotReceiver(
     GroupId group,
@@ -27,10 +28,10 @@ internal sealed class SnapshotReceiver(
     private long _stored;
     private bool _isComplete;
 
-    /// <summary>The snapshot that is being received or was received last, unless it was given up.</summary>
+    /// <summary>The snapshot that is being received or was received last; null if it was abandoned.</summary>
     public SnapshotMeta? Wanted => _wanted;
 
-    /// <summary>Expects a snapshot. If the very same one is expected already, or has come, nothing of it is lost.</summary>
+    /// <summary>Starts to receive a snapshot. If the same snapshot is already expected or complete, its data is kept.</summary>
     public void Expect(SnapshotMeta snapshot)
     {
         if (_wanted is { } former && former.Transfer == snapshot.Transfer && former.Group == snapshot.Group)
@@ -46,21 +47,21 @@ internal sealed class SnapshotReceiver(
         Begin();
     }
 
-    /// <summary>Expects nothing any more. What is complete stays; its deletion is asked for by others.</summary>
+    /// <summary>Stops expecting a snapshot. A complete snapshot stays stored until the replica requests its deletion.</summary>
     public void Forget()
     {
         Drop();
         _wanted = null;
     }
 
-    /// <summary>After a rest: from the first byte again.</summary>
+    /// <summary>Restarts the transfer from the first byte, after the retry delay.</summary>
     public void Resume()
     {
         if (_wanted is not null && _writer is null)
             Begin();
     }
 
-    /// <summary>A chunk has come. Those of other groups, addressees and transfers are dropped, and so are those for which there is no room.</summary>
+    /// <summary>Handles a chunk. Drops chunks for another group, recipient or transfer, and chunks that do not fit in the buffer.</summary>
     public void Take(SnapshotChunk chunk, IActorRef peer)
     {
         if (chunk.Group != group || chunk.To != self || _waitingBytes + chunk.Bytes.Length > maxWaitingBytes)
@@ -79,7 +80,7 @@ internal sealed class SnapshotReceiver(
                 Acknowledge(chunk, peer, verdict == ChunkVerdict.Gap);
                 break;
             case ChunkVerdict.Damaged:
-                Fail("its bytes are not those that were announced");
+                Fail("the received bytes do not match the announced snapshot");
                 Acknowledge(chunk, peer, isGap: true);
                 break;
             default:

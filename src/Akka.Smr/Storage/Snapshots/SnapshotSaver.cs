@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Saves a snapshot of one's own, from its first byte to its manifest. Its pieces are stored as the state machine has cut them, each before the
-/// next is made: no more than one is in memory.
+/// Saves a local snapshot, from its first piece to its manifest. Each piece is stored as the state machine produced it, before the next is
+/// produced, so at most one is in memory.
 /// </summary>
 internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer, IActorRef replica)
 {
@@ -13,16 +13,16 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
     private long _length;
     private IActorRef? _machine;
 
-    // The piece that is to be stored; the last one stays.
+    // The piece that is being stored. It stays set after the last piece.
     private AppendSnapshot? _append;
 
-    /// <summary>What is being saved.</summary>
+    /// <summary>The snapshot that is being saved.</summary>
     public SnapshotMeta Snapshot => snapshot;
 
-    /// <summary>Whether nothing more will come of it, or everything has.</summary>
+    /// <summary>True once the snapshot has been stored, has failed or was abandoned.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Announces it.</summary>
+    /// <summary>Adds the snapshot to the catalog.</summary>
     public void Begin() => writer.Begin(failure =>
     {
         if (failure is not null)
@@ -31,13 +31,16 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
             Write(append);
     });
 
-    /// <summary>Takes what the machine has next, if it can be read back. The machine waits for the answer before it hands over more.</summary>
+    /// <summary>
+    /// Stores the state machine's next piece if it can be deserialized again. The state machine waits for the reply before it sends
+    /// another.
+    /// </summary>
     public void Append(AppendSnapshot append, IActorRef machine)
     {
         _machine = machine;
         if (_append is not null)
         {
-            Fail("the state machine has sent a piece out of its turn");
+            Fail("the state machine has sent a piece before the previous one was stored");
             return;
         }
 
@@ -52,7 +55,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
             Write(append);
     }
 
-    /// <summary>It will not come, and both who wait for it are told.</summary>
+    /// <summary>Fails the snapshot and notifies the state machine and the replica.</summary>
     public void Fail(string reason)
     {
         if (HasEnded)
@@ -61,7 +64,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
         replica.Tell(new SnapshotNotStored(snapshot.Id, reason));
     }
 
-    /// <summary>The replica has asked for another one, so that only the machine need be told.</summary>
+    /// <summary>Abandons the snapshot and notifies only the state machine, as when the replica has requested another snapshot.</summary>
     public void GiveUp(string reason)
     {
         if (HasEnded)
@@ -107,7 +110,7 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
                 return;
             }
 
-            // The machine first: it lets go of an older one, which the replica may then have deleted.
+            // Notify the state machine first, so that it releases an older snapshot before the replica has that one deleted.
             HasEnded = true;
             _machine!.Tell(new SnapshotStored(stored));
             replica.Tell(new SnapshotStored(stored));

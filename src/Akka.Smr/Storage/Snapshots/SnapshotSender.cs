@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Sends one snapshot to one peer. What is sent when is the rule of <see cref="SnapshotSending"/>; here are the bytes, read one piece at
-/// a time, and the patience: a peer that is silent for too long has ended it.
+/// Sends one snapshot to one peer. <see cref="SnapshotSending"/> decides what to send and when. This class reads the bytes, one piece at a
+/// time, and fails the transfer if the peer is silent for too long.
 /// </summary>
 internal sealed class SnapshotSender
 {
@@ -24,7 +24,9 @@ internal sealed class SnapshotSender
     private bool _isReading;
     private bool _hasEnded;
 
-    /// <summary>Prepares a sending. It tells once how it ended, by what went wrong or null, unless it is stopped before.</summary>
+    /// <summary>
+    /// Prepares a transfer. Unless it is stopped first, it calls <paramref name="ended"/> once, with the failure or null.
+    /// </summary>
     public SnapshotSender(SendSnapshotTo order, GroupSettings settings, GroupId group, Identity self, IActorRef replica, TimeSpan now, Action<SnapshotSender, SnapshotReadFailure?> ended)
     {
         (_order, _settings, _group, _self, _replica, _heardAt, _ended) = (order, settings, group, self, replica, now, ended);
@@ -32,13 +34,13 @@ internal sealed class SnapshotSender
             order.Snapshot.Transfer, settings.SnapshotChunkBytes, settings.SnapshotWindowChunks, settings.SnapshotRetryInterval, now);
     }
 
-    /// <summary>To whom.</summary>
+    /// <summary>The receiving peer.</summary>
     public Identity To => _order.To;
 
-    /// <summary>What.</summary>
+    /// <summary>The snapshot that is being sent.</summary>
     public SnapshotMeta Snapshot => _order.Snapshot;
 
-    /// <summary>When <see cref="OnTick"/> is due.</summary>
+    /// <summary>The time at which <see cref="OnTick"/> is due.</summary>
     public TimeSpan Deadline
     {
         get
@@ -48,7 +50,7 @@ internal sealed class SnapshotSender
         }
     }
 
-    /// <summary>Begins with the manifest.</summary>
+    /// <summary>Starts the transfer by reading the manifest.</summary>
     public void Begin(SnapshotStoreClient store, SnapshotIds ids) => SnapshotReader.Open(store, ids, Snapshot, (reader, failure) =>
     {
         if (_hasEnded)
@@ -62,7 +64,7 @@ internal sealed class SnapshotSender
             Pump();
     });
 
-    /// <summary>The peer says what it has.</summary>
+    /// <summary>Handles the peer's acknowledgement.</summary>
     public void OnReceived(SnapshotChunkReceived received, TimeSpan now)
     {
         if (received.Transfer != _sending.Transfer || received.Received < 0 || received.Received > Snapshot.Length)
@@ -76,12 +78,12 @@ internal sealed class SnapshotSender
             Pump();
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Checks the timeout and resends unacknowledged chunks.</summary>
     public void OnTick(TimeSpan now)
     {
         if (now - _heardAt >= _settings.Raft.SnapshotTransferTimeout)
         {
-            End(new SnapshotReadFailure($"the peer has not been heard for {_settings.Raft.SnapshotTransferTimeout.TotalSeconds} s", false));
+            End(new SnapshotReadFailure($"the peer has not responded for {_settings.Raft.SnapshotTransferTimeout.TotalSeconds} s", false));
             return;
         }
 
@@ -89,7 +91,7 @@ internal sealed class SnapshotSender
         Pump();
     }
 
-    /// <summary>Nothing more is sent, and nothing more is told.</summary>
+    /// <summary>Stops sending, without calling back.</summary>
     public void Stop() => _hasEnded = true;
 
     private void Pump()
@@ -108,7 +110,7 @@ internal sealed class SnapshotSender
                 return;
             }
 
-            // In the replica's name: the peer answers whoever it hears from, and answers come through the replica alone.
+            // Use the replica as sender: the peer replies to the sender, and all replies must pass through the replica.
             _order.Peer.Tell(new SnapshotChunk(_group, _self, To, _sending.Transfer, offset, bytes), _replica);
             Pump();
         });

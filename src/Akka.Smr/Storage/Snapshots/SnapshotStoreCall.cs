@@ -6,16 +6,16 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Snapshots;
 
-/// <summary>What came of a call to the snapshot store.</summary>
-/// <param name="Found">What was loaded; null if nothing is there.</param>
-/// <param name="Number">The number under which it was found.</param>
-/// <param name="Failure">Why it is unknown whether the call was done, or null if it was.</param>
-/// <param name="IsDamage">Whether it failed because what is stored there can't be what was stored.</param>
+/// <summary>The result of a call to the snapshot store.</summary>
+/// <param name="Found">The loaded record; null if there is none.</param>
+/// <param name="Number">The sequence number of the loaded record.</param>
+/// <param name="Failure">The failure reason, in which case it is unknown whether the call took effect; null on success.</param>
+/// <param name="IsDamage">True if the call failed because the stored data is corrupt.</param>
 internal readonly record struct StoreOutcome(object? Found, long Number, string? Failure, bool IsDamage = false);
 
 /// <summary>
-/// One call to the snapshot store. It waits for the answer so long and no longer, and takes with it whatever answer comes late. Loads are
-/// repeated, since nothing is lost by that; what a failed write has done is unknown, so its caller decides.
+/// One call to the snapshot store, with a timeout. The actor stops afterwards, so a late reply is dropped. Loads are retried, because they
+/// are idempotent. The effect of a failed write is unknown, so the caller decides how to proceed.
 /// </summary>
 internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan rest) : UntypedActor, IWithTimers
 {
@@ -94,14 +94,14 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         }
     }
 
-    /// <summary>Damaged is only what nobody can read: what another configuration reads is not lost.</summary>
+    /// <summary>Only permanently unreadable data counts as corrupt. Data that another configuration can read is not lost.</summary>
     private void FailToRead(Exception failure)
     {
         var cause = failure;
         while (cause is not (null or SerializationException or InvalidDataException))
             cause = cause.InnerException;
         var isDamage = cause is CorruptBytesException or InvalidDataException;
-        Fail(cause is null || isDamage ? (cause ?? failure).Message : StorageEnvelope.Unreadable("What is stored", cause), isDamage);
+        Fail(cause is null || isDamage ? (cause ?? failure).Message : StorageEnvelope.Unreadable("The stored record", cause), isDamage);
     }
 
     private void End(StoreOutcome outcome)
@@ -110,10 +110,10 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         Context.Stop(Self);
     }
 
-    /// <summary>To a call: what to ask the store for.</summary>
+    /// <summary>Starts the call with the request for the store.</summary>
     internal sealed record Start(long Call, ISnapshotRequest Request) : ILocalMessage;
 
-    /// <summary>From a call, to the one who made it.</summary>
+    /// <summary>The result of a call, sent to the actor that made it.</summary>
     internal sealed record Answered(long Call, StoreOutcome Outcome) : ILocalMessage;
 
     private sealed record Overdue : ILocalMessage

@@ -20,7 +20,9 @@ internal sealed class SnapshotStoreClient
     private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
     private long _lastCall;
 
-    /// <summary>A client of the store of a group. Calls answer the actor, which passes what comes to <see cref="OnAnswered"/>.</summary>
+    /// <summary>
+    /// Creates a client of a group's snapshot store. The owning actor receives the results and must pass them to <see cref="OnAnswered"/>.
+    /// </summary>
     public SnapshotStoreClient(IActorContext context, GroupSettings settings)
     {
         _context = context;
@@ -28,39 +30,39 @@ internal sealed class SnapshotStoreClient
         _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval);
     }
 
-    /// <summary>The time in hundredths of a second, since long ago.</summary>
+    /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
     public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - Origin).Ticks / (TimeSpan.TicksPerSecond / 100);
 
-    /// <summary>Stores something under a number, in place of what was there.</summary>
+    /// <summary>Stores a record under a sequence number, replacing any existing one.</summary>
     public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
         Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StorageEnvelope.Write(record)), done);
 
-    /// <summary>Finds what is under exactly this number.</summary>
+    /// <summary>Loads the record with exactly this sequence number.</summary>
     public void Load(string persistenceId, long number, Action<StoreOutcome> done) => Call(
         new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number, DateTime.MinValue), long.MaxValue),
         outcome => done(outcome.Number == number ? outcome : outcome with { Found = null, Number = 0 }));
 
-    /// <summary>Finds what has the highest number up to this one.</summary>
+    /// <summary>Loads the record with the highest sequence number up to this one.</summary>
     public void LoadHighest(string persistenceId, long upTo, Action<StoreOutcome> done) => Call(
         new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue),
         done);
 
-    /// <summary>Deletes what is under a number.</summary>
+    /// <summary>Deletes the record with this sequence number.</summary>
     public void Delete(string persistenceId, long number, Action<StoreOutcome> done) =>
         Call(new DeleteSnapshot(new SnapshotMetadata(persistenceId, number, DateTime.MinValue)), done);
 
-    /// <summary>Deletes everything up to a number.</summary>
+    /// <summary>Deletes all records up to a sequence number.</summary>
     public void DeleteUpTo(string persistenceId, long number, Action<StoreOutcome> done) =>
         Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue)), done);
 
-    /// <summary>A call has ended.</summary>
+    /// <summary>Passes the result of a call to its callback.</summary>
     public void OnAnswered(SnapshotStoreCall.Answered answer)
     {
         if (_waiting.Remove(answer.Call, out var done))
             done(answer.Outcome);
     }
 
-    /// <summary>Asks anything of the store.</summary>
+    /// <summary>Sends any request to the store.</summary>
     public void Call(ISnapshotRequest request, Action<StoreOutcome> done)
     {
         _waiting.Add(++_lastCall, done);

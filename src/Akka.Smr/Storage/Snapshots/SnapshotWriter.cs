@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// Writes one snapshot to the store, piece by piece and one at a time: its line in the catalog first, the manifest last (only then
-/// does it exist). Callbacks carry a reason when something failed, after which nothing more may be written; none comes after
+/// Writes one snapshot to the store, one piece at a time. The catalog entry is written first and the manifest last; only then does the
+/// snapshot exist. A callback receives a reason if the step failed, after which nothing more may be written. No callback runs after
 /// <see cref="Discard"/>.
 /// </summary>
 internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog catalog, SnapshotDeleter deleter, SnapshotIds ids, SnapshotName name)
@@ -16,13 +16,13 @@ internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog 
     private bool _isBusy;
     private bool _isDiscarded;
 
-    /// <summary>What is being written.</summary>
+    /// <summary>The name of the snapshot that is being written.</summary>
     public SnapshotName Name => name;
 
-    /// <summary>Whether the next piece may be written.</summary>
+    /// <summary>True if the next piece may be written.</summary>
     public bool IsReady => _known is not null && !_isBusy && !_isDiscarded;
 
-    /// <summary>Announces the snapshot.</summary>
+    /// <summary>Adds the snapshot to the catalog.</summary>
     public void Begin(Action<string?> done)
     {
         _isBusy = true;
@@ -41,7 +41,7 @@ internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog 
     {
         if (_pieces.Count == SnapshotNumbers.MaxPieces)
         {
-            done($"a snapshot has no more than {SnapshotNumbers.MaxPieces} pieces: they must be larger");
+            done($"a snapshot can have at most {SnapshotNumbers.MaxPieces} pieces: increase snapshot-chunk-bytes");
             return;
         }
 
@@ -51,7 +51,7 @@ internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog 
         store.Save(_id, number, new SnapshotPiece(bytes), outcome => End(outcome.Failure, done));
     }
 
-    /// <summary>Writes the manifest, and reads it back: what is trusted to be there, and lets journal records go, was seen to be there.</summary>
+    /// <summary>Writes the manifest and reads it back, because journal records are deleted on the assumption that it is stored.</summary>
     public void Finish(SnapshotMeta snapshot, Action<string?> done)
     {
         _isBusy = true;
@@ -68,7 +68,7 @@ internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog 
         });
     }
 
-    /// <summary>Gives it up: what was written is deleted, once the write that is under way has ended.</summary>
+    /// <summary>Abandons the snapshot. Its data is deleted once any write in progress has completed.</summary>
     public void Discard()
     {
         if (_isDiscarded)
@@ -82,7 +82,7 @@ internal sealed class SnapshotWriter(SnapshotStoreClient store, SnapshotCatalog 
     {
         { Failure: { } failure } => failure,
         { Found: SnapshotManifest found } when outcome.Number == number && found.Snapshot.Transfer == snapshot.Transfer => null,
-        _ => "the snapshot store has confirmed the manifest and does not have it",
+        _ => "the snapshot store acknowledged the write of the manifest, but does not have it",
     };
 
     private void End(string? failure, Action<string?> done)

@@ -11,17 +11,20 @@ using Akka.Smr.StateMachines.Snapshots;
 namespace Akka.Smr.Storage.Snapshots;
 
 /// <summary>
-/// A replica's snapshots: taken piece by piece from the machine, read back to it, sent to peers, received from them, and deleted. It
-/// only passes messages on to the parts that do so, and keeps the time; nothing in it ever waits.
+/// Manages a replica's snapshots: saves them piece by piece from the state machine, loads them back, sends them to peers, receives them
+/// from peers, and deletes them. It only routes messages to the components that do this, and runs their timers. It never blocks.
 /// </summary>
 /// <remarks>
-/// Into the store: the machine's <see cref="SnapshotTaker"/> makes the bytes, and <see cref="SnapshotSaver"/> saves them; <see cref="SnapshotReceiver"/>
-/// has them from a peer. Both write by a <see cref="SnapshotWriter"/>. Out of it: <see cref="SnapshotLoader"/> gives them to the machine's
-/// <see cref="SnapshotRestorer"/>, <see cref="SnapshotSender"/> to a peer. Both read by a <see cref="SnapshotReader"/>.
+/// Writing: the state machine's <see cref="SnapshotTaker"/> produces the bytes and <see cref="SnapshotSaver"/> saves them, or
+/// <see cref="SnapshotReceiver"/> receives them from a peer. Both use a <see cref="SnapshotWriter"/>. Reading: <see cref="SnapshotLoader"/>
+/// serves the bytes to the state machine's <see cref="SnapshotRestorer"/>, and <see cref="SnapshotSender"/> sends them to a peer. Both use
+/// a <see cref="SnapshotReader"/>.
 /// </remarks>
 internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 {
-    /// <summary>Beside the window of a sender with equal settings there is room for what it sends again.</summary>
+    /// <summary>
+    /// The receive buffer holds the window of a sender with equal settings, plus one more window for its retransmissions.
+    /// </summary>
     private const int WaitingWindows = 2;
 
     private readonly GroupSettings _settings;
@@ -38,7 +41,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private readonly List<SnapshotSender> _senders = [];
     private SnapshotSaver? _saver;
 
-    // Found so when it was to be sent: another one may take its place and its name.
+    // A snapshot that was found corrupt when it was to be sent. A new snapshot may replace it under the same name.
     private TransferId? _damaged;
 
     /// <summary>Creates the actor. Throws when the snapshot store can't be started.</summary>
@@ -60,7 +63,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    /// <summary>The snapshots of a replica, which must be its parent.</summary>
+    /// <summary>Creates the props of a replica's snapshots actor. The replica must be its parent.</summary>
     public static Props Props(GroupSettings settings, GroupId group, Identity self) =>
         Actor.Props.Create(() => new SnapshotsActor(settings, group, self));
 
@@ -116,10 +119,10 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private void OnBegin(SnapshotMeta snapshot)
     {
-        _saver?.GiveUp("another one was begun");
+        _saver?.GiveUp("another snapshot was started");
         if (_deleter.Keep is { } kept && SnapshotName.Of(kept) == SnapshotName.Of(snapshot) && kept.Transfer != _damaged)
         {
-            _replica.Tell(new SnapshotNotStored(snapshot.Id, "it is there already"));
+            _replica.Tell(new SnapshotNotStored(snapshot.Id, "the snapshot is already stored"));
             return;
         }
 
@@ -132,7 +135,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         if (_saver is { HasEnded: false } saver && saver.Snapshot.Id == append.Id)
             saver.Append(append, Sender);
         else
-            Sender.Tell(new SnapshotNotStored(append.Id, "no snapshot is being taken there"));
+            Sender.Tell(new SnapshotNotStored(append.Id, "no snapshot is being taken at that index"));
     }
 
     private void OnSend(SendSnapshotTo order)
@@ -195,7 +198,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private void RestReceiver(string reason)
     {
-        _log.Warning("Receiving {0} begins anew: {1}", _receiver.Wanted, reason);
+        _log.Warning("Restarting the incoming transfer of {0}: {1}", _receiver.Wanted, reason);
         Timers.StartSingleTimer(nameof(ResumeReceiving), ResumeReceiving.Instance, _settings.JournalRestartInterval);
     }
 
@@ -205,7 +208,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
             return;
         (_deleter.Keep, _deleter.Spared) = (keep, spared);
         if (_saver is { } saver && _deleter.IsObsolete(SnapshotName.Of(saver.Snapshot)))
-            saver.Fail("a newer one has taken its place");
+            saver.Fail("a newer snapshot has replaced it");
         if (_receiver.Wanted is { } staged && _deleter.IsObsolete(SnapshotName.Of(staged)))
             _receiver.Forget();
         _deleter.Sweep();

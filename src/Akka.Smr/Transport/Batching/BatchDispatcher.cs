@@ -5,10 +5,10 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Transport.Batching;
 
-/// <summary>Hands what has come in a packet to its addressee, as if its sender had told it straight.</summary>
+/// <summary>Delivers a message from a batch to its recipient, as if the sender had sent it directly.</summary>
 internal sealed class BatchDispatcher(ExtendedActorSystem system)
 {
-    // Each start of each node brings new senders.
+    // The cache is bounded because every restart of a node creates new senders.
     private const int MaxRemembered = 16_384;
 
     private readonly Dictionary<(Address Node, ActorEndpoint From, ActorEndpoint To), (IActorRef From, IActorRef To)> _known = [];
@@ -20,7 +20,7 @@ internal sealed class BatchDispatcher(ExtendedActorSystem system)
         {
             pair = (system.Provider.ResolveActorRef((post.Path.Parent / letter.From.Name).WithUid(letter.From.Uid)), system.SystemGuardian.GetChild([letter.To.Name]));
 
-            // Who is not there may be there for the next letter. Who is there stays as long as the actor system.
+            // A missing recipient is not cached, because it may start later. An existing one lives as long as the actor system.
             if (!GroupPaths.IsOfPlugin(pair.To.Path) || (letter.To.Uid != 0 && letter.To.Uid != pair.To.Path.Uid))
             {
                 system.DeadLetters.Tell(new DeadLetter(message, pair.From, system.DeadLetters), pair.From);

@@ -10,16 +10,15 @@ using Akka.Smr.Serialization;
 namespace Akka.Smr.Transport.Batching;
 
 /// <summary>
-/// Sends together what the groups of this node say to those of another, for a message of Akka.Remote costs many times what a letter in it
-/// does. There is no timer: whatever waits in the mailbox joins.
-/// <para>
-/// Only a node that has this actor reads packets. It is asked by Akka's own <see cref="Identify"/>, which all versions answer, and asked again
-/// when a connection has ended: an older version may have taken its place. Until it has answered, messages go one by one.
-/// </para>
+/// Batches the messages of this node's groups per destination node, because an Akka.Remote message costs many times more than a message in
+/// a batch. There is no timer: a batch takes the messages that are waiting in the mailbox.
+/// <para>Only a node that runs this actor can read batches. A peer is probed with Akka.NET's <see cref="Identify"/>, which every version
+/// answers. It is probed again after a disconnect, because an older version may have replaced it. Until it has replied, messages are sent
+/// individually.</para>
 /// </summary>
 internal sealed class MessageBatchActor : UntypedActor
 {
-    // Larger arrays would soon go to .NET's heap of large objects, and save nothing more.
+    // Larger arrays would soon go on the large object heap, and bring no further gain.
     private const int MaxPacketBytes = 64 * 1024;
     private const int MaxAsked = 4096;
 
@@ -29,7 +28,7 @@ internal sealed class MessageBatchActor : UntypedActor
     private readonly Dictionary<Address, PeerBuffer> _routes = [];
     private readonly Dictionary<Address, (long Number, TimeSpan At)> _asked = [];
 
-    // The routes that are not empty.
+    // The peer buffers that are not empty.
     private readonly List<PeerBuffer> _waiting = [];
     private readonly SmrSerializer _serializer;
     private readonly BatchDispatcher _delivery;
@@ -68,7 +67,7 @@ internal sealed class MessageBatchActor : UntypedActor
                 Hear(answer);
                 break;
             case DisassociatedEvent lost:
-                // What follows goes straight, and must not overtake.
+                // Later messages are sent directly, and must not overtake the buffered ones.
                 SendAll();
                 _routes.Remove(lost.RemoteAddress);
                 _asked.Remove(lost.RemoteAddress);
@@ -88,7 +87,7 @@ internal sealed class MessageBatchActor : UntypedActor
         }
         catch (SerializationException unfit)
         {
-            Context.GetLogger().Error(unfit, "A message to {0} is dropped: {1}", sent.To, unfit.Message);
+            Context.GetLogger().Error(unfit, "Dropped a message to {0} that cannot be serialized: {1}", sent.To, unfit.Message);
             return;
         }
 
@@ -116,7 +115,7 @@ internal sealed class MessageBatchActor : UntypedActor
             }
             catch (SerializationException unreadable)
             {
-                Context.GetLogger().Warning("A message from {0} to {1} is dropped: {2}", Sender.Path.Address, letter.To.Name, unreadable.Message);
+                Context.GetLogger().Warning("Dropped a message from {0} to {1} that cannot be deserialized: {2}", Sender.Path.Address, letter.To.Name, unreadable.Message);
             }
         }
     }
@@ -130,7 +129,7 @@ internal sealed class MessageBatchActor : UntypedActor
         if (_asked.Count >= MaxAsked)
             _asked.Clear();
 
-        // The number stays until a connection ends: so a slow answer counts, and one from before that end does not.
+        // The probe id stays the same until a disconnect. So a slow reply is accepted, but a reply from before the disconnect is not.
         var number = wasAsked ? question.Number : ++_questions;
         _asked[node] = (number, now);
         Context.ActorSelection(GroupPaths.PostAt(node)).Tell(new Identify(number), Self);

@@ -5,8 +5,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Transport.Batching;
 
 /// <summary>
-/// How replicas and proxies send what is frequent: through the <see cref="MessageBatchActor"/> once the node has several groups, and straight until
-/// then. One for each actor system; any thread may call.
+/// Sends the frequent messages of replicas and proxies: through the <see cref="MessageBatchActor"/> once the node has several groups, and
+/// directly until then. There is one instance per actor system. Thread-safe.
 /// </summary>
 internal sealed class MessageBatcher : IExtension
 {
@@ -14,10 +14,15 @@ internal sealed class MessageBatcher : IExtension
 
     public static MessageBatcher Of(ActorSystem system) => system.WithExtension<MessageBatcher, Provider>();
 
-    /// <summary>From now on, and for good: what goes straight could overtake what the actor still holds.</summary>
+    /// <summary>
+    /// Enables batching permanently. If it were disabled again, direct messages could overtake those that the actor still holds.
+    /// </summary>
     public void Open(IActorRef actor) => _actor = actor;
 
-    /// <summary>As <see cref="ICanTell.Tell"/>. Order is kept among all that one sender tells one receiver this way.</summary>
+    /// <summary>
+    /// Sends like <see cref="ICanTell.Tell"/>. Order is preserved among the messages that one sender sends to one receiver through this
+    /// method.
+    /// </summary>
     public void Tell(IActorRef to, object message, IActorRef sender)
     {
         if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsOfPlugin(to.Path) && GroupPaths.IsOfPlugin(sender.Path))

@@ -4,10 +4,10 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Transport.Batching;
 
-/// <summary>The way to a node that reads packets, and the one that is being filled for it.</summary>
-/// <param name="post">That node's.</param>
-/// <param name="self">This node's.</param>
-/// <param name="maxBytes">Of a packet; a single larger letter goes alone.</param>
+/// <summary>The batch that is being filled for one node that accepts batches.</summary>
+/// <param name="post">The message batch actor of that node.</param>
+/// <param name="self">The message batch actor of this node.</param>
+/// <param name="maxBytes">The maximum size of a batch. A larger message is sent alone.</param>
 internal sealed class PeerBuffer(IActorRef post, IActorRef self, long maxBytes)
 {
     private readonly List<BatchedMessage> _letters = [];

@@ -6,22 +6,22 @@ using Akka.Smr.Transport.Batching;
 namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>
-/// Carries the heartbeats of all groups that are awake: those to one node in one packet, each with its own group, term and round. So what a
-/// pair of nodes says to each other does not grow with their groups.
+/// Coalesces the heartbeats of all active groups into one batch per destination node. Each heartbeat keeps its own group, term and round.
+/// So the number of messages between two nodes does not grow with each group.
 /// </summary>
 internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
 {
-    // So many fit a frame, whatever its limit is.
+    // This many heartbeats fit in a frame of any permitted size.
     private const int MostInPacket = 200;
 
     private readonly SortedDictionary<Address, List<Beat>> _waiting = new(Address.Comparer);
     private readonly Dictionary<string, IActorRef> _hosted = new(StringComparer.Ordinal);
     private readonly Dictionary<(Address Node, string Group), IActorRef> _senders = [];
 
-    /// <summary>Whether nothing waits.</summary>
+    /// <summary>True if no heartbeats are waiting.</summary>
     public bool IsEmpty => _waiting.Count == 0;
 
-    /// <summary>A group's replica runs here.</summary>
+    /// <summary>Registers the local replica of a group.</summary>
     public void Host(string group, IActorRef replica) => _hosted[group] = replica;
 
     public void Add(SendBeat beat)
@@ -31,7 +31,7 @@ internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
         waiting.Add(beat.Beat);
     }
 
-    /// <summary>Sends what waits.</summary>
+    /// <summary>Sends the waiting heartbeats.</summary>
     public void Send()
     {
         foreach (var (node, beats) in _waiting)
@@ -43,7 +43,7 @@ internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
         _waiting.Clear();
     }
 
-    /// <summary>Gives each group's replica its own, as if the other replica had sent it.</summary>
+    /// <summary>Delivers each heartbeat to its group's replica, as if the remote replica had sent it.</summary>
     public void Deliver(HeartbeatBatch beats, Address from)
     {
         foreach (var (group, message) in beats.All)

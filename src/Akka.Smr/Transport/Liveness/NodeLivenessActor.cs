@@ -5,13 +5,14 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>
-/// What nodes say to each other for all groups between them: heartbeats, see <see cref="HeartbeatCoalescer"/>, and what those need that sleep. Their leaders say nothing, and yet somebody must notice when one of
-/// them is gone. A pair of nodes exchanges one pulse for all groups between them. That a node lives does not say that its replica still
-/// leads (hazard 74): so the other side knows who relies on it for what, and each answer says which of that is not so any more.
+/// Handles the node-to-node traffic that all groups share: coalesced heartbeats (see <see cref="HeartbeatCoalescer"/>) and failure
+/// detection for quiesced groups, whose leaders send no heartbeats. A pair of nodes exchanges a single liveness probe for all groups. A
+/// live node may no longer be the leader (hazard 74), so the probed node is told which leaderships the sender relies on, and its reply
+/// lists those that it has lost.
 /// </summary>
 internal sealed class NodeLivenessActor : UntypedActor
 {
-    // A heartbeat may wait for others for this part of the interval: a small one of any election timeout.
+    // A heartbeat waits for others for at most this fraction of the probe interval, which is small compared to any election timeout.
     private const int LeavingsInInterval = 10;
 
     private readonly SmrSettings _settings;
@@ -28,7 +29,7 @@ internal sealed class NodeLivenessActor : UntypedActor
         _settings = settings;
         _carrier = new HeartbeatCoalescer(Context.System, Self);
 
-        // A node that was restarted must not be taken for what it was before.
+        // Start at a random list id, so that a restarted node's lists are not mistaken for those of its earlier run.
         _lists = RandomSource.For(Context.System, "vigil").NextLong() & (long.MaxValue >> 1);
     }
 
@@ -36,7 +37,7 @@ internal sealed class NodeLivenessActor : UntypedActor
 
     public static Props Props(SmrSettings settings) => Actor.Props.Create(() => new NodeLivenessActor(settings));
 
-    /// <summary>That of the node at an address.</summary>
+    /// <summary>Returns the liveness actor of the given node.</summary>
     public static IActorRef At(ActorSystem system, Address node) =>
         ((ExtendedActorSystem)system).Provider.ResolveActorRef((new RootActorPath(NodeAddress.Spell(node)) / "system" / GroupPaths.Vigil).ToSerializationFormat());
 
@@ -69,7 +70,7 @@ internal sealed class NodeLivenessActor : UntypedActor
                 Hear(node, answer);
                 break;
             case PulseAnswer:
-                // Nobody relies on that node any more.
+                // No local replica relies on that node any more.
                 break;
             case WatchQuiescedLeader asleep:
                 End(asleep.Group);
@@ -118,7 +119,7 @@ internal sealed class NodeLivenessActor : UntypedActor
 
     private void Ask()
     {
-        // Who has slept itself, process and all, does not know who has spoken meanwhile.
+        // If this process was itself paused, it could not receive replies, so the pause does not count against other nodes.
         var late = Now - _tickedAt - (2 * _settings.PulseInterval);
         _tickedAt = Now;
         foreach (var (address, node) in _nodes.ToArray())

@@ -7,7 +7,10 @@ using System.Reflection;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>Which collection stands for which, and how those are made that Newtonsoft.Json can't make, or makes in the wrong order.</summary>
+/// <summary>
+/// Maps collection interfaces to concrete types, and constructs the collections that Newtonsoft.Json cannot construct or would fill in the
+/// wrong order.
+/// </summary>
 internal static class CollectionTypes
 {
     private static readonly Dictionary<Type, Type> OfInterfaces = new()
@@ -33,31 +36,34 @@ internal static class CollectionTypes
         [typeof(ImmutableStack<>)] = nameof(ImmutablyStacked),
     };
 
-    /// <summary>The type that is made where this one is declared.</summary>
+    /// <summary>Returns the concrete type to create for a declared type.</summary>
     public static Type Made(Type declared) =>
         declared.IsInterface && DefinitionOf(declared) is { } definition && OfInterfaces.TryGetValue(definition, out var made)
             ? made.MakeGenericType(declared.GetGenericArguments())
             : declared;
 
-    /// <summary>How a collection is made of its items, or null if it needs nothing special.</summary>
+    /// <summary>Returns a function that builds the collection from its items; null if the type needs no special handling.</summary>
     public static Func<object, object>? MakerOf(Type type) =>
         DefinitionOf(type) is { } definition && Makers.TryGetValue(definition, out var maker)
             ? typeof(CollectionTypes).GetMethod(maker, BindingFlags.Static | BindingFlags.NonPublic)!
                 .MakeGenericMethod(type.GetGenericArguments()).CreateDelegate<Func<object, object>>()
             : null;
 
-    /// <summary>Whether a collection is there before its items are: only then it can be referred to by what is in it, or after it.</summary>
+    /// <summary>
+    /// Returns true if the collection is created before its items are read. Only such a collection can be referenced by its items or by
+    /// later objects.
+    /// </summary>
     public static bool IsFilledAfterwards(Type type) =>
         type.IsClass && !type.IsArray && MakerOf(type) is null && type.GetConstructor([]) is not null
         && ItemsOf(type).Any(item => typeof(ICollection<>).MakeGenericType(item).IsAssignableFrom(type));
 
-    /// <summary>The type of a dictionary's entries, or null for anything else.</summary>
+    /// <summary>Returns the entry type of a dictionary; null for any other type.</summary>
     public static Type? ItemOfPairs(Type type) =>
         ItemsOf(type).FirstOrDefault(item => DefinitionOf(item) == typeof(KeyValuePair<,>));
 
     /// <summary>
-    /// The type by which a collection is named: its own, unless nobody can make it again, as with what LINQ and collection expressions
-    /// make. An array fits wherever only their interfaces were declared.
+    /// Returns the type under which a collection is serialized. That is its own type, unless a reader cannot construct it, as with the
+    /// results of LINQ and collection expressions. Those become arrays, which fit wherever only their interfaces were declared.
     /// </summary>
     public static Type Portable(Type type)
     {

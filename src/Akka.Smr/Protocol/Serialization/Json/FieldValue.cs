@@ -3,10 +3,10 @@ using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>A member that only a constructor sets, by its field.</summary>
+/// <summary>Accesses a read-only member through its backing field.</summary>
 internal sealed class FieldValue(FieldInfo field) : IValueProvider
 {
-    /// <summary>The field behind a member that can't be set, or null if it has none: then it is computed.</summary>
+    /// <summary>Returns the backing field of a read-only member; null if the member is computed.</summary>
     public static FieldInfo? Behind(MemberInfo member) =>
         member as FieldInfo ?? member.DeclaringType?.GetField($"<{member.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic);
 

@@ -6,15 +6,15 @@ using Newtonsoft.Json.Serialization;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Requests as Akka's own JSON, for groups with members that read nothing else. Those read all that it writes, and get the same object:
-/// where its own bytes would be read as another one, or not at all, they are others.
+/// Writes requests in Akka.NET's JSON format, for groups with members that read no other format. The output differs from that of Akka.NET's
+/// serializer only where those members would read the latter as a different object, or not at all.
 /// </summary>
 internal sealed class LegacyJsonWriter
 {
     private readonly JsonSerializerSettings _settings;
     private readonly UserTypeNames _names;
 
-    /// <param name="akkas">The settings of a serializer of Akka's that nobody else uses.</param>
+    /// <param name="akkas">The settings of a private instance of Akka.NET's serializer.</param>
     public LegacyJsonWriter(JsonSerializerSettings akkas)
     {
         _names = new UserTypeNames(akkas.SerializationBinder);
@@ -27,7 +27,7 @@ internal sealed class LegacyJsonWriter
     /// <param name="value">The object.</param>
     /// <param name="settings">The serializer's settings.</param>
     /// <param name="limitDepth">
-    /// Whether to refuse nesting that a reader with the same settings refuses: by default more than 64 levels.
+    /// If true, rejects nesting that a reader with the same settings rejects: by default more than 64 levels.
     /// </param>
     public static string Serialize(object value, JsonSerializerSettings settings, bool limitDepth)
     {
@@ -50,7 +50,10 @@ internal sealed class LegacyJsonWriter
         return Encoding.UTF8.GetBytes(json);
     }
 
-    /// <summary>Akka's own, but for dictionaries that only a constructor fills: written with a number to refer to, they can't be read.</summary>
+    /// <summary>
+    /// Akka.NET's contracts, except that dictionaries that only a constructor can fill get no reference id, because it would make them
+    /// unreadable.
+    /// </summary>
     private sealed class Contracts(IContractResolver akkas) : IContractResolver
     {
         public JsonContract ResolveContract(Type type)

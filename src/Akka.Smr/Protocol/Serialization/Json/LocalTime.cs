@@ -4,8 +4,9 @@ using Newtonsoft.Json;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Dates as text that is the same in every time zone. A local one is written as the moment that it is, and read as the reader's local
-/// time for it. In a request that would be another hour on a member in another time zone: there it goes as the hour as such.
+/// Formats dates as text that is independent of the time zone. A local time is written as its UTC instant and read as the reader's local
+/// time. In a request, members in different time zones would then see different values, so there it is written as its clock reading without
+/// a zone.
 /// </summary>
 internal static class LocalTime
 {
@@ -13,7 +14,10 @@ internal static class LocalTime
     private const char Utc = 'Z';
     private const char Local = 'L';
 
-    /// <summary>What goes into a request: of a local time the hour that it shows, which every member then sees, whatever its time zone.</summary>
+    /// <summary>
+    /// Converts a local time for a request to an unspecified time with the same clock reading, which every member sees regardless of its
+    /// time zone.
+    /// </summary>
     public static DateTime ForAll(DateTime time) => time.Kind == DateTimeKind.Local ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified) : time;
 
     public static string Write(DateTime time) => time.Kind switch
@@ -34,7 +38,7 @@ internal static class LocalTime
 
     private static DateTime Parsed(ReadOnlySpan<char> text) => DateTime.ParseExact(text, Form, CultureInfo.InvariantCulture);
 
-    /// <summary>Does so in what is written as Akka's own JSON, and changes nothing else.</summary>
+    /// <summary>Applies <see cref="ForAll"/> to dates written in Akka.NET's JSON format, and changes nothing else.</summary>
     public sealed class Guard : JsonConverter
     {
         public override bool CanRead => false;

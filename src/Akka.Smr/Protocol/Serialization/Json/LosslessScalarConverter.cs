@@ -7,8 +7,8 @@ using Newtonsoft.Json;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Values that JSON's numbers and Newtonsoft's dates would change: decimals keep their scale, dates their kind and offset, whatever the
-/// reader's culture and time zone.
+/// Converts values that JSON numbers and Newtonsoft.Json's date handling would alter. Decimals keep their scale, and dates keep their kind
+/// and offset, regardless of the reader's culture and time zone.
 /// </summary>
 internal sealed class LosslessScalarConverter : JsonConverter
 {
@@ -28,7 +28,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
         [typeof(DateTime)] = new(value => LocalTime.Write((DateTime)value), text => LocalTime.Read(text)),
         [typeof(TimeZoneInfo)] = new(value => ((TimeZoneInfo)value).ToSerializedString(), TimeZoneInfo.FromSerializedString),
 
-        // A path without an address is another actor's on each node.
+        // A path without an address would refer to a different actor on each node.
         [typeof(ActorPath)] = new(
             value => ((ActorPath)value).ToSerializationFormatWithAddress(Akka.Serialization.Serialization.GetCurrentTransportInformation().Address),
             ActorPath.Parse),

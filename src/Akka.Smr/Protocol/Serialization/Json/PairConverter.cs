@@ -4,8 +4,8 @@ using Newtonsoft.Json;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// An entry of a dictionary, as <c>[key, value]</c>. As members of an object keys would be strings, and one that a user chose could pass
-/// for the name of a type.
+/// Writes a dictionary entry as <c>[key, value]</c>. As JSON property names, keys would have to be strings, and a user-chosen key could be
+/// mistaken for type metadata.
 /// </summary>
 internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open) : JsonConverter
 {

@@ -1,6 +1,8 @@
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>Knows what it writes for, and refuses to nest deeper than a reader goes, so that nothing is written which can't be read.</summary>
+/// <summary>
+/// A JSON writer that carries the payload's purpose and enforces the reader's depth limit, so that it never writes unreadable output.
+/// </summary>
 internal sealed class PayloadWriter(TextWriter text, PayloadUse use) : DepthLimitedWriter(text, UserJson.MostDepth)
 {
     public PayloadUse Use => use;

@@ -7,16 +7,16 @@ using Newtonsoft.Json.Serialization;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// A value where nothing around it says of which type it is: the whole payload, and whatever is declared as <c>object</c> or as an
-/// interface that numbers or strings have. Null, truth values, strings and whole numbers of type <see cref="int"/> stand for themselves;
-/// objects and collections carry their type, as everywhere in this JSON; everything else is <c>[type, value]</c>.
+/// Converts values whose type does not follow from their context: the root of a payload, and members declared as <c>object</c> or as an
+/// interface that numbers or strings implement. Null, booleans, strings and <see cref="int"/> values are written directly. Objects and
+/// collections carry their type name, as everywhere in this format. Any other value is written as <c>[type, value]</c>.
 /// </summary>
 internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : JsonConverter
 {
-    // Their common interfaces are those that a plain value may hide behind.
+    // A member declared as a base type or interface of these types may hold a scalar value.
     private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DayOfWeek)];
 
-    /// <summary>Whether plain values fit where this type is declared.</summary>
+    /// <summary>Returns true if a member of this declared type can hold a scalar value.</summary>
     public static bool Is(Type declared) =>
         declared == typeof(object) || ((declared.IsInterface || declared.IsAbstract) && Plain.Any(declared.IsAssignableFrom));
 
@@ -52,8 +52,8 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
             return;
         }
 
-        // What a surrogate stands for needs no name: the surrogate has one. Converters are called here, for the serializer would take an
-        // object that it has on its way already for a loop.
+        // The surrogate carries a type name, so the original needs none. Converters are called directly, because the serializer would
+        // report a reference loop for an object that it is already writing.
         if (contract.Converter is SurrogateConverter surrogates)
         {
             surrogates.WriteJson(writer, value, serializer);

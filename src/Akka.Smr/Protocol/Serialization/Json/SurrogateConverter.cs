@@ -4,7 +4,7 @@ using Newtonsoft.Json;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>What Akka.NET sends by a surrogate, refs of actors above all.</summary>
+/// <summary>Converts the types that Akka.NET serializes through a surrogate, mainly actor refs.</summary>
 internal sealed class SurrogateConverter(ExtendedActorSystem system) : JsonConverter
 {
     private readonly PolymorphicValueConverter _surrogates = new(system);

@@ -5,10 +5,10 @@ using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
 
-/// <summary>How each type is written and made again.</summary>
-/// <param name="system">Resolves refs of actors.</param>
-/// <param name="converters">Those that users gave to Akka's JSON; they come first.</param>
-/// <param name="isGraph">Whether an object that is met twice is written once, and is one object again.</param>
+/// <summary>The contract resolver that determines how each user type is written and reconstructed.</summary>
+/// <param name="system">Resolves actor refs.</param>
+/// <param name="converters">The converters that the user configured for Akka.NET's JSON serializer. They take precedence.</param>
+/// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
 internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph) : DefaultContractResolver
 {
     private readonly PolymorphicValueConverter _open = new(system);
@@ -94,7 +94,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
             : null;
     }
 
-    /// <summary>A constructor that is given nothing for a part gets the default, so a default need not be written, if it is exactly this one.</summary>
+    /// <summary>A missing constructor argument gets its type's default, so a value that is exactly that default can be omitted.</summary>
     private static void LeaveOutDefault(JsonProperty property)
     {
         if (property.DefaultValue is not null)

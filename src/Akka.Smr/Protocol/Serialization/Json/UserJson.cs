@@ -10,31 +10,32 @@ using Newtonsoft.Json;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Users' objects that have no serializer of their own, as JSON that gives back what went in, on any node, in any time zone and culture.
-/// Akka's own JSON, which they would fall to, does so for most objects only.
-/// <para>It carries, alone, in members, items and keys, and behind <c>object</c>:</para>
+/// The JSON format for user objects that have no serializer of their own. It round-trips on any node, in any time zone and culture.
+/// Akka.NET's JSON serializer, their usual fallback, does so only for most objects.
+/// <para>It supports these values as the root, in members, items and keys, and declared as <c>object</c>:</para>
 /// <list type="bullet">
 /// <item>null, numbers, decimals with their scale, strings, <see cref="Guid"/>, enums, dates with their kind, offsets and times;</item>
-/// <item>records, structs, tuples and classes by their public members, also those that only a constructor sets;</item>
-/// <item>collections: arrays, the lists, sets, stacks, queues and dictionaries of .NET, immutable and frozen ones too, with keys of any
-/// type; where a member is an interface, also what LINQ and collection expressions make, which comes back as an array;</item>
-/// <item>refs of actors, which mean the same actor everywhere, whether it lives or has ended.</item>
+/// <item>records, structs, tuples and classes by their public members, including those that only a constructor sets;</item>
+/// <item>arrays and the lists, sets, stacks, queues and dictionaries of .NET, including immutable and frozen ones, with keys of any type.
+/// If a member is declared as an interface, it may also hold the result of LINQ or a collection expression, which is read as an
+/// array;</item>
+/// <item>actor refs, which refer to the same actor on every node, whether it is alive or has terminated.</item>
 /// </list>
-/// <para>It does not carry what is in private fields, nor the comparers of collections. Types are named and looked up as in Akka's JSON, with
-/// its binder and converters.</para>
+/// <para>It does not preserve private fields or the comparers of collections. Types are named and resolved as in Akka.NET's JSON
+/// serializer, with its binder and converters.</para>
 /// </summary>
 internal sealed class UserJson
 {
-    /// <summary>The deepest nesting; deeper, a reader could run out of stack.</summary>
+    /// <summary>The maximum nesting depth. Deeper nesting could overflow a reader's stack.</summary>
     public const int MostDepth = 128;
 
-    // A writer's buffer is used again by its thread, if it has not grown large.
+    // A thread reuses its writer's buffer unless it has grown beyond this size.
     private const int MostSpareCharacters = 64 * 1024;
 
     private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, UserJson> OfSystems = [];
     private static readonly JsonSerializerSettings AsWritten = new() { DateParseHandling = DateParseHandling.None, MaxDepth = MostDepth };
 
-    // What Akka's JSON writes as a text, and reads as a text or a date.
+    // The types that Akka.NET's JSON serializer writes as a string, and reads as a string or a date.
     private static readonly HashSet<Type> TypesAsText =
     [
         typeof(string), typeof(char), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
@@ -53,7 +54,7 @@ internal sealed class UserJson
 
     private UserJson(ExtendedActorSystem system)
     {
-        // Made as the actor system makes its own, so that what users have set for it holds here.
+        // Created in the same way as the actor system's own serializer, so that the user's settings for that one apply here.
         var akka = CreateAkkaSerializer(system);
         var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
         _first = new LegacyJsonWriter(akka.Settings);
@@ -72,11 +73,14 @@ internal sealed class UserJson
     /// <summary>False if Akka's JSON serializer has <c>encode-type-names = false</c>.</summary>
     public bool EncodesTypeNames { get; }
 
-    /// <summary>The one of an actor system.</summary>
+    /// <summary>Returns the instance of an actor system.</summary>
     public static UserJson Of(Akka.Serialization.Serialization serialization) =>
         OfSystems.TryGetValue(serialization, out var known) ? known : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
 
-    /// <summary>Writes an object behind so many free bytes and a first one. Throws for what it can't carry, with the place in the object.</summary>
+    /// <summary>
+    /// Writes an object after <paramref name="room"/> unused bytes and the byte <paramref name="first"/>. For an unsupported value, throws
+    /// an exception with its path in the object.
+    /// </summary>
     public byte[] Write(object value, PayloadUse use, byte first, int room = 0)
     {
         if (use == PayloadUse.State)
@@ -87,12 +91,12 @@ internal sealed class UserJson
         }
         catch (JsonSerializationException)
         {
-            // Perhaps it leads back to itself, and is no tree. Whether it does is the same on every replica.
+            // The object may contain a cycle, which the tree serializer rejects. That is the same on every replica.
             return WriteGraph(value, use, first, room);
         }
     }
 
-    /// <summary>Writes a request for members that read nothing but Akka's own JSON.</summary>
+    /// <summary>Writes a request for members that read only Akka.NET's JSON format.</summary>
     public byte[] WriteInFirstForm(object request, bool limitDepth) => _first.Write(request, limitDepth);
 
     /// <summary>
@@ -105,7 +109,7 @@ internal sealed class UserJson
     public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
         _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
 
-    /// <summary>Makes the object again; the use does not matter here.</summary>
+    /// <summary>Deserializes an object, regardless of the purpose for which it was written.</summary>
     public object? Read(ReadOnlySpan<byte> json)
     {
         using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
@@ -118,7 +122,7 @@ internal sealed class UserJson
     }
 
     /// <summary>
-    /// Reads a plain value out of Akka's own JSON as the type that it should have, or gives null if it can be none of this type.
+    /// Reads a scalar in Akka.NET's JSON format as the expected type. Returns null if it is not a valid value of that type.
     /// </summary>
     public static object? ReadPlain(ReadOnlySpan<byte> json, Type expected)
     {
@@ -145,7 +149,7 @@ internal sealed class UserJson
         return configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
     }
 
-    // A serializer goes on counting the objects that it has met: each graph begins with a new one.
+    // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
     private byte[] WriteGraph(object value, PayloadUse use, byte first, int room) => Write(JsonSerializer.Create(_graphs), value, use, first, room);
 
     private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte first, int room)
@@ -188,7 +192,7 @@ internal sealed class UserJson
         ReferenceLoopHandling = ReferenceLoopHandling.Error,
         MaxDepth = MostDepth,
 
-        // Records are equal by what they hold; a loop is one of the same object.
+        // Records have value equality, but only the same instance forms a reference loop.
         EqualityComparer = ReferenceEqualityComparer.Instance,
     };
 }

@@ -6,12 +6,12 @@ using Newtonsoft.Json.Serialization;
 namespace Akka.Smr.Protocol.Serialization.Json;
 
 /// <summary>
-/// Names of types, without versions. They are looked up by the binder that Akka's JSON has, so that no type can be named which could
-/// not be named there.
+/// Maps types to names without assembly versions, and back. Names are resolved by the binder of Akka.NET's JSON serializer, so a payload
+/// cannot name a type that the binder forbids.
 /// </summary>
 internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISerializationBinder
 {
-    // A type can be constructed without end from the text of a hostile message, so what is remembered has a bound.
+    // Hostile messages can construct any number of types, so the cache is bounded.
     private const int MostRemembered = 4096;
 
     private static readonly Dictionary<string, Type> Short = new(StringComparer.Ordinal)
@@ -39,10 +39,10 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
     private readonly ISerializationBinder _binder = binder ?? new DefaultSerializationBinder();
     private readonly ConcurrentDictionary<Type, string> _names = new();
 
-    /// <summary>The name of a type, a short one if it has one here.</summary>
+    /// <summary>Returns the short name of a type if it has one, and otherwise its full name.</summary>
     public string NameOf(Type type) => ShortNames.TryGetValue(type, out var name) ? name : FullNameOf(type);
 
-    /// <summary>The name of a type, as every reader of Akka's JSON knows it.</summary>
+    /// <summary>Returns the name of a type in the form that Akka.NET's JSON serializer reads.</summary>
     public string FullNameOf(Type type)
     {
         if (_names.TryGetValue(type, out var name))
@@ -59,7 +59,7 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
         if (Short.TryGetValue(name, out var type))
             return type;
 
-        // The assembly's name follows the first comma that is in no brackets.
+        // The assembly name follows the first comma outside brackets.
         var (depth, comma) = (0, -1);
         for (var i = 0; i < name.Length && comma < 0; i++)
         {
