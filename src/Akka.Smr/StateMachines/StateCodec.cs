@@ -68,15 +68,12 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
 internal sealed class UnreadablePartException(Type type, string trouble, Exception? cause = null)
     : Exception($"{type} can't be read back from what its serializer wrote: {trouble.TrimEnd('.')}.", cause)
 {
-    /// <summary>
-    /// The remedy while the state is still in memory. Aggregates record this text in sessions as a command's failure, so it must not
-    /// change.
-    /// </summary>
+    /// <summary>The remedy while the state is still in memory.</summary>
     public const string WhileItLives =
-        "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that comes back, of records, List<T> and Dictionary<string, T>.";
+        "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that can be deserialized, built from records, List<T> and Dictionary<string, T>.";
 
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string OnceItIsStored =
-        "The snapshot is not damaged and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
+        "The stored state is not damaged and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
         "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }
