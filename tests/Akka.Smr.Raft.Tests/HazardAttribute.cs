@@ -4,9 +4,8 @@ using Xunit.Sdk;
 namespace Akka.Smr.Raft.Tests;
 
 /// <summary>
-/// Says that a test answers a numbered hazard: something that has broken in systems of this kind. It becomes the trait
-/// <c>Hazard</c>, so that <c>dotnet test --filter Hazard=13</c> runs what guards against number 13, and <c>tests/HAZARDS.md</c>
-/// lists it.
+/// Marks a test as covering a numbered hazard: a failure that has occurred in similar systems. The attribute becomes the trait
+/// <c>Hazard</c>, so <c>dotnet test --filter Hazard=13</c> runs the tests for hazard 13. <c>tests/HAZARDS.md</c> lists the marked tests.
 /// </summary>
 [TraitDiscoverer("Akka.Smr.Raft.Tests.HazardDiscoverer", TestAssembly.Name)]
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class, AllowMultiple = true)]

@@ -2,7 +2,10 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests;
 
-/// <summary>Imports inside the core point one way: from the roles down to the log. Of the sessions they know no more than the limits that a configuration carries.</summary>
+/// <summary>
+/// Checks that dependencies inside the core point one way: from the roles down to the log. The only session type that they use is the
+/// limits that a configuration carries.
+/// </summary>
 public class ImportDirectionTests
 {
     private const string Root = "Akka.Smr.Raft";
@@ -20,7 +23,7 @@ public class ImportDirectionTests
         ["Log"] = [],
     };
 
-    // Words of the door that every folder may use.
+    // Top-level types that every folder may use.
     private static readonly Type[] Vocabulary = [typeof(IStateWriter), typeof(Instant), typeof(RaftOptions)];
 
     public static TheoryData<string> Folders => [.. Allowed.Keys];
@@ -44,7 +47,7 @@ public class ImportDirectionTests
         Assert.Empty(folders.Except(Allowed.Keys));
     }
 
-    /// <summary>The first folder below the core's root, "" for the root itself, null for what is not the core's.</summary>
+    /// <summary>Returns the first folder below the core's root, "" for the root itself, or null for a type outside the core.</summary>
     private static string? FolderOf(Type type) => type.Namespace switch
     {
         Root => "",

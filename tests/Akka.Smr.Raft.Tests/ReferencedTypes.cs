@@ -3,7 +3,7 @@ using System.Reflection.Emit;
 
 namespace Akka.Smr.Raft.Tests;
 
-/// <summary>Every type that a type names: in its shape, and in the code of its methods.</summary>
+/// <summary>Finds every type that a type references, in its declarations and in its method bodies.</summary>
 internal static class ReferencedTypes
 {
     private const BindingFlags Declared =

@@ -8,7 +8,7 @@ using LogMatching = Akka.Smr.Simulation.Checkers.LogMatching;
 
 namespace Akka.Smr.Simulation;
 
-/// <summary>Every checker is shown what it must accept, and what it is there to find.</summary>
+/// <summary>Gives every checker input that it must accept and input that it must reject.</summary>
 public sealed class RaftCheckerTests
 {
     private static readonly Identity Me = Disk(0);

@@ -1,2 +1,2 @@
-// Akka.Configuration is a namespace, and nearer than any using: inside this project the group's configuration needs a name of its own.
+// The namespace Akka.Configuration takes precedence over any using directive, so this project needs an alias for the Raft configuration.
 global using RaftConfiguration = Akka.Smr.Raft.Membership.Configuration;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Simulation;
 
-/// <summary>Histories made by hand, some of which no order explains.</summary>
+/// <summary>Tests the linearizability checker with fixed histories, some of which are not linearizable.</summary>
 public sealed class RaftLinearizabilityTests
 {
     private readonly List<Operation> _history = [];
@@ -163,7 +163,7 @@ public sealed class RaftLinearizabilityTests
         var value = 0UL;
         for (var i = 1; i <= 200; i++)
         {
-            // Each operation takes effect at 10 i and lasts up to four others.
+            // Operation i takes effect at time 10 i and overlaps up to four others on each side.
             var kind = (OperationKind)chance.Below(4);
             var argument = chance.Next();
             var expected = chance.Below(2) == 0 ? value : 1;
@@ -194,7 +194,7 @@ public sealed class RaftLinearizabilityTests
     [InlineData(3)]
     public void The_order_of_the_log_explains_what_a_search_would_give_up(ulong seed)
     {
-        // Forty writes whose outcome nobody knows, some of which ran long after, beside reads that are not in the log.
+        // Forty writes with unknown outcome, some of which ran much later, and reads that are not in the log.
         var chance = new Chance(seed);
         var value = 0UL;
         var ran = new Dictionary<long, long>();

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Simulation;
 
-/// <summary>What is judged on the way from a node to the checkers, or of a world as a whole, is seen to fail as well.</summary>
+/// <summary>Verifies that the checks in the safety monitor, and the checks of a whole run, detect violations.</summary>
 public sealed class RaftRefereeTests
 {
     private static readonly Identity Me = new(new MemberId(1), new StorageId(1));
@@ -157,7 +157,7 @@ public sealed class RaftRefereeTests
         node.Step(Input.StorageFailed(1));
         Assert.False(node.IsUp);
 
-        // To be told of a record that was never given out breaks an invariant, and is the host's fault or the core's.
+        // Completing a record that was never issued breaks an invariant, which indicates a bug in the host or the core.
         var other = group.Nodes[1];
         Broken("Halt", () => other.Step(Input.Persisted(1_000_000)));
     }
@@ -171,7 +171,7 @@ public sealed class RaftRefereeTests
             var group = new SimulatedGroup(Scene.Of(seed), []);
             group.RunUntil(100 * Scene.Ms);
 
-            // Somebody claims later and later terms, as a member would that campaigns and cannot win.
+            // Injects ever higher terms, like a member that campaigns and cannot win.
             for (var i = 1; i <= 40; i++)
             {
                 var claim = new Envelope(group.Id, group.Nodes[1].Disk.Identity, group.Nodes[0].Disk.Identity, new Term(100 * i), new RequestVoteResponse(false));
@@ -194,7 +194,7 @@ public sealed class RaftRefereeTests
         Assert.Equal("Effort", SimulationRun.JudgeEffort(enough with { Steps = SimulationRun.FewestSteps - 1 }).Failure?.Rule);
         Assert.Equal("Effort", SimulationRun.JudgeEffort(enough with { Done = 49 }).Failure?.Rule);
 
-        // What was found before matters more.
+        // An earlier failure takes precedence.
         var earlier = new Failure("Liveness", "nothing was committed", 0, 0);
         Assert.Equal(earlier, SimulationRun.JudgeEffort(enough with { Done = 0, Failure = earlier }).Failure);
     }

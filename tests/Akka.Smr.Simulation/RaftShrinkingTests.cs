@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Simulation;
 
-/// <summary>A failure is told by as little as brings it about.</summary>
+/// <summary>Tests that a failing schedule is shrunk to a small one that still fails.</summary>
 public sealed class RaftShrinkingTests
 {
     [Fact]
@@ -30,7 +30,7 @@ public sealed class RaftShrinkingTests
         Assert.True(shrunk.Count(item => item % 3 == 0) > 100);
     }
 
-    /// <summary>The whole way: a disk that claims to have flushed and has not is found out, and the schedule shrinks.</summary>
+    /// <summary>End to end: a disk that falsely reports flushes is detected, and the schedule shrinks.</summary>
     [Theory]
     [InlineData(11)]
     [InlineData(12)]

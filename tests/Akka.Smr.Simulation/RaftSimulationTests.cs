@@ -10,8 +10,8 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Simulation;
 
 /// <summary>
-/// The Raft core under many seeds. SMR_SEEDS=n runs n of them, from SMR_FROM on; SMR_SEED=n runs one, and with SMR_KEEP=a,b,c
-/// only these acts of its schedule, or all, each step written to the test's output.
+/// Simulates the Raft core with many seeds. SMR_SEEDS=n runs n seeds, starting at SMR_FROM. SMR_SEED=n runs one seed. Adding SMR_KEEP=a,b,c
+/// (or all) runs only those actions of its schedule and writes each step to the test output.
 /// </summary>
 public sealed class RaftSimulationTests(ITestOutputHelper output)
 {
@@ -49,7 +49,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         if (failed.OrderBy(static report => report.Seed).FirstOrDefault() is { } first)
             Assert.Fail(Told(first));
 
-        // A handful of seeds cannot meet everything; a whole run must.
+        // A few seeds cannot reach full coverage, but a full run must.
         if (needsCoverage)
             Assert.Empty(coverage.Missing());
 

@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Tests.Scenarios;
 namespace Akka.Smr.Raft.Tests.Hazards;
 
 /// <summary>
-/// Which test answers which hazard, read from the test sources of all projects: <c>[Hazard(13)]</c> above a method or class, and the
-/// header of a scenario. The trait that the runner filters by is made of the same two.
+/// Maps hazards to the tests that cover them. Reads the test sources of all projects: <c>[Hazard(13)]</c> above a method or class, and the
+/// header of a scenario. The trait that the runner filters by comes from the same two sources.
 /// </summary>
 internal static partial class HazardMap
 {

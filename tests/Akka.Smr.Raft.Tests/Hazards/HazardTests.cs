@@ -28,7 +28,7 @@ public sealed class HazardTests
     [Fact]
     public void The_map_reads_an_attribute_as_the_runner_does()
     {
-        // Own traits by reflection, to hold the reading of sources true.
+        // Reads this assembly's traits by reflection, to verify the source parsing.
         var own = typeof(HazardTests).Assembly.GetTypes()
             .SelectMany(type => type.GetMethods().Cast<System.Reflection.MemberInfo>().Append(type))
             .SelectMany(member => member.GetCustomAttributesData().Where(data => data.AttributeType == typeof(HazardAttribute)))

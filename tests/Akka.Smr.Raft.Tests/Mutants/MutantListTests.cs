@@ -6,8 +6,8 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Mutants;
 
 /// <summary>
-/// Keeps the list of mutants true to the sources. Whether each is noticed takes minutes to find out:
-/// <c>dotnet run --project tests/mutants</c>.
+/// Checks that the list of mutants matches the sources. Checking that each mutant is killed takes minutes: <c>dotnet run --project
+/// tests/mutants</c>.
 /// </summary>
 public sealed partial class MutantListTests
 {

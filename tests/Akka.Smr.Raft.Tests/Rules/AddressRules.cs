@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>A configuration says where members are, and learns it when they have moved (§4.1).</summary>
+/// <summary>A configuration records the members' addresses and is updated when a member moves (§4.1).</summary>
 public sealed class AddressRules
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class AddressRules
         var sent = group.Wire.Count(envelope => envelope.To == group[2].Identity && envelope.Body is AppendEntries { Entries.IsEmpty: false });
         group.Settle();
 
-        // Appended at once to a follower that is level: whoever began a new session would be probed first.
+        // The entry is sent immediately to the up-to-date follower. In a new replication session, the follower would be probed first.
         Assert.Equal(1, sent);
         Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Outcome);
         Assert.True(group[1].State.Configurations.LatestIndex > before);

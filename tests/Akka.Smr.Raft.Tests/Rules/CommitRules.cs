@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>What a leader may call committed (§3.5, §3.6.2), and who applies it when (§10.2.1).</summary>
+/// <summary>When a leader may commit an entry (§3.5, §3.6.2), and when each member applies it (§10.2.1).</summary>
 public sealed class CommitRules
 {
     [Fact]
@@ -109,7 +109,7 @@ public sealed class CommitRules
         Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
         group.Lose(_ => true);
 
-        // The old entry is acknowledged by a quorum, the no-op of the new term is not yet.
+        // A quorum has acknowledged the old entry, but not yet the no-op of the new term.
         var session = group[1].SaidTo<AppendEntries>(group[2]).Last().Session;
         group.Say(group[2], group[1], 2, new AppendResponse(session, true, new LogIndex(2), EntryId.Zero));
         Assert.Equal(new LogIndex(0), group[1].Replica.CommitIndex);

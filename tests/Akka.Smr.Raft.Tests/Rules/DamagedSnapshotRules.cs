@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>A leader finds its snapshot damaged while it sends it (§5.3): whoever needs one gets another, from this leader or the next.</summary>
+/// <summary>
+/// The leader finds its snapshot corrupt while sending it (§5.3). A follower that needs a snapshot gets another one, from this leader or
+/// the next.
+/// </summary>
 [Hazard(44)]
 public sealed class DamagedSnapshotRules
 {
@@ -73,7 +76,7 @@ public sealed class DamagedSnapshotRules
         group[1].Step(Input.SnapshotNotTaken());
         group.RunUntil(() => group.Leader == group[2]);
 
-        // It still needs one of its own, to start from.
+        // The former leader still needs a snapshot of its own to restart from.
         group.RunUntil(() => group[1].Asked(EffectKind.TakeSnapshot).Any());
     }
 
@@ -103,7 +106,7 @@ public sealed class DamagedSnapshotRules
         Assert.False(group[1].State.IsSnapshotDamaged);
     }
 
-    /// <summary>The first of three leads; the second has all, and the third is being sent the snapshot.</summary>
+    /// <summary>Returns a group of three: member 1 leads, member 2 is up to date, and member 3 is being sent the snapshot.</summary>
     private static TestGroup Sending(out SnapshotMeta sent)
     {
         var group = TestGroup.Led(3, Small);

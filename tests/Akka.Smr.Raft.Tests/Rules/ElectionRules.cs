@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>When members campaign (§3.4), and how they ask first (§9.6).</summary>
+/// <summary>When members campaign (§3.4), and the pre-vote that comes first (§9.6).</summary>
 public sealed class ElectionRules
 {
     [Theory]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Who is heard at all: the group, its epoch, and the disk that is addressed (§4.2.2).</summary>
+/// <summary>Which messages a replica accepts: the group, its epoch and the addressed storage id must match (§4.2.2).</summary>
 public sealed class IdentityRules
 {
     [Fact]

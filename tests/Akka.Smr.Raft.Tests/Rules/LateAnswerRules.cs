@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>An answer fits one question only, however late it comes (§6.4, §9.6).</summary>
+/// <summary>A response matches only its own request, however late it arrives (§6.4, §9.6).</summary>
 public sealed class LateAnswerRules
 {
     [Fact]
@@ -20,7 +20,7 @@ public sealed class LateAnswerRules
         group.Run(group.Options.ReadTimeout + group.Options.HeartbeatInterval);
         Assert.Single(group[2].Asked(EffectKind.ReadFailed));
 
-        // What is committed meanwhile is missing in the late answer.
+        // The late response does not include what is committed in the meantime.
         group.Propose(group[1], "new");
         group.Settle();
         group.Forget();
@@ -42,7 +42,7 @@ public sealed class LateAnswerRules
         var late = Assert.Single(group.Lose(envelope => envelope.Body is PreVoteResponse { Granted: true }));
         group.Lose(_ => true);
 
-        // The very term that was asked for has begun without this member.
+        // The requested term has started without this member.
         group.Say(group[3], group[1], late.Term.Value, new AppendResponse(1, false, default, default));
         Ask(group);
         group.Receive(late);

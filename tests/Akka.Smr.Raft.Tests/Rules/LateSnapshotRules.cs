@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Snapshots that come late or not at all, and what is let go of meanwhile (§5.1, §5.3).</summary>
+/// <summary>Snapshots that arrive late or never, and what is compacted in the meantime (§5.1, §5.3).</summary>
 public sealed class LateSnapshotRules
 {
     private static readonly RaftOptions Small = new() { SnapshotAfterEntries = 4, TrailingEntries = 0 };
@@ -62,7 +62,7 @@ public sealed class LateSnapshotRules
         group.Run(group.Options.HeartbeatInterval);
         var older = Assert.Single(Sent()).Transfer;
 
-        // All chunks have arrived, and nothing is there that shows it.
+        // All chunks have arrived, but the follower does not confirm the snapshot.
         group[1].Step(Input.SnapshotSendEnded(new MemberId(2), older, true));
         group.Run(group.Options.ElectionTimeoutMin + (2 * group.Options.HeartbeatInterval));
         Assert.Equal([older, older], Sent().Select(meta => meta.Transfer));
@@ -75,7 +75,7 @@ public sealed class LateSnapshotRules
         IEnumerable<SnapshotMeta> Sent() => group[1].Asked(EffectKind.SendSnapshot).Select(effect => effect.Snapshot);
     }
 
-    /// <summary>Gives the log enough for a snapshot, and has it taken.</summary>
+    /// <summary>Appends enough entries to trigger a snapshot, and completes the snapshot.</summary>
     private static void Fill(TestGroup group)
     {
         for (var i = 0; i < Small.SnapshotAfterEntries; i++)

@@ -7,7 +7,7 @@ using static Akka.Smr.Raft.Tests.Rules.MembershipRules;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>New members learn before they count (§4.2.1), and changes wait for them.</summary>
+/// <summary>New members catch up as learners before they count for a quorum (§4.2.1). Membership changes wait for them.</summary>
 public sealed class LearnerRules
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The retained log (§3.5) as a data structure, held against a plain list.</summary>
+/// <summary>Compares the retained log (§3.5), as a data structure, with a plain list.</summary>
 public sealed class LogRules
 {
     [Theory]

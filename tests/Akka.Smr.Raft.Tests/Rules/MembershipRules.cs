@@ -124,7 +124,7 @@ public sealed class MembershipRules
         group.DeliverFirst(envelope => envelope.To == group[2].Identity && envelope.Body is AppendEntries);
         group.Propose(group[1], "a");
 
-        // No other input follows by itself, in which the new quorum could be asked too late.
+        // No further input follows automatically, so a late check of the new quorum would be noticed.
         group[1].WritesAtOnce = false;
         group[1].AppliesAtOnce = false;
         Assert.True(group[1].Replica.CommitIndex < joint);
@@ -147,7 +147,7 @@ public sealed class MembershipRules
         group[1].Restart();
         group.RunUntil(() => group[1].AppliedEntries.Count(entry => entry.Kind == EntryKind.Configuration) == 2);
 
-        // Whoever led, its no-op came first; had it left joint at once, the joint entry might have been lost behind it.
+        // The new leader's no-op came first. If it had left the joint configuration immediately, the joint entry could have been lost.
         var left = group[1].AppliedEntries.FindLastIndex(entry => entry.Kind == EntryKind.Configuration);
         var before = group[1].AppliedEntries[left - 1];
         Assert.Equal((EntryKind.Noop, group[1].AppliedEntries[left].Term), (before.Kind, before.Term));

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>A named session that goes to another group's table knows there what it knew here.</summary>
+/// <summary>A named session that moves to another group's table keeps its state.</summary>
 public sealed class MovedSessionRules
 {
     // There is room for two replies.

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Everything that could grow has a bound, and beyond it commands are refused, certainly not run.</summary>
+/// <summary>Everything that can grow has a limit. Beyond the limit, commands are refused and are guaranteed not to run.</summary>
 public sealed class OverloadRules
 {
     private static readonly RaftOptions Bounded = new() { MaxLogBytes = 1000, SnapshotAfterBytes = 900, MaxUncommittedBytes = 1000, TrailingEntries = 0 };
@@ -56,7 +56,7 @@ public sealed class OverloadRules
     [Fact]
     public void A_log_at_its_bound_makes_a_snapshot_due_below_every_threshold()
     {
-        // What stays for followers counts for the bound, and not for the threshold.
+        // Trailing entries kept for followers count for the log limit, but not for the snapshot threshold.
         var group = TestGroup.Led(1, Bounded with { SnapshotAfterBytes = 1000, TrailingEntries = 3 });
         Fill(group);
         SnapshotRules.FinishSnapshot(group[1]);
@@ -136,7 +136,7 @@ public sealed class OverloadRules
             group.Run(group.Options.HeartbeatInterval);
         }
 
-        // The leader has made room, and its follower has not.
+        // The leader has freed space, but the follower has not.
         SnapshotRules.FinishSnapshot(group[1]);
         for (var i = 0; i < 6; i++)
             group.Propose(group[1], new string('y', 100));

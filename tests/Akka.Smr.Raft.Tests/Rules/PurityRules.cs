@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The core is a function of its inputs, can be copied, and stops rather than go on wrongly.</summary>
+/// <summary>The core is a function of its inputs, can be cloned, and halts instead of continuing incorrectly.</summary>
 public sealed class PurityRules
 {
     [Fact]
@@ -79,7 +79,7 @@ public sealed class PurityRules
                 if (body is InstallSnapshot)
                     body = new InstallSnapshot(1, group.Founding);
 
-                // A leader does not hear another leader of its own term; everything else is handled.
+                // A leader never receives messages from another leader of its own term. Everything else is handled.
                 var term = role == RoleKind.Leader && body is AppendEntries or Heartbeat or InstallSnapshot ? 9 : group[1].Replica.Term.Value;
                 group.Say(group[2], group[1], term, body);
 

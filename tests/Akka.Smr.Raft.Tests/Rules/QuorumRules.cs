@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>What a quorum is, for votes, commit, contact, rounds and leases alike (§4.3).</summary>
+/// <summary>The quorum calculation that votes, commit, contact, heartbeat rounds and leases share (§4.3).</summary>
 public sealed class QuorumRules
 {
     [Theory]

@@ -216,7 +216,7 @@ public sealed class ReadRules
         {
             while (group.DeliverFirst(envelope => envelope.Body is not AppendEntries || envelope.To != group[1].Identity))
             {
-                // Until nothing else is on its way.
+                // Deliver until no other message is in flight.
             }
 
             group.Lose(_ => true);
@@ -240,7 +240,7 @@ public sealed class ReadRules
         group.Settle();
         group.Forget();
 
-        // The new incarnation counts from one again, but under its own number.
+        // The new incarnation numbers its requests from one again, but has its own incarnation number.
         group.Read(group[2]);
         group.Receive(late);
 
@@ -288,7 +288,7 @@ public sealed class ReadRules
         Assert.Equal(RefusalReason.TimedOut, Assert.Single(group[2].Asked(EffectKind.ReadFailed)).Reason);
     }
 
-    /// <summary>A question goes to the leader and its answer comes back, if there is one; nothing else is delivered.</summary>
+    /// <summary>Delivers a read index request to the leader and its response, if there is one. Delivers nothing else.</summary>
     private static void AskLeader(TestGroup group, TestMember asker)
     {
         group.Read(asker);

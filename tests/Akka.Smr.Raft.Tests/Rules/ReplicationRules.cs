@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>How logs come into agreement (§3.5), and what an acknowledgement may say (§10.2.1).</summary>
+/// <summary>Log replication (§3.5), and what an acknowledgement may cover (§10.2.1).</summary>
 public sealed class ReplicationRules
 {
     [Fact]
@@ -64,7 +64,7 @@ public sealed class ReplicationRules
         group[3].WritesAtOnce = false;
         group.Run(group.Options.HeartbeatInterval * 3);
 
-        // The one acknowledges what it held before, long before its disk has the no-op; the other all at once.
+        // One follower acknowledges its earlier entries long before the no-op is durable. The other acknowledges everything at once.
         Assert.Single(group[2].SaidTo<AppendEntries>(group[1]), append => append.Entries.Length > 0);
         Assert.Single(group[2].SaidTo<AppendEntries>(group[3]), append => append.Entries.Length > 0);
     }
@@ -149,7 +149,7 @@ public sealed class ReplicationRules
         StorageRules.Append(group, group[1], 1, EntryId.Zero, (1, 1), (2, 1), (3, 1), (4, 1));
         group.Forget();
 
-        // The new leader has verified two entries only; the rest may be no part of its log.
+        // The new leader has verified only two entries. The rest may not be in its log.
         StorageRules.Append(group, group[3], 2, StorageRules.Id(2, 1));
 
         Assert.Equal(new LogIndex(2), Assert.Single(group[2].SaidTo<AppendResponse>(group[3])).Index);
@@ -327,7 +327,7 @@ public sealed class ReplicationRules
         Assert.All(group[1].Asked(EffectKind.Apply), apply => Assert.True(apply.Waiters.IsEmpty || apply.Waiters.Length == apply.Entries.Length));
         Assert.All(group[2].Asked(EffectKind.Apply), apply => Assert.True(apply.Waiters.IsEmpty));
 
-        // Another leader has its own numbers, and the entries that it inherits are nobody's.
+        // A new leader has its own waiter ids, and the entries that it inherits have no waiters.
         group.Isolate(group[1]);
         var lost = group.Propose(group[1], "c");
         group.RunUntil(() => group[2].Replica.Role == RoleKind.Leader || group[3].Replica.Role == RoleKind.Leader);
@@ -356,7 +356,7 @@ public sealed class ReplicationRules
     internal static Progress Follower(TestGroup group, long id) =>
         ((Roles.Leader)group.Leader!.Replica.CurrentRole!).Followers.Find(group[id].Identity)!;
 
-    /// <summary>The second of three members has just been elected, in place of the first; its appends are on their way.</summary>
+    /// <summary>Returns a group of three in which member 2 has just replaced member 1 as leader. Its appends are in flight.</summary>
     private static TestGroup LedAnew()
     {
         var group = TestGroup.Led(3);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The limits of sessions decide what is applied: a group agrees on them in its log, where all members read them.</summary>
+/// <summary>Session limits determine what is applied, so a group agrees on them through its log, where all members read them.</summary>
 public sealed class SessionAgreementRules
 {
     private static readonly SessionOptions Agreed = new()
@@ -140,7 +140,7 @@ public sealed class SessionAgreementRules
         return Assert.Single(group[1].Asked(EffectKind.ChangeDone));
     }
 
-    /// <summary>A member answers the leader's next round as another version would.</summary>
+    /// <summary>Makes a member respond to the leader's next heartbeat round as if it supported another version.</summary>
     private static void Answer(TestGroup group, long id, int supports)
     {
         group.Pass(group.Options.HeartbeatInterval);

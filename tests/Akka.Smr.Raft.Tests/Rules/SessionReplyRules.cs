@@ -7,8 +7,8 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Rules;
 
 /// <summary>
-/// The bound on what sessions remember (§6.3): replies are forgotten, the oldest first and the same ones everywhere, and never that
-/// their commands were run.
+/// The limit on cached replies (§6.3). Replies are evicted oldest first, identically on every replica. A session never forgets that a
+/// command was executed.
 /// </summary>
 [Hazard(40)]
 public sealed class SessionReplyRules
@@ -37,7 +37,7 @@ public sealed class SessionReplyRules
             [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Execute, SessionVerdict.Replay, SessionVerdict.Replay, SessionVerdict.Execute],
             Enumerable.Range(1, 6).Select(sequence => Judge(table, 1, sequence)));
 
-        // Nor when it was in the middle of its session, nor when replies go that are alone as large as the bound, or larger.
+        // The same holds in the middle of a session, and for replies that are as large as the limit or larger.
         Run(table, 1, 3, 10);
         Run(table, 1, 6, Options.MaxReplyBytes);
         Run(table, 1, 7, Options.MaxReplyBytes - Beside);
@@ -46,7 +46,7 @@ public sealed class SessionReplyRules
             [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Replay],
             Enumerable.Range(1, 7).Select(sequence => Judge(table, 1, sequence)));
 
-        // The window goes on as if nothing had happened.
+        // Eviction does not affect the window.
         Assert.Equal(SessionVerdict.OutsideWindow, Judge(table, 1, 9));
         Assert.Equal(SessionVerdict.Execute, Judge(table, 1, 9, lowWater: 2));
         Assert.Equal([SessionVerdict.Stale, SessionVerdict.Stale, SessionVerdict.Forgotten], Enumerable.Range(1, 3).Select(sequence => Judge(table, 1, sequence)));
@@ -59,7 +59,7 @@ public sealed class SessionReplyRules
         Run(table, 2, 1, 10);
         Run(table, 1, 1, 10);
 
-        // To be repeated keeps neither a session's reply nor another's.
+        // A retry does not protect any reply from eviction.
         Assert.Equal(SessionVerdict.Replay, Judge(table, 2, 1));
         Run(table, 3, 1, 10);
 
@@ -121,7 +121,7 @@ public sealed class SessionReplyRules
 
         Assert.Equal(Save(table), Save(restored));
 
-        // With a lower bound it keeps to that one, from the beginning.
+        // A table loaded with a lower limit respects that limit immediately.
         var smaller = SessionTable.Load(saved, Options with { MaxReplyBytes = Beside + 10 });
         Assert.Equal(Beside + 10, smaller.ReplyBytes);
         Assert.Equal([SessionVerdict.Replay, SessionVerdict.FailureForgotten], [Judge(smaller, 2, 2), Judge(smaller, 2, 3)]);

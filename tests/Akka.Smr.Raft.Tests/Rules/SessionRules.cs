@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Client sessions (§6.3): a command that is sent twice runs once, or its outcome is said to be unknown.</summary>
+/// <summary>Client sessions (§6.3): a command that is sent twice runs once, or its outcome is reported as unknown.</summary>
 public sealed class SessionRules
 {
     private static readonly SessionOptions Options = new() { MaxSessions = 2, WindowCommands = 4, ExpireAfter = TimeSpan.FromTicks(100) };
@@ -98,7 +98,7 @@ public sealed class SessionRules
         table.Open(new LogIndex(5), 0);
         table.Open(new LogIndex(6), 0);
 
-        // That the table is full would mean that the command was certainly not run.
+        // TableFull would imply that the command was definitely not executed.
         Assert.Equal(SessionVerdict.Expired, table.Judge(Named("n", 1), new LogIndex(7), 0, out _));
     }
 
@@ -222,7 +222,7 @@ public sealed class SessionRules
         Assert.Equal(saved, Save(restored));
         Assert.Equal(SessionVerdict.Expired, restored.Judge(Named("a", 1), new LogIndex(3), 0, out _));
 
-        // One more pushes out the oldest, here as there.
+        // One more name evicts the oldest, in both tables.
         foreach (var one in new[] { table, restored })
         {
             Run(one, Named("c", 1), 4, at: 0);

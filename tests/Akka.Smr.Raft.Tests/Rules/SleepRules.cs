@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>A group that nobody asks anything is silent, and misses nothing by it.</summary>
+/// <summary>Quiescence: an idle group sends no messages and loses nothing by that.</summary>
 public sealed class SleepRules
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
@@ -246,7 +246,10 @@ public sealed class SleepRules
         Assert.Equal(group[1].Identity, group[3].Replica.Leader);
     }
 
-    /// <summary>Seed 3011733: the leader spoke of the commit index only as far as this voter had the log, and so it seemed to have all.</summary>
+    /// <summary>
+    /// Regression for seed 3011733: the leader capped the commit index at the end of this voter's log, so the voter seemed to be up to
+    /// date.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -280,7 +283,7 @@ public sealed class SleepRules
         group[4].Restart();
         FallAsleep(group);
 
-        // It comes and goes while all sleep, and who hears of it tells the leader.
+        // The learner restarts while the group is quiesced, and a peer hint notifies the leader.
         group[4].Crash();
         group[4].Restart();
         Assert.Equal(Identity.None, group[4].Replica.Leader);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Snapshots (§5.1, §5.3): when they are taken, what they hold, and how they meet a log.</summary>
+/// <summary>Snapshots (§5.1, §5.3): when they are taken, what they contain, and how they are reconciled with a log.</summary>
 public sealed class SnapshotRules
 {
     private static readonly RaftOptions Small = new() { SnapshotAfterEntries = 4, TrailingEntries = 0 };
@@ -354,7 +354,7 @@ public sealed class SnapshotRules
         Assert.Null(group[1].State.PinnedAt);
     }
 
-    /// <summary>The snapshot that was asked for last is durable now.</summary>
+    /// <summary>Reports the most recently requested snapshot as durable.</summary>
     internal static void FinishSnapshot(TestMember member)
     {
         var meta = member.Asked(EffectKind.TakeSnapshot).Last().Snapshot;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The chunks of a snapshot (§5.3): lost, doubled, out of order, and from another leader half-way.</summary>
+/// <summary>Snapshot chunks (§5.3) that are lost, duplicated, reordered, or sent by another leader during the transfer.</summary>
 public sealed class SnapshotTransferRules
 {
     private static readonly byte[] Bytes = [.. Enumerable.Range(0, 1000).Select(i => (byte)(i * 7))];

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The conversation with storage (§3.8, §10.2.1): one record at a time, known by its number.</summary>
+/// <summary>The protocol with storage (§3.8, §10.2.1): one record at a time, identified by its number.</summary>
 public sealed class StorageRules
 {
     [Fact]
@@ -63,7 +63,7 @@ public sealed class StorageRules
     [Hazard(15)]
     public void A_finished_write_does_not_vouch_for_what_has_taken_its_place()
     {
-        // The same index is written, truncated and written again while its first write is on its way.
+        // The same index is written, truncated and written again while its first write is in flight.
         var group = TestGroup.Of(3);
         group[2].WritesAtOnce = false;
         group[2].FinishAllWrites();
@@ -73,7 +73,7 @@ public sealed class StorageRules
         Append(group, group[3], 2, Id(3, 1), (4, 2), (5, 2));
         group[2].Forget();
 
-        // The old leader's 4 and 5 are on disk now, the new one's are not.
+        // The old leader's entries 4 and 5 are durable now. The new leader's are not.
         group[2].FinishWrite();
         Assert.DoesNotContain(group[2].SaidTo<AppendResponse>(group[3]), answer => answer.Index > new LogIndex(3));
 

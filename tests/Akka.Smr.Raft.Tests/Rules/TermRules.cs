@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>The term rule and its exceptions (§3.3, §4.2.3, §9.6). They stand in <see cref="RaftReplica"/>, once.</summary>
+/// <summary>The term rule and its exceptions (§3.3, §4.2.3, §9.6). They are implemented once, in <see cref="RaftReplica"/>.</summary>
 public sealed class TermRules
 {
     private static readonly EntryId FarAhead = new(new LogIndex(100), new Term(50));

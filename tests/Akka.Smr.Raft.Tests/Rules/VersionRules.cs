@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Entries of a newer version: written only once every member reads them, and never passed over by one that does not.</summary>
+/// <summary>
+/// Entries of a newer version are written only once every member can read them, and are never skipped by a member that cannot.
+/// </summary>
 [Hazard(60)]
 public sealed class VersionRules
 {
@@ -145,7 +147,7 @@ public sealed class VersionRules
         return leader;
     }
 
-    /// <summary>A member answers the leader's next round as another version would.</summary>
+    /// <summary>Makes a member respond to the leader's next heartbeat round as if it supported another version.</summary>
     private static void Answer(TestGroup group, long id, int supports)
     {
         group.Forget();

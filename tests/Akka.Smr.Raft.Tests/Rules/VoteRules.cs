@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Who gets a vote (§3.4, §3.6.1), and when it may be spoken of (§3.8).</summary>
+/// <summary>Which candidate gets a vote (§3.4, §3.6.1), and when the vote may be sent (§3.8).</summary>
 public sealed class VoteRules
 {
     [Fact]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Raft.Tests.Rules;
 
-/// <summary>Witnesses (§11.7.2): they vote and count, and keep no data.</summary>
+/// <summary>Witnesses (§11.7.2) vote and count for quorums, but store no data.</summary>
 public sealed class WitnessRules
 {
     [Fact]
@@ -89,8 +89,8 @@ public sealed class WitnessRules
         group[2].WritesAtOnce = false;
         group.Propose(group[1], "x");
 
-        // Three of four must have it. On one data disk and with the witness it is not committed; and were that disk lost, the
-        // witness would refuse everybody who is left.
+        // Three of four members must have the entry. One data member and the witness do not commit it. If that data member's disk were then
+        // lost, the witness would refuse to vote for any remaining member.
         group.Run(TimeSpan.FromMilliseconds(300));
         Assert.Equal(before, group[4].Replica.LastEntry);
 
@@ -141,7 +141,7 @@ public sealed class WitnessRules
         group[1].Crash();
         group.Heal();
 
-        // The other member with data has the shorter log, and the witness can't give it what is missing: the group waits.
+        // The other data member has the shorter log, and the witness cannot supply the missing entries, so the group waits.
         group.Run(TimeSpan.FromSeconds(30));
         Assert.Null(group.Leader);
 
@@ -193,7 +193,7 @@ public sealed class WitnessRules
         Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Reason);
     }
 
-    /// <summary>Members with data, the first of which leads, and one witness behind them.</summary>
+    /// <summary>Returns a group of data members, led by the first, followed by one witness.</summary>
     private static TestGroup Group(RaftOptions? options = null, int data = 2)
     {
         var members = Enumerable.Range(1, data).Select(number => new Member(TestGroup.Named(number), MemberRole.Voter));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>One command line, taken apart: a verb, plain words and name=value pairs, each of which must be used.</summary>
+/// <summary>A parsed command line: a verb, plain words and name=value pairs. Every part must be consumed.</summary>
 internal sealed class ScenarioCommand
 {
     private readonly List<string> _words = [];
@@ -33,7 +33,7 @@ internal sealed class ScenarioCommand
 
     public string Word() => HasWord ? _words[_wordsUsed++] : throw new InvalidDataException($"'{Line}' lacks a word.");
 
-    /// <summary>Takes the next word if it is this one.</summary>
+    /// <summary>Consumes the next word if it equals the given word.</summary>
     public bool Takes(string word)
     {
         if (!HasWord || _words[_wordsUsed] != word)
@@ -48,7 +48,7 @@ internal sealed class ScenarioCommand
             yield return Word();
     }
 
-    /// <summary>A word like a->b.</summary>
+    /// <summary>Consumes a word of the form a->b.</summary>
     public (string From, string To) Link()
     {
         var word = Word();

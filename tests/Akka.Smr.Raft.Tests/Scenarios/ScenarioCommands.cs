@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
 /// <summary>
-/// The verbs of a transcript. A leading <c>quiet</c> keeps a command's outcome out of the transcript.
-/// What is asked of members stands here; <see cref="ScenarioWorld"/> has what happens to them.
+/// Runs the commands of a transcript. A leading <c>quiet</c> keeps a command's output out of the transcript. Requests to members are
+/// handled here; <see cref="ScenarioWorld"/> handles events in their environment.
 /// </summary>
 internal static class ScenarioCommands
 {

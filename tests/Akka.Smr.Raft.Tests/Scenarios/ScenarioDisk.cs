@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>A member's disk: what is durable, and the one record on its way.</summary>
+/// <summary>A member's disk: the durable records, and the one record in flight.</summary>
 internal sealed class ScenarioDisk(StorageId id, SnapshotMeta? founding)
 {
     private readonly List<StorageRecord> _records = [];
@@ -12,7 +12,7 @@ internal sealed class ScenarioDisk(StorageId id, SnapshotMeta? founding)
 
     public StorageId Id { get; } = id;
 
-    /// <summary>The record that was asked for and is neither durable nor failed.</summary>
+    /// <summary>The record that was requested and is neither durable nor failed.</summary>
     public StorageRecord? InFlight { get; private set; }
 
     public void Begin(StorageRecord record)
@@ -40,7 +40,7 @@ internal sealed class ScenarioDisk(StorageId id, SnapshotMeta? founding)
 
     public void Keep(TransferId snapshot, string content) => _snapshots[snapshot] = content;
 
-    /// <summary>The bytes of a snapshot; the founding one has none.</summary>
+    /// <summary>Returns the content of a snapshot. The bootstrap snapshot is empty.</summary>
     public string Content(SnapshotMeta snapshot) =>
         snapshot.Length == 0 ? "" : _snapshots.TryGetValue(snapshot.Transfer, out var content) ? content : throw new InvalidOperationException($"There is no {snapshot} here.");
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>Where the transcripts are: in the build's output to be read, in the source tree to be rewritten.</summary>
+/// <summary>Locates the transcripts: in the build output for reading, in the source tree for rewriting.</summary>
 internal static class ScenarioFolder
 {
     public static string Path => System.IO.Path.Combine(AppContext.BaseDirectory, "Scenarios");

@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
 /// <summary>
-/// A group of replicas and the world around them, in which nothing happens unless a command says so; only disks, state
-/// machines and snapshots answer at once, until a command holds them.
+/// A group of replicas and their environment, driven only by commands. Disks, state machines and snapshots respond immediately unless a
+/// command holds them.
 /// </summary>
 internal sealed class ScenarioGroup
 {
@@ -29,10 +29,10 @@ internal sealed class ScenarioGroup
 
     public IEnumerable<KeyValuePair<(string From, string To), List<Envelope>>> Links => _links;
 
-    /// <summary>The session table of scenarios that are about sessions alone.</summary>
+    /// <summary>The session table for scenarios that test only sessions.</summary>
     public ScenarioSessions Sessions { get; } = new();
 
-    /// <summary>Messages that a command has put aside.</summary>
+    /// <summary>Messages that a command has saved for replay.</summary>
     public Dictionary<string, Envelope> Shelf { get; } = [];
 
     public ScenarioMember this[string name] => _members.TryGetValue(name, out var member) ? member : throw new InvalidDataException($"There is no member {name}.");
@@ -54,7 +54,7 @@ internal sealed class ScenarioGroup
 
     public static Identity FirstIdentity(string name) => new(new MemberId(name[0] - 'a' + 1), StorageOf(name, 1));
 
-    /// <summary>A disk's name tells whose it is and which: a1 is the first of a.</summary>
+    /// <summary>Returns a storage id that encodes member and generation: a1 is the first disk of a.</summary>
     public static StorageId StorageOf(string name, int generation) => new(((name[0] - 'a' + 10) << 4) + generation);
 
     public ScenarioMember Add(string name, MemberKind kind, SnapshotMeta? founding)
@@ -73,7 +73,7 @@ internal sealed class ScenarioGroup
 
     public void Advance(TimeSpan by) => Now += by;
 
-    /// <summary>Moves the clock to the time at which the member's role has something to do, and lets its timer fire.</summary>
+    /// <summary>Advances the clock to the deadline of the member's role and fires its timer.</summary>
     public void TimeOut(ScenarioMember member)
     {
         if (member.Replica?.Deadline is not { } deadline || deadline == TimeSpan.MaxValue)
@@ -82,7 +82,7 @@ internal sealed class ScenarioGroup
         Step(member, Input.TimerFired(), $"{member.Name} times out");
     }
 
-    /// <summary>Moves the clock to the deadline that the member has asked its host for, and lets its timer fire.</summary>
+    /// <summary>Advances the clock to the deadline that the member requested from its host and fires its timer.</summary>
     public void Fire(ScenarioMember member)
     {
         Now = member.Deadline > Now ? member.Deadline : Now;
@@ -90,7 +90,7 @@ internal sealed class ScenarioGroup
         Step(member, Input.TimerFired(), $"{member.Name} times out");
     }
 
-    /// <summary>One input, all that comes of it, and what the host answers at once.</summary>
+    /// <summary>Processes one input, its effects, and the host's immediate responses.</summary>
     public void Step(ScenarioMember member, in Input input, string what)
     {
         Say(what);
@@ -133,7 +133,7 @@ internal sealed class ScenarioGroup
             Step(member, Input.Received(envelope), text);
     }
 
-    /// <summary>Whether the addressee can take a message now.</summary>
+    /// <summary>Returns whether the recipient can receive a message now.</summary>
     public bool IsListening(string to) => !_members.TryGetValue(to, out var member) || !member.IsPaused;
 
     public void Cut(string from, string to)
@@ -146,7 +146,7 @@ internal sealed class ScenarioGroup
 
     private bool IsCut(Envelope envelope) => _cuts.Contains((ScenarioText.NameOf(envelope.From.Member), ScenarioText.NameOf(envelope.To.Member)));
 
-    /// <summary>The receiver of a snapshot that this sender is sending, if it awaits exactly that one.</summary>
+    /// <summary>Returns the recipient of a snapshot if it is staging exactly that snapshot.</summary>
     public ScenarioMember? ReceiverOf(Identity to, SnapshotMeta meta) =>
         Members.FirstOrDefault(member => member.Identity == to && member.Replica is not null && member.Staging?.Transfer == meta.Transfer);
 

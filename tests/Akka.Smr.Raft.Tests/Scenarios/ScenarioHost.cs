@@ -2,7 +2,9 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>What a host does: carries out every effect, and answers for disk, state machine and snapshots.</summary>
+/// <summary>
+/// Acts as the host: executes every effect, and responds on behalf of the disk, the state machine and the snapshot store.
+/// </summary>
 internal static class ScenarioHost
 {
     public static void CarryOut(ScenarioGroup group, ScenarioMember member, in Effect effect)
@@ -68,7 +70,7 @@ internal static class ScenarioHost
         }
     }
 
-    /// <summary>Finishes what is not held, until nothing is left to do.</summary>
+    /// <summary>Completes all work that is not held, until none is left.</summary>
     public static void AnswerAtOnce(ScenarioGroup group, ScenarioMember member)
     {
         while (member.Replica is not null)
@@ -108,7 +110,7 @@ internal static class ScenarioHost
         group.StepQuietly(member, Input.SnapshotTaken(meta));
     }
 
-    /// <summary>All chunks of the first snapshot on the way arrive, or the sending is given up.</summary>
+    /// <summary>Delivers all chunks of the first snapshot in transfer, or aborts the transfer.</summary>
     public static bool Ship(ScenarioGroup group, ScenarioMember sender, string receiver, bool arrives)
     {
         var at = sender.Sending.FindIndex(one => ScenarioText.NameOf(one.To.Member) == receiver);

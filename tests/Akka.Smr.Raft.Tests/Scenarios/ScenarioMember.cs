@@ -4,7 +4,7 @@ using Akka.Smr.Raft.Snapshots;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>One member of a scenario's group with all that its host keeps for it: disk, state machine, deadline.</summary>
+/// <summary>One member of a scenario's group, with its host state: disk, state machine and deadline.</summary>
 internal sealed class ScenarioMember(string name, MemberId id, MemberKind kind, ScenarioDisk disk)
 {
     private readonly List<string> _machine = [];
@@ -17,7 +17,7 @@ internal sealed class ScenarioMember(string name, MemberId id, MemberKind kind, 
 
     public ScenarioDisk Disk { get; set; } = disk;
 
-    /// <summary>Null while it is down.</summary>
+    /// <summary>Null while the member is down.</summary>
     public RaftReplica? Replica { get; private set; }
 
     public TimeSpan Deadline { get; set; } = TimeSpan.MaxValue;
@@ -25,27 +25,27 @@ internal sealed class ScenarioMember(string name, MemberId id, MemberKind kind, 
     /// <summary>A paused process neither reads its messages nor sees its timer.</summary>
     public bool IsPaused { get; set; }
 
-    /// <summary>What is done by command only: disk, apply, snapshot.</summary>
+    /// <summary>The operations that complete only on command: disk, apply, snapshot.</summary>
     public HashSet<string> Held { get; } = [];
 
     public LogIndex Applied { get; private set; }
 
-    /// <summary>Handed out and not yet applied.</summary>
+    /// <summary>Entries that the core has released for applying and that are not yet applied.</summary>
     public Queue<Entry> ToApply { get; } = new();
 
-    /// <summary>A snapshot was installed, and the replica was not told yet.</summary>
+    /// <summary>True if a snapshot was installed and the replica has not been notified yet.</summary>
     public bool HasInstalled { get; set; }
 
-    /// <summary>The snapshot that was asked for.</summary>
+    /// <summary>The requested snapshot.</summary>
     public SnapshotMeta? ToTake { get; set; }
 
     /// <summary>The snapshot that is being received.</summary>
     public SnapshotMeta? Staging { get; set; }
 
-    /// <summary>Snapshots that are being sent, in the order in which they were asked for.</summary>
+    /// <summary>Snapshots that are being sent, in request order.</summary>
     public List<(Identity To, SnapshotMeta Meta)> Sending { get; } = [];
 
-    /// <summary>Who waits for which entry.</summary>
+    /// <summary>The waiter of each entry.</summary>
     public Dictionary<EntryId, long> Waiters { get; } = [];
 
     /// <summary>Reads that wait for an index to be applied.</summary>
@@ -77,7 +77,7 @@ internal sealed class ScenarioMember(string name, MemberId id, MemberKind kind, 
         _machine.Clear();
     }
 
-    /// <summary>Applies one entry and returns how it reads.</summary>
+    /// <summary>Applies one entry and returns its transcript text.</summary>
     public string Apply(Entry entry)
     {
         if (entry.Index != Applied.Next)
@@ -89,7 +89,7 @@ internal sealed class ScenarioMember(string name, MemberId id, MemberKind kind, 
         return Waiters.Remove(entry.Id, out var waiter) ? $"applies {entry.Id} {text}, answers {waiter}" : $"applies {entry.Id} {text}";
     }
 
-    /// <summary>The snapshot's content as the state machine would write it now.</summary>
+    /// <summary>Saves the current state as the requested snapshot and returns its metadata.</summary>
     public SnapshotMeta Snapshot(SnapshotMeta asked)
     {
         var meta = asked with { Length = Machine.Length + 1, Digest = Digest(Machine) };

@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
 /// <summary>
-/// The verbs for client sessions. They speak to a table as a state machine does at apply: entry by entry, with cluster time in
-/// milliseconds; a command that is executed counts up, and its reply is the count.
+/// The commands for client sessions. They use a session table as a state machine does at apply: entry by entry, with cluster time in
+/// milliseconds. An executed command increments a counter and replies with its value.
 /// </summary>
 internal sealed class ScenarioSessions
 {

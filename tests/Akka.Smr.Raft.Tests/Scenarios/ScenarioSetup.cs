@@ -22,7 +22,7 @@ internal static class ScenarioSetup
                 group.Start(member);
                 return true;
             case "write":
-                // What an earlier life has left on a disk: a term and the terms of its entries.
+                // Simulates data left by an earlier incarnation: a term and the terms of its entries.
                 Write(group, command);
                 return true;
             case "start":
@@ -37,7 +37,7 @@ internal static class ScenarioSetup
         }
     }
 
-    /// <summary>A line of a configuration for a member that exists, or will.</summary>
+    /// <summary>Returns the configuration entry for an existing or future member.</summary>
     public static Member Line(ScenarioGroup group, string name, MemberRole role)
     {
         var bare = name.TrimEnd('*');
@@ -50,7 +50,8 @@ internal static class ScenarioSetup
         command.Time("lease") is { } duration ? new LeaseTerms(duration, command.Time("drift") ?? TimeSpan.Zero) : null;
 
     /// <summary>
-    /// The voters come first by letter, then learners; a witness is named. A star behind a letter in <c>priority</c> raises its priority.
+    /// Bootstraps the group. Letters are assigned to voters first, then to learners; witnesses are listed by name. A star after a letter in
+    /// <c>priority</c> raises that member's priority.
     /// </summary>
     private static void Found(ScenarioGroup group, ScenarioCommand command)
     {
@@ -88,7 +89,7 @@ internal static class ScenarioSetup
         member.Disk.Finish();
     }
 
-    /// <summary>The short way to a leader, for scenarios whose story begins later.</summary>
+    /// <summary>Elects a leader without output, for scenarios that start after the election.</summary>
     private static void Elect(ScenarioGroup group, ScenarioMember member)
     {
         var wasQuiet = group.IsQuiet;

@@ -3,8 +3,8 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
 /// <summary>
-/// Plays every transcript of this folder and compares the outcome line by line. <c>SMR_REWRITE=1 dotnet test --filter
-/// Scenarios</c> writes what came out into the source tree instead, to be read as a diff before it is believed.
+/// Plays every transcript of this folder and compares the output line by line. <c>SMR_REWRITE=1 dotnet test --filter Scenarios</c> writes
+/// the actual output to the source tree instead. Review the diff before accepting it.
 /// </summary>
 public sealed class ScenarioTests
 {

@@ -6,7 +6,7 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>How things read in a transcript: members by their letters, one line for each effect.</summary>
+/// <summary>Formats transcript text: members by their letters, one line for each effect.</summary>
 internal static partial class ScenarioText
 {
     public static string NameOf(MemberId id) => id == MemberId.None ? "nobody" : ((char)('a' + (int)(id.Value - 1))).ToString();

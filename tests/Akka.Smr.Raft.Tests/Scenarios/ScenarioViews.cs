@@ -2,7 +2,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>The commands that only look: <c>status</c>, <c>log</c>, <c>disk</c>, <c>state</c>, <c>messages</c>, <c>configuration</c>.</summary>
+/// <summary>The read-only commands: <c>status</c>, <c>log</c>, <c>disk</c>, <c>state</c>, <c>messages</c>, <c>configuration</c>.</summary>
 internal static class ScenarioViews
 {
     public static bool Run(ScenarioGroup group, ScenarioCommand command)

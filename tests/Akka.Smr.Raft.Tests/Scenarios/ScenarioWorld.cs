@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
-/// <summary>What happens to members: time, messages, disks, snapshots, crashes.</summary>
+/// <summary>The commands for the members' environment: time, messages, disks, snapshots and crashes.</summary>
 internal static class ScenarioWorld
 {
     private const int EnoughSteps = 20_000;
@@ -55,7 +55,7 @@ internal static class ScenarioWorld
                     link.RemoveAt(Position(command));
                 return true;
             case "keep":
-                // A copy of the first message on the way is put aside, to come again later.
+                // Saves a copy of the first message in flight, to be replayed later.
                 var kept = command.Link();
                 group.Shelf[command.Word()] = group.Link(kept.From, kept.To)[Position(command)];
                 return true;
@@ -159,7 +159,7 @@ internal static class ScenarioWorld
         }
     }
 
-    /// <summary>Delivers and ships, link by link, until nothing moves any more. No timer fires.</summary>
+    /// <summary>Delivers messages and snapshots, link by link, until none is left. No timer fires.</summary>
     public static void Stabilize(ScenarioGroup group, IReadOnlyCollection<string> only)
     {
         bool Among(string name) => only.Count == 0 || only.Contains(name);
@@ -214,7 +214,7 @@ internal static class ScenarioWorld
     {
         if (!command.HasWord)
         {
-            // One round: what is on the way now, and nothing that comes of it.
+            // One round: delivers the messages that are in flight now, but not the responses to them.
             foreach (var (ends, count) in group.Links.Select(link => (link.Key, link.Value.Count)).ToArray())
             {
                 for (var i = 0; i < count && group.IsListening(ends.To); i++)
@@ -245,7 +245,9 @@ internal static class ScenarioWorld
         group.Deliver(envelope);
     }
 
-    /// <summary>The first message on a link is made to look as if it came from another group, or were meant for another disk.</summary>
+    /// <summary>
+    /// Changes the first message on a link so that it seems to come from another group, or to be addressed to another disk.
+    /// </summary>
     private static void Tamper(ScenarioGroup group, ScenarioCommand command)
     {
         var (from, to) = command.Link();

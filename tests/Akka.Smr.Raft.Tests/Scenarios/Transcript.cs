@@ -3,8 +3,8 @@ using System.Text;
 namespace Akka.Smr.Raft.Tests.Scenarios;
 
 /// <summary>
-/// A scenario as it stands in its file: commands, a line of dashes, and the exact outcome, block after block. Lines that
-/// start with # between blocks are the story; those at the top may name hazards and the thesis's section.
+/// A parsed scenario file. Each block has commands, a line of dashes, and the exact output. Lines that start with # between blocks are
+/// comments; those at the top may name hazards and the thesis section.
 /// </summary>
 internal sealed class Transcript
 {
@@ -23,7 +23,7 @@ internal sealed class Transcript
     /// <summary>The numbers of the hazards that the header names.</summary>
     public IReadOnlyList<string> Hazards { get; private set; } = [];
 
-    /// <summary>Commands, what must come of them, and the story that stands above.</summary>
+    /// <summary>Commands, their expected output, and the comments above them.</summary>
     public sealed record Block(int Line, IReadOnlyList<string> Story, IReadOnlyList<string> Commands, IReadOnlyList<string> Expected);
 
     public static Transcript Read(string path)
@@ -61,7 +61,7 @@ internal sealed class Transcript
         return transcript;
     }
 
-    /// <summary>The whole file with other outcomes.</summary>
+    /// <summary>Renders the whole file with the given outputs.</summary>
     public string With(IReadOnlyList<IReadOnlyList<string>> outcomes)
     {
         var text = new StringBuilder();

@@ -2,7 +2,7 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Raft.Tests.Support;
 
-/// <summary>What a session table must do, said as plainly as can be: everything is in one list by age, and every question walks through it.</summary>
+/// <summary>A simple reference model of a session table. All commands are in one list ordered by age, and every lookup scans it.</summary>
 internal sealed class SessionModel(SessionOptions options)
 {
     private readonly Dictionary<long, (long LowWater, long ActiveAt)> _sessions = [];
@@ -57,10 +57,10 @@ internal sealed class SessionModel(SessionOptions options)
         _ran = [.. _ran, ran];
     }
 
-    /// <summary>One that is there; zero if none is.</summary>
+    /// <summary>Returns a random open session, or zero if there is none.</summary>
     public long AnySession(Random random) => _sessions.Count == 0 ? 0 : _sessions.Keys.Order().ElementAt(random.Next(_sessions.Count));
 
-    /// <summary>A command that may be new, old, or too far away.</summary>
+    /// <summary>Returns a random command that may be new, old, or outside the window.</summary>
     public SessionCommand AnyCommand(long session, Random random)
     {
         var lowWater = _sessions[session].LowWater;

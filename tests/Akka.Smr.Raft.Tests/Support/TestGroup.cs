@@ -8,8 +8,8 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Support;
 
 /// <summary>
-/// A few replicas on a table: time stands still until a test moves it, and every message waits until a test lets it through.
-/// No chance, no threads; what a rule says can be shown in a few lines.
+/// A group of replicas under full test control. Time advances and messages are delivered only when the test says so. There is no randomness
+/// and there are no threads, so a rule can be tested in a few lines.
 /// </summary>
 public sealed class TestGroup
 {
@@ -36,7 +36,7 @@ public sealed class TestGroup
 
     public Instant Now { get; private set; }
 
-    /// <summary>What is on its way.</summary>
+    /// <summary>The messages in flight.</summary>
     public IReadOnlyList<Envelope> Wire => _wire;
 
     public TestMember this[long id] => Members.Last(member => member.Identity.Member.Value == id);
@@ -86,7 +86,7 @@ public sealed class TestGroup
         var member = this[id];
         for (var attempt = 0; attempt < 3 && member.Replica.Role != RoleKind.Leader; attempt++)
         {
-            // Nobody sticks to a leader any more that is silent for this long.
+            // After this much silence from a leader, no member is sticky any more.
             Pass(Options.ElectionTimeoutMin);
             Pass((member.Replica.Deadline ?? Now.Monotonic) - Now.Monotonic);
             member.FireTimer();
@@ -97,7 +97,7 @@ public sealed class TestGroup
         Forget();
     }
 
-    /// <summary>Time passes, and nobody notices yet.</summary>
+    /// <summary>Advances the clock without firing timers.</summary>
     public void Pass(TimeSpan time)
     {
         if (time > TimeSpan.Zero)
@@ -116,7 +116,7 @@ public sealed class TestGroup
         }
     }
 
-    /// <summary>Runs until something holds; fails after a long time.</summary>
+    /// <summary>Runs until the condition holds. Fails after 60 simulated seconds.</summary>
     public void RunUntil(Func<bool> condition)
     {
         for (var i = 0; i < 600 && !condition(); i++)
@@ -133,7 +133,7 @@ public sealed class TestGroup
         }
     }
 
-    /// <summary>Lets everything through until nothing is on its way.</summary>
+    /// <summary>Delivers messages until none is in flight.</summary>
     public void Settle()
     {
         for (var i = 0; _wire.Count > 0; i++)
@@ -143,7 +143,7 @@ public sealed class TestGroup
         }
     }
 
-    /// <summary>Lets the first message through that fits; returns whether there was one.</summary>
+    /// <summary>Delivers the first matching message. Returns whether there was one.</summary>
     public bool DeliverFirst(Func<Envelope, bool> which)
     {
         var place = _wire.FindIndex(envelope => which(envelope));
@@ -155,7 +155,7 @@ public sealed class TestGroup
         return true;
     }
 
-    /// <summary>Lets all messages through that fit, but not what is said in answer.</summary>
+    /// <summary>Delivers all matching messages, but not the responses to them.</summary>
     public void Deliver(Func<Envelope, bool> which)
     {
         foreach (var envelope in _wire.Where(which).ToArray())
@@ -165,7 +165,7 @@ public sealed class TestGroup
         }
     }
 
-    /// <summary>Loses messages; returns them, so that they can come late.</summary>
+    /// <summary>Drops the matching messages and returns them, so that the test can deliver them late.</summary>
     public IReadOnlyList<Envelope> Lose(Func<Envelope, bool> which)
     {
         var lost = _wire.Where(which).ToArray();
@@ -182,7 +182,7 @@ public sealed class TestGroup
         }
     }
 
-    /// <summary>A message made by the test, as if a member had said it.</summary>
+    /// <summary>Delivers a message built by the test, as if a member had sent it.</summary>
     public void Say(TestMember from, TestMember to, long term, Message body) =>
         Receive(new Envelope(Id, from.Identity, to.Identity, new Term(term), body));
 

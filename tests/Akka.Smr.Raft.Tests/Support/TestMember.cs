@@ -6,7 +6,7 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Raft.Tests.Support;
 
-/// <summary>One replica with a disk and a state machine that do what they are told, and a record of all it asked for.</summary>
+/// <summary>One replica with an in-memory disk and state machine. Records all of the replica's effects.</summary>
 public sealed class TestMember
 {
     private readonly List<StorageRecord> _disk = [];
@@ -28,10 +28,10 @@ public sealed class TestMember
 
     public RaftReplica Replica { get; private set; }
 
-    /// <summary>Whether records become durable by themselves, within the step that wrote them.</summary>
+    /// <summary>True if records become durable automatically, within the step that wrote them.</summary>
     public bool WritesAtOnce { get; set; } = true;
 
-    /// <summary>Whether the state machine applies by itself.</summary>
+    /// <summary>True if the state machine applies entries automatically.</summary>
     public bool AppliesAtOnce { get; set; } = true;
 
     public bool IsDown { get; private set; }
@@ -43,10 +43,10 @@ public sealed class TestMember
 
     public List<Entry> AppliedEntries { get; } = [];
 
-    /// <summary>Everything asked for since the last <see cref="Forget"/>, except for messages.</summary>
+    /// <summary>All effects since the last <see cref="Forget"/>, except for messages.</summary>
     public List<Effect> Effects { get; } = [];
 
-    /// <summary>Every message said since the last <see cref="Forget"/>.</summary>
+    /// <summary>All messages sent since the last <see cref="Forget"/>.</summary>
     public List<Envelope> Said { get; } = [];
 
     public TimeSpan? Timer { get; private set; }
@@ -91,7 +91,7 @@ public sealed class TestMember
         Step(Input.Persisted(record.Number));
     }
 
-    /// <summary>Says that a write has ended without saying anything about the disk: an old or repeated answer.</summary>
+    /// <summary>Reports a write as complete without changing the disk, to simulate a stale or duplicate completion.</summary>
     public void SayPersisted(long number) => Step(Input.Persisted(number));
 
     public void FinishAllWrites()

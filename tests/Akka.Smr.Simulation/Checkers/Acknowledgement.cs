@@ -3,17 +3,18 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// No acknowledgement before its record: what a follower acknowledges is on its own disk, and it is what the leader's log
-/// has there (§3.5, §10.2.1).
+/// Checks that a follower acknowledges only entries that are durable on its own disk and match the leader's log (§3.5, §10.2.1).
 /// </summary>
 internal static class Acknowledgement
 {
     /// <summary>A follower acknowledges everything up to an index to the leader of a term.</summary>
     /// <param name="disk">The follower.</param>
-    /// <param name="term">The term of the leader it speaks to.</param>
-    /// <param name="index">What it acknowledges.</param>
-    /// <param name="durable">What is on its disk.</param>
-    /// <param name="leaderTermAt">The term of an entry in the leader's log, -1 for none; null when it leads that term no more.</param>
+    /// <param name="term">The term of the leader that receives the acknowledgement.</param>
+    /// <param name="index">The acknowledged index.</param>
+    /// <param name="durable">The follower's durable log.</param>
+    /// <param name="leaderTermAt">
+    /// Returns the term of an entry in the leader's log, or -1 if there is none. Null if that member no longer leads the term.
+    /// </param>
     public static void Speaks(int disk, long term, long index, ShadowLog durable, Func<long, long>? leaderTermAt)
     {
         if (index <= durable.Base.Index.Value)
@@ -25,7 +26,7 @@ internal static class Acknowledgement
         if (held > term)
             throw new RuleBroken(nameof(Acknowledgement), $"disk {disk} acknowledges {index} to the leader of term {term} and has an entry of term {held} there");
 
-        // Only the leader of a term creates its entries: one of this very term is the leader's for certain.
+        // Only the leader of a term creates its entries, so an entry of this term certainly matches the leader's.
         if (held == term || leaderTermAt is null)
             return;
         var theirs = leaderTermAt(index);

@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// Who may stand for election (§3.4, §4.2.2), and when: a voter whose disk answers, and not before a quorum has granted it a
-/// pre-vote for this very term (§9.6), unless the leader has invited it (§3.10).
+/// Checks which members campaign (§3.4, §4.2.2), and when. Only a voter with a responsive disk may campaign. It needs a quorum of pre-votes
+/// for that term (§9.6), unless the leader has sent it TimeoutNow (§3.10).
 /// </summary>
 internal sealed class CampaignRule
 {
@@ -15,10 +15,10 @@ internal sealed class CampaignRule
     public void Grants(int disk, long term, Identity candidate) =>
         CollectionsMarshal.GetValueRefOrAddDefault(_granted, (Majority.DiskOf(candidate), term), out _) |= 1UL << disk;
 
-    /// <summary>A member begins to ask for pre-votes, or for votes.</summary>
+    /// <summary>A member starts to request pre-votes or votes.</summary>
     /// <param name="disk">The member.</param>
-    /// <param name="isStalled">Whether it was told that its disk does not answer.</param>
-    /// <param name="isKnownToVote">False when the configuration it goes by is committed, and does not have it as a voter.</param>
+    /// <param name="isStalled">True if the member was notified that its disk has stalled.</param>
+    /// <param name="isKnownToVote">False if its active configuration is committed and does not list it as a voter.</param>
     public static void Begins(int disk, bool isStalled, bool isKnownToVote)
     {
         if (isStalled)
@@ -27,7 +27,7 @@ internal sealed class CampaignRule
             throw new RuleBroken(nameof(CampaignRule), $"the member of disk {disk} stands for election, and is no voter");
     }
 
-    /// <summary>A member stands for election in a term without having been invited.</summary>
+    /// <summary>A member becomes a candidate in a term without having received TimeoutNow.</summary>
     public void Stands(int disk, long term, RaftConfiguration configuration)
     {
         var granted = _granted.GetValueOrDefault((disk, term)) | (1UL << disk);

@@ -1,22 +1,22 @@
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// A leader that has not heard a quorum for an election timeout leads nobody, and knows it by its next tick (§6.2). Kept for one
-/// process at a time, by its own clock.
+/// Checks that a leader without quorum contact for an election timeout steps down by its next tick (§6.2). One instance tracks one process,
+/// by that process's clock.
 /// </summary>
-/// <param name="patience">An election timeout, and as many heartbeats as may pass until it is noticed.</param>
+/// <param name="patience">An election timeout plus the heartbeat intervals that may pass before the leader notices.</param>
 internal sealed class CheckQuorum(long patience)
 {
     private readonly long[] _heardAt = new long[64];
     private long _since;
 
-    /// <summary>The process leads from now on, or by another configuration: whom it counts on has yet to speak.</summary>
+    /// <summary>The process has become leader or changed its configuration, so the timeout starts again.</summary>
     public void Begins(long now) => _since = now;
 
-    /// <summary>It hears an answer.</summary>
+    /// <summary>The leader receives a response.</summary>
     public void Hears(int disk, long now) => _heardAt[disk] = now;
 
-    /// <summary>Its timer has fired, and it goes on leading.</summary>
+    /// <summary>The leader's timer has fired, and it remains leader.</summary>
     public void Ticks(int disk, long now, RaftConfiguration configuration)
     {
         if (now - _since <= patience)

@@ -1,12 +1,14 @@
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>A process applies every index once, in order, and what a leader says of its commit index never shrinks.</summary>
+/// <summary>
+/// Checks that a process applies every index exactly once and in order, and that a leader's commit index never decreases.
+/// </summary>
 internal sealed class CommitMonotonic
 {
     private readonly long[] _applied = new long[64];
     private readonly (long Term, long Commit)[] _claimed = new (long, long)[64];
 
-    /// <summary>A process starts, or its machine is replaced, with everything up to an index applied.</summary>
+    /// <summary>A process starts, or its state machine is replaced, with everything up to an index applied.</summary>
     public void StartsFrom(int disk, long index)
     {
         _applied[disk] = index;
@@ -29,7 +31,7 @@ internal sealed class CommitMonotonic
         _applied[disk] = index;
     }
 
-    /// <summary>A leader tells its commit index with an append, which does not depend on who is told.</summary>
+    /// <summary>A leader sends its commit index in an append. That value is the same for every follower.</summary>
     public void Claims(int disk, long term, long commit)
     {
         ref var claimed = ref _claimed[disk];

@@ -4,18 +4,18 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// A leader commits an entry of its own term, and with it all before, once a quorum has it on disk (§3.6.2, §4.3, §10.2.1); a
-/// follower takes nothing for committed that no leader has.
+/// Checks the commit rule. A leader commits an entry of its own term, and all entries before it, once it is durable on a quorum (§3.6.2,
+/// §4.3, §10.2.1). A follower never commits an entry that no leader has committed.
 /// </summary>
 internal sealed class CommitRule(LogMatching entries)
 {
-    /// <summary>The last index known to be committed by a leader's word that was found true.</summary>
+    /// <summary>The highest index that a leader has committed and that this checker has verified.</summary>
     public long Proven { get; private set; }
 
-    /// <summary>A leader speaks or acts on a commit index.</summary>
+    /// <summary>A leader sends or acts on a commit index.</summary>
     /// <param name="term">The leader's term.</param>
-    /// <param name="at">The entry that its log has there.</param>
-    /// <param name="configuration">The configuration in force in its log.</param>
+    /// <param name="at">The leader's entry at that index.</param>
+    /// <param name="configuration">The active configuration in the leader's log.</param>
     public void Leads(long term, EntryId at, RaftConfiguration configuration)
     {
         if (at.Index.Value <= Proven)
@@ -27,14 +27,14 @@ internal sealed class CommitRule(LogMatching entries)
         Proven = at.Index.Value;
     }
 
-    /// <summary>Anybody else acts on a commit index.</summary>
+    /// <summary>A member other than the leader acts on a commit index.</summary>
     public void Follows(int disk, long index)
     {
         if (index > Proven)
             throw new RuleBroken(nameof(CommitRule), $"disk {disk} takes {index} for committed, and the leaders have committed {Proven}");
     }
 
-    /// <summary>Anybody hands an entry out to be applied: it has to be durable there, and not only elsewhere (§10.2.1).</summary>
+    /// <summary>A member releases an entry for applying. The entry must be durable on that member's own disk (§10.2.1).</summary>
     public static void Applies(int disk, EntryId at, ShadowLog durable)
     {
         if (!durable.Holds(at.Index.Value, at.Term.Value))

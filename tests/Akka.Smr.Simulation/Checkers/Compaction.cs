@@ -1,9 +1,9 @@
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>Nothing is let go before the snapshot that stands for it is durable, and pointed to by a durable record (§5.1).</summary>
+/// <summary>Checks that entries are compacted only after a durable record points to a durable snapshot that covers them (§5.1).</summary>
 internal static class Compaction
 {
-    /// <summary>A replica lets go of everything up to an index.</summary>
+    /// <summary>A replica compacts its log up to an index.</summary>
     public static void LetsGo(int disk, long durableSnapshot, long upTo)
     {
         if (durableSnapshot < upTo)

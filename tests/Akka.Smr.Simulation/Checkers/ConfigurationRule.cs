@@ -4,8 +4,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// Configurations follow one another as joint consensus wants it (§4.3), one change at a time, never before the first commit
-/// of a leader's term (§4.1), and each member uses the last one in its log, committed or not.
+/// Checks that configurations follow joint consensus (§4.3), one change at a time, and never before the first commit of a leader's term
+/// (§4.1). Also checks that each member uses the last configuration in its log, committed or not.
 /// </summary>
 internal sealed class ConfigurationRule
 {
@@ -44,25 +44,25 @@ internal sealed class ConfigurationRule
             throw new RuleBroken(nameof(ConfigurationRule), $"configuration {at} '{after}' has no voters");
     }
 
-    /// <summary>A leader appends a configuration of its own.</summary>
-    /// <param name="at">Where.</param>
-    /// <param name="waitsFor">The later of the configuration before and the leader's no-op.</param>
-    /// <param name="isCommitted">Whether that one is committed.</param>
+    /// <summary>A leader appends a new configuration.</summary>
+    /// <param name="at">The id of the new entry.</param>
+    /// <param name="waitsFor">The later of the previous configuration entry and the leader's no-op.</param>
+    /// <param name="isCommitted">True if <paramref name="waitsFor"/> is committed.</param>
     public static void Appends(EntryId at, EntryId waitsFor, bool isCommitted)
     {
         if (!isCommitted)
             throw new RuleBroken(nameof(ConfigurationRule), $"configuration {at} is appended while {waitsFor} is not committed");
     }
 
-    /// <summary>A member has handed all it knows to its disk and acts by some configuration.</summary>
+    /// <summary>Checks the active configuration of a member that has no write in flight.</summary>
     /// <param name="disk">The member.</param>
-    /// <param name="inForce">Since when the configuration it acts by is in its log.</param>
+    /// <param name="inForce">The index of the active configuration.</param>
     /// <param name="lastInLog">The last configuration entry above the log's base; zero for none.</param>
-    /// <param name="ofBase">The configuration that the log's base stands for.</param>
-    /// <param name="lastIndex">The end of the log that was handed over.</param>
+    /// <param name="ofBase">The index of the configuration as of the log's base.</param>
+    /// <param name="lastIndex">The last index submitted to storage.</param>
     public static void ActsBy(int disk, long inForce, long lastInLog, long ofBase, long lastIndex)
     {
-        // What lies beyond what was handed over is still in the member's memory.
+        // Entries after the last submitted index exist only in the member's memory.
         if (inForce > lastIndex)
             return;
         var expected = lastInLog > 0 ? lastInLog : ofBase;

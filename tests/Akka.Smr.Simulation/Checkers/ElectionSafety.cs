@@ -1,6 +1,8 @@
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>At most one leader is elected in a term (§3.2, figure 3.2), a restarted process counting as another.</summary>
+/// <summary>
+/// Checks that at most one leader is elected in a term (§3.2, figure 3.2). A restarted process counts as a different leader.
+/// </summary>
 internal sealed class ElectionSafety
 {
     private readonly Dictionary<long, (int Disk, long Life)> _leaders = [];
@@ -8,7 +10,7 @@ internal sealed class ElectionSafety
     /// <summary>The highest term that has had a leader.</summary>
     public long LastTerm { get; private set; }
 
-    /// <summary>Who leads, or led, a term; -1 if nobody did.</summary>
+    /// <summary>Returns the disk number of a term's leader, or -1 if the term had none.</summary>
     public int LeaderOf(long term) => _leaders.TryGetValue(term, out var leader) ? leader.Disk : -1;
 
     /// <summary>A process has become the leader of a term.</summary>

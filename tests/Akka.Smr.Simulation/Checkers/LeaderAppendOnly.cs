@@ -5,13 +5,13 @@ internal sealed class LeaderAppendOnly
 {
     private readonly long[] _leadingTerm = new long[64];
 
-    /// <summary>A member leads from now on.</summary>
+    /// <summary>A member has become leader.</summary>
     public void Elected(int disk, long term) => _leadingTerm[disk] = term;
 
-    /// <summary>It leads no more.</summary>
+    /// <summary>A member is no longer leader.</summary>
     public void SteppedDown(int disk) => _leadingTerm[disk] = 0;
 
-    /// <summary>It hands a record to its disk.</summary>
+    /// <summary>A member submits a record to its disk.</summary>
     public void Writes(int disk, bool truncates, long lastTerm)
     {
         var term = _leadingTerm[disk];

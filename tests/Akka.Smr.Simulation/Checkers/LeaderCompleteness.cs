@@ -3,8 +3,8 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// What is committed is in the log of every later leader (§3.6, figure 3.2). Because of log matching it is enough to look
-/// at the last committed entry: at each election, and for the newest leader at each commitment.
+/// Checks that committed entries are in the log of every later leader (§3.6, figure 3.2). Because of log matching, it is enough to check
+/// the last committed entry: at each election, and against the newest leader at each commit.
 /// </summary>
 internal sealed class LeaderCompleteness
 {
@@ -12,24 +12,24 @@ internal sealed class LeaderCompleteness
     private long _newestTerm;
     private long _lastCommitTerm;
 
-    /// <summary>A member has become the leader of a term; its log tells whether it holds an entry.</summary>
+    /// <summary>A member has become the leader of a term. <paramref name="holds"/> returns whether its log contains an entry.</summary>
     public void Elected(long term, Func<EntryId, bool> holds, EntryId lastCommitted)
     {
-        // Votes may come so late that a later term has committed already: whoever leads by them owes nothing to that one.
+        // Votes may arrive after a later term has already committed. A leader elected by such votes need not have that term's entries.
         if (term > _lastCommitTerm)
             Check(term, holds, lastCommitted);
         if (term > _newestTerm)
             (_newestTerm, _newest) = (term, holds);
     }
 
-    /// <summary>A leader has gone, and its log may change.</summary>
+    /// <summary>A leader has stepped down, so its log may change.</summary>
     public void SteppedDown(long term)
     {
         if (term == _newestTerm)
             _newest = null;
     }
 
-    /// <summary>A leader of some term says that an entry is committed.</summary>
+    /// <summary>The leader of a term commits an entry.</summary>
     public void CommittedBy(long term, EntryId entry)
     {
         _lastCommitTerm = Math.Max(_lastCommitTerm, term);

@@ -1,19 +1,18 @@
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// At most one lease is valid (§6.4.1): whoever answers a read at once, without asking anybody, does so while no later leader
-/// has been elected, nor could be. What could be is judged by the voters' own clocks: by when each of them last heard its
-/// leader, and not by what the leader thinks of it.
+/// Checks that at most one lease is valid (§6.4.1). A leader may serve a read without a heartbeat round only while no later leader has been
+/// or could be elected. The latter is decided by each voter's own clock and last leader contact, not by the leader's view.
 /// </summary>
 internal static class LeaseRule
 {
-    /// <summary>A leader serves, or lets a follower serve, a read in the very step in which it was asked.</summary>
+    /// <summary>A leader serves a read, or lets a follower serve it, in the step in which the read arrived.</summary>
     /// <param name="disk">The leader.</param>
-    /// <param name="term">Its term.</param>
-    /// <param name="lastElectedTerm">The last term in which anybody was elected.</param>
-    /// <param name="configuration">The configuration it goes by.</param>
-    /// <param name="free">The disks that have not heard from it for so long that they may vote for another.</param>
-    /// <param name="hasInvited">Whether it has invited somebody to an election in its term.</param>
+    /// <param name="term">The leader's term.</param>
+    /// <param name="lastElectedTerm">The last term that had a leader.</param>
+    /// <param name="configuration">The leader's active configuration.</param>
+    /// <param name="free">The disks that have had no contact with the leader for so long that they may vote for another member.</param>
+    /// <param name="hasInvited">True if the leader has sent TimeoutNow in its term.</param>
     public static void Serves(int disk, long term, long lastElectedTerm, RaftConfiguration configuration, ulong free, bool hasInvited)
     {
         if (lastElectedTerm > term)

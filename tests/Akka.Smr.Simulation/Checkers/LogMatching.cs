@@ -12,7 +12,7 @@ internal sealed class LogMatching
 {
     private readonly Dictionary<EntryId, Fact> _facts = [];
 
-    /// <summary>An entry was seen behind another, in a log or in an append.</summary>
+    /// <summary>An entry was seen after another, in a log or in an append.</summary>
     public void Seen(EntryId previous, Entry entry)
     {
         ref var fact = ref CollectionsMarshal.GetValueRefOrAddDefault(_facts, entry.Id, out var known);

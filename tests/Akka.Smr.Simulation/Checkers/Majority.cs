@@ -2,7 +2,9 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>What a quorum is, told a second time and independently of the core: a mask of disks, counted in each half (§4.3).</summary>
+/// <summary>
+/// An implementation of quorums that is independent of the core. Counts a mask of disks in each half of a configuration (§4.3).
+/// </summary>
 internal static class Majority
 {
     /// <summary>Whether these disks hold a majority of every half of a configuration.</summary>

@@ -5,14 +5,14 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// What a leader holds a follower to have never shrinks within a term and a replication session, whatever it hears. Seen from
-/// outside: a heartbeat carries min(commit, match), and neither of them may go back.
+/// Checks that a leader's match index for a follower never decreases within a term and replication session. It is observable from outside:
+/// a heartbeat carries min(commit, match), and neither value may decrease.
 /// </summary>
 internal sealed class MatchMonotonic
 {
     private readonly Dictionary<(int Leader, long Term, int Follower, long Session), long> _told = [];
 
-    /// <summary>A leader has heard a follower.</summary>
+    /// <summary>A leader has processed a message from a follower.</summary>
     public static void Learns(int leader, Envelope heard, LogIndex before, LogIndex after)
     {
         if (after < before)

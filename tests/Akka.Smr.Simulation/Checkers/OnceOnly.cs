@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>No command of a session is run twice (§6.3): it has its effect at one index, on every replica the same.</summary>
+/// <summary>Checks that no session command runs twice (§6.3). It takes effect at one index, the same on every replica.</summary>
 internal sealed class OnceOnly
 {
     private readonly Dictionary<long, long> _ran = [];
@@ -16,7 +16,7 @@ internal sealed class OnceOnly
         at = index;
     }
 
-    /// <summary>A replica says of an operation, without running it, that it was done.</summary>
+    /// <summary>A replica reports an operation as done without running it.</summary>
     public void SaysDone(int disk, long operation)
     {
         if (!_ran.ContainsKey(operation))

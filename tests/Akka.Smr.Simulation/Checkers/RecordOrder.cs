@@ -2,13 +2,13 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>Records are numbered without gaps, one is in flight at a time, and what must not be forgotten only moves on.</summary>
+/// <summary>Checks that records are numbered without gaps, that only one is in flight, and that term and vote never regress.</summary>
 internal sealed class RecordOrder
 {
     private long _last;
     private HardState _hard;
 
-    /// <summary>Whether the process waits for a record: it may be on disk already.</summary>
+    /// <summary>True while the process waits for a record, which may already be on disk.</summary>
     public bool InFlight { get; private set; }
 
     /// <summary>A process starts from what is on its disk.</summary>
@@ -19,7 +19,7 @@ internal sealed class RecordOrder
         InFlight = false;
     }
 
-    /// <summary>A record is handed over.</summary>
+    /// <summary>A record is submitted to storage.</summary>
     public void Writes(int disk, StorageRecord record)
     {
         if (InFlight)
@@ -32,7 +32,7 @@ internal sealed class RecordOrder
         InFlight = true;
     }
 
-    /// <summary>The process is told that the record in flight is durable.</summary>
+    /// <summary>The process is notified that the record in flight is durable.</summary>
     public void Told() => InFlight = false;
 
     private void Moves(int disk, HardState next)

@@ -6,8 +6,8 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// What a process finds on its disk, and begins with, is what was durable there: term and vote, every entry, and the snapshot
-/// below them (§3.8). The disk's shadow has kept count of its own, without the code that reads records back.
+/// Checks that a process recovers exactly what was durable: term and vote, every entry, and the snapshot below them (§3.8). The shadow log
+/// tracks this independently of the recovery code.
 /// </summary>
 internal static class Recovery
 {
@@ -27,7 +27,7 @@ internal static class Recovery
         }
     }
 
-    /// <summary>Its replica has taken up what was found, and has not done anything yet.</summary>
+    /// <summary>The replica has been created from the recovered state and has not yet processed any input.</summary>
     public static void Begins(int disk, HardState hard, EntryId last, HardState durable, ShadowLog log)
     {
         Begins(disk, "begins with", hard, durable);

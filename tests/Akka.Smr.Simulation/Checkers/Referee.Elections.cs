@@ -6,16 +6,16 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>What the referee makes of campaigns, and of how members hold to their leaders.</summary>
+/// <summary>Checks campaigns and leader stickiness.</summary>
 internal sealed partial class Referee
 {
     private readonly CampaignRule _campaigns = new();
 
-    /// <summary>A replica has heard a request for a vote while it was bound to its leader.</summary>
+    /// <summary>A replica has received a vote request while it was bound to its leader.</summary>
     public static void HearsRequestWhileBound(SimulatedNode node, Envelope request, HardState before, HardState after) =>
         Stickiness.Heard(node.Disk.Number, request, before, after);
 
-    /// <summary>A leader goes on after its timer has fired.</summary>
+    /// <summary>A leader remains leader after its timer has fired.</summary>
     public static void Ticks(SimulatedNode node, CheckQuorum contact, long now) => contact.Ticks(node.Disk.Number, now, node.Configuration!);
 
     private void Campaigns(SimulatedNode node, RoleKind role, Term term)
@@ -32,7 +32,7 @@ internal sealed partial class Referee
     {
         _campaigns.Grants(node.Disk.Number, answer.Term.Value, answer.To);
 
-        // One that had to wait for the disk was granted earlier, and perhaps before the leader was heard.
+        // A response that waited for the disk was granted earlier, possibly before the leader's message arrived.
         if (node.Hearing is PreVote)
             Stickiness.Grants(node.Disk.Number, answer, !node.IsFreeToVote, node.HasJustVoted);
     }

@@ -6,10 +6,10 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>What the referee makes of words: each is judged in the moment in which it is spoken.</summary>
+/// <summary>Checks each message at the moment it is sent.</summary>
 internal sealed partial class Referee
 {
-    /// <summary>A replica says something.</summary>
+    /// <summary>A replica sends a message.</summary>
     public void Sends(SimulatedNode node, Envelope envelope)
     {
         var disk = node.Disk;
@@ -62,7 +62,7 @@ internal sealed partial class Referee
         }
     }
 
-    /// <summary>A replica has heard what was not meant for it.</summary>
+    /// <summary>A replica has received a message that was not addressed to it.</summary>
     public void HearsStray(SimulatedNode node, Envelope envelope, in Standing before, in Standing after)
     {
         _coverage.Count(envelope.Group == node.Replica!.Group ? Met.StrayOfAnotherDisk : Met.StrayOfAnotherGroup);
@@ -80,7 +80,7 @@ internal sealed partial class Referee
         Acknowledgement.Speaks(node.Disk.Number, term, index, node.Disk.Durable, leader is null ? null : at => TermAt(leader, at));
     }
 
-    /// <summary>A leader that still leads; the log of one that does not may have changed since.</summary>
+    /// <summary>Returns the leader only if it still leads the term. The log of a former leader may have changed since.</summary>
     private SimulatedNode? LeaderOn(int disk, long term)
     {
         foreach (var node in Nodes)
@@ -92,7 +92,7 @@ internal sealed partial class Referee
         return null;
     }
 
-    /// <summary>What a leader has at an index: in its memory, or, where that was compacted, what is committed.</summary>
+    /// <summary>Returns the term of the leader's entry at an index. Uses the committed log if the leader has compacted the entry.</summary>
     private long TermAt(SimulatedNode leader, long index) =>
         leader.TermAt(index) is { } term ? term.Value : index < leader.FirstIndex ? Committed.TermAt(index) : -1;
 
@@ -102,7 +102,7 @@ internal sealed partial class Referee
             throw new RuleBroken(nameof(ElectionSafety), $"disk {node.Disk.Number} speaks as the leader of term {term}, and was not elected");
     }
 
-    /// <summary>A configuration entry is handed to a disk.</summary>
+    /// <summary>A configuration entry is submitted to a disk.</summary>
     private void SeesConfiguration(SimulatedNode node, Entry entry)
     {
         var configuration = _configurations.Read(entry);
@@ -110,12 +110,12 @@ internal sealed partial class Referee
         if (before is not null)
             ConfigurationRule.Follows(entry.Id, before, configuration);
 
-        // The first entry of a log may only repeat the founding, in place of a no-op.
+        // The first entry of a log may only repeat the bootstrap configuration, in place of a no-op.
         if (node.Role == RoleKind.Leader && entry.Term == node.Term && entry.Index.Value > 1)
             _appended.Add(entry.Id);
     }
 
-    /// <summary>A leader may append a configuration in the very step that commits the one before, so the step's end is waited for.</summary>
+    /// <summary>Runs at the end of a step, because a leader may append a configuration in the step that commits the previous one.</summary>
     private void JudgesAppended(SimulatedNode node)
     {
         foreach (var at in _appended)
@@ -130,14 +130,14 @@ internal sealed partial class Referee
         _appended.Clear();
     }
 
-    /// <summary>Once everything was handed over, what a member acts by must be the last configuration in its log.</summary>
+    /// <summary>Once no write is in flight, a member's active configuration must be the last one in its log.</summary>
     private void JudgesConfiguration(SimulatedNode node)
     {
         var disk = node.Disk;
         if (_records[disk.Number].InFlight || node.Configuration is null)
             return;
 
-        // A stranger whose only configuration was truncated away knows none again, which is nothing that a host is told.
+        // A joining member whose only configuration was truncated has none again. The host is not notified of that.
         if (disk.WrittenSnapshot is null && disk.Written.LastConfiguration == 0 && node.Replica!.Configuration is null)
             return;
         ConfigurationRule.ActsBy(

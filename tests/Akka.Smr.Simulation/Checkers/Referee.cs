@@ -8,8 +8,8 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// Watches every node from outside and lets each checker see what concerns it. What it does costs as much as what has just
-/// changed, never as much as a log is long, so that it can be asked after every step.
+/// Observes every node from outside and passes each event to the relevant checkers. Its cost is proportional to the change, not to the
+/// length of the log, so it can run after every step.
 /// </summary>
 internal sealed partial class Referee
 {
@@ -30,7 +30,7 @@ internal sealed partial class Referee
     private readonly long[] _noops = new long[64];
     private readonly List<EntryId> _appended = [];
 
-    /// <summary>Creates a referee for a world that begins.</summary>
+    /// <summary>Creates the monitor for a new simulation.</summary>
     public Referee(Scene scene, Coverage coverage)
     {
         _coverage = coverage;
@@ -47,7 +47,7 @@ internal sealed partial class Referee
     /// <summary>The highest term that has had a leader.</summary>
     public long LastElectedTerm => _elections.LastTerm;
 
-    /// <summary>Whether a node takes itself for the leader while a later one has been elected.</summary>
+    /// <summary>Returns whether a node considers itself leader although a later leader has been elected.</summary>
     public bool IsDeposed(SimulatedNode node) => node.Role == RoleKind.Leader && node.Term.Value < _elections.LastTerm;
 
     /// <summary>A process starts.</summary>
@@ -59,14 +59,14 @@ internal sealed partial class Referee
         _commits.StartsFrom(disk.Number, disk.Snapshot?.Id.Index.Value ?? 0);
     }
 
-    /// <summary>A process has made its replica from what it found.</summary>
+    /// <summary>A process has created its replica from the recovered state.</summary>
     public static void Begins(SimulatedNode node, RaftReplica replica) =>
         Recovery.Begins(node.Disk.Number, replica.State.Hard, replica.LastEntry, node.Disk.DurableHard, node.Disk.Durable);
 
     /// <summary>A process ends.</summary>
     public void Dies(SimulatedNode node) => LeavesOffice(node);
 
-    /// <summary>A record is handed over, and the disk does not have it yet.</summary>
+    /// <summary>A record is about to be submitted to the disk.</summary>
     public void Writes(SimulatedNode node, StorageRecord record)
     {
         var disk = node.Disk;
@@ -76,7 +76,7 @@ internal sealed partial class Referee
         _appendOnly.Writes(disk.Number, truncates, entries.IsEmpty ? 0 : entries[^1].Term.Value);
     }
 
-    /// <summary>A record is handed over, and the disk has it in hand.</summary>
+    /// <summary>A record has been submitted to the disk.</summary>
     public void Wrote(SimulatedNode node, StorageRecord record)
     {
         var disk = node.Disk;
@@ -121,11 +121,11 @@ internal sealed partial class Referee
         _appendOnly.Elected(disk.Number, term.Value);
         _completeness.Elected(term.Value, id => TermAt(node, id.Index.Value) == id.Term.Value, Committed.Last);
 
-        // It has appended its no-op in the very step that elected it.
+        // The leader appended its no-op in the step that elected it.
         _noops[disk.Number] = node.LastEntry.Index.Value;
     }
 
-    /// <summary>A replica takes everything up to an index for committed, before anything follows from it.</summary>
+    /// <summary>Checks a replica's commit index before the effects that follow from it are executed.</summary>
     public void ClaimsCommit(SimulatedNode node, long index)
     {
         if (index <= _commitRule.Proven)
@@ -143,8 +143,8 @@ internal sealed partial class Referee
     }
 
     /// <summary>
-    /// Which configuration's quorum a leader commits by: that of the one by which it has begun its step, or, once that one's own
-    /// entry is committed by that very quorum, of the one which it has appended since (§4.3).
+    /// Returns the configuration whose quorum a leader commits with. This is the configuration at the start of the step. If that
+    /// configuration's own entry is committed by its quorum, it may be the one that the leader has appended since (§4.3).
     /// </summary>
     private RaftConfiguration CommitsBy(SimulatedNode node, EntryId at)
     {
@@ -156,7 +156,7 @@ internal sealed partial class Referee
         return isCommitted ? since : before;
     }
 
-    /// <summary>A replica hands out committed entries.</summary>
+    /// <summary>A replica releases committed entries for applying.</summary>
     public void Commits(SimulatedNode node, ReadOnlySpan<Entry> entries)
     {
         var disk = node.Disk;
@@ -185,24 +185,26 @@ internal sealed partial class Referee
     /// <summary>A state machine is saved.</summary>
     public void TakesSnapshot(SimulatedNode node, SnapshotMeta meta, byte[] bytes) => _snapshots.Saved(node.Disk.Number, meta.Id, bytes);
 
-    /// <summary>A replica wants its state machine replaced, after all that it has handed out before.</summary>
+    /// <summary>A replica requests a snapshot installation, which is ordered after all entries released before.</summary>
     public void WantsInstalled(SimulatedNode node, SnapshotMeta meta) => _commits.Installs(node.Disk.Number, meta.Id.Index.Value);
 
     /// <summary>A state machine is replaced.</summary>
     public void Installs(SimulatedNode node, SnapshotMeta meta, byte[] bytes) => _snapshots.Saved(node.Disk.Number, meta.Id, bytes);
 
-    /// <summary>A replica lets go of what a snapshot covers.</summary>
+    /// <summary>A replica compacts the entries that a snapshot covers.</summary>
     public static void Compacts(SimulatedNode node, long upTo) =>
         Compaction.LetsGo(node.Disk.Number, node.Disk.Snapshot?.Id.Index.Value ?? 0, upTo);
 
-    /// <summary>A read was served in the step in which it was asked.</summary>
+    /// <summary>A read was served in the step in which it arrived.</summary>
     public void ServesAtOnce(SimulatedNode node)
     {
         _coverage.Count(Met.ReadByLease);
         JudgesLease(node);
     }
 
-    /// <summary>A lease is judged whenever anybody has done anything, and not only when somebody reads: it may not hold for a moment too long.</summary>
+    /// <summary>
+    /// Checks a lease. Runs after every step of any node, not only on reads, because a lease must not be valid a moment too long.
+    /// </summary>
     private void JudgesLease(SimulatedNode node)
     {
         var free = 0UL;
@@ -215,14 +217,14 @@ internal sealed partial class Referee
         LeaseRule.Serves(node.Disk.Number, node.Term.Value, _elections.LastTerm, node.Configuration!, free, node.InvitedIn == node.Term);
     }
 
-    /// <summary>A leader has applied its own no-op, or is none any more.</summary>
+    /// <summary>A leader has applied its own no-op, or has lost leadership.</summary>
     public void LeaderBecomesReady(SimulatedNode node, bool isReady, EntryId noop)
     {
         if (isReady && Committed.TermAt(noop.Index.Value) != noop.Term.Value)
             throw new RuleBroken("LeaderReady", $"disk {node.Disk.Number} is ready by {noop}, which nobody has committed");
     }
 
-    /// <summary>A replica has done a step.</summary>
+    /// <summary>A replica has completed a step.</summary>
     public void Stepped(SimulatedNode node)
     {
         if (_appended.Count > 0)

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// All replicas are the same state machine: after each index, a digest chained over every command and its reply is equal on
-/// all of them, however they got there, be it by replay or by snapshot.
+/// Checks that all replicas compute the same state. After each index, a digest chained over every command and its reply must be equal on
+/// all replicas, whether they got there by replay or by snapshot.
 /// </summary>
 internal sealed class ReplicaAgreement
 {

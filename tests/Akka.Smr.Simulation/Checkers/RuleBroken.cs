@@ -1,8 +1,8 @@
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>A checker has seen what must never be.</summary>
+/// <summary>Thrown when a checker detects a violation.</summary>
 internal sealed class RuleBroken(string rule, string detail) : Exception($"{rule}: {detail}")
 {
-    /// <summary>The rule's name: the checker's own.</summary>
+    /// <summary>The name of the violated rule, usually the checker's name.</summary>
     public string Rule { get; } = rule;
 }

@@ -5,9 +5,8 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// A snapshot is what a machine would be that had applied every committed entry up to its index: state, sessions and time, byte
-/// for byte. The judge keeps such a machine and lets it follow; for a snapshot of an earlier index it starts again from the last
-/// one that it found right.
+/// Checks that a snapshot equals, byte for byte, a replay of the committed entries up to its index: state, sessions and time. The checker
+/// keeps a reference state machine. For a snapshot of an earlier index, it replays from the nearest verified snapshot.
 /// </summary>
 internal sealed class SnapshotReplay(Scene scene, Committed committed)
 {

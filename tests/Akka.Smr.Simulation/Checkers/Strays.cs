@@ -6,13 +6,15 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>A message of another group or epoch, or for another disk, changes nothing, whatever it says and whoever seems to say it.</summary>
+/// <summary>
+/// Checks that a message of another group or epoch, or for another disk, changes nothing, regardless of its content and sender.
+/// </summary>
 internal static class Strays
 {
     /// <summary>Whether a message is not meant for this disk of this group.</summary>
     public static bool IsStray(Envelope envelope, GroupId group, Identity self) => envelope.Group != group || envelope.To != self;
 
-    /// <summary>A replica has heard one.</summary>
+    /// <summary>A replica has received a stray message.</summary>
     public static void Heard(int disk, Envelope envelope, in Standing before, in Standing after)
     {
         if (before != after)
@@ -20,9 +22,9 @@ internal static class Strays
     }
 }
 
-/// <summary>How a replica stands to its group: all that a message could change at once.</summary>
+/// <summary>The parts of a replica's state that a message could change immediately.</summary>
 internal readonly record struct Standing(RoleKind Role, HardState Hard, Identity Leader, EntryId Last, LogIndex Commit)
 {
-    /// <summary>How it stands now.</summary>
+    /// <summary>Captures a replica's current state.</summary>
     public static Standing Of(RaftReplica replica) => new(replica.Role, replica.State.Hard, replica.Leader, replica.LastEntry, replica.CommitIndex);
 }

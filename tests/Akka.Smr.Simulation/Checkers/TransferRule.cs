@@ -3,10 +3,10 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Checkers;
 
-/// <summary>An election is invited only when who is to win it has everything that the leader has, on its own disk (§3.10).</summary>
+/// <summary>Checks that a leader sends TimeoutNow only when its whole log is durable on the target (§3.10).</summary>
 internal static class TransferRule
 {
-    /// <summary>A leader invites a member.</summary>
+    /// <summary>A leader sends TimeoutNow to a member.</summary>
     public static void Invites(int leader, EntryId last, int target, ShadowLog durable)
     {
         if (!durable.Holds(last.Index.Value, last.Term.Value))

@@ -4,18 +4,18 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
-/// Every waiter of a process gets exactly one answer, and it is the answer to what it asked: an admitted command waits at its
-/// own index and term, until that is applied or given up.
+/// Checks that every waiter of a process gets exactly one response, and that it belongs to its own request. An admitted command waits at
+/// its own index and term until it is applied or lost.
 /// </summary>
 internal sealed class WaiterBook
 {
     private readonly Dictionary<long, EntryId> _waiting = [];
     private readonly Dictionary<long, long> _admitted = [];
 
-    /// <summary>How many wait.</summary>
+    /// <summary>The number of pending waiters.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>Somebody waits from now on.</summary>
+    /// <summary>Registers a waiter.</summary>
     public void Asks(long waiter) => _waiting.Add(waiter, EntryId.Zero);
 
     /// <summary>A waiter's command is in the log.</summary>
@@ -46,7 +46,7 @@ internal sealed class WaiterBook
         Answered(waiter, "Lost");
     }
 
-    /// <summary>Entries are handed out to be applied, with those who wait for them.</summary>
+    /// <summary>Entries are released for applying, together with their waiters.</summary>
     public void HandedOut(ReadOnlySpan<Entry> entries, ReadOnlySpan<long> waiters)
     {
         for (var i = 0; i < entries.Length; i++)
@@ -58,7 +58,7 @@ internal sealed class WaiterBook
         }
     }
 
-    /// <summary>An entry is applied. Returns the waiter whose command it is, who has its answer by that, or zero.</summary>
+    /// <summary>An entry is applied. Completes and returns its waiter, or returns zero if it has none.</summary>
     public long Applied(EntryId at)
     {
         if (!_admitted.TryGetValue(at.Index.Value, out var waiter))
@@ -69,7 +69,7 @@ internal sealed class WaiterBook
         return waiter;
     }
 
-    /// <summary>The machine has jumped to an index: nobody may be left waiting below it.</summary>
+    /// <summary>The state machine has installed a snapshot. No waiter may remain at or below its index.</summary>
     public void Jumped(LogIndex to)
     {
         foreach (var (waiter, at) in _waiting)

@@ -1,9 +1,9 @@
 namespace Akka.Smr.Simulation.Clients;
 
-/// <summary>What a node tells a client.</summary>
+/// <summary>The kinds of response from a node to a client.</summary>
 internal enum AnswerKind : byte
 {
-    /// <summary>It is done; the reply is with it.</summary>
+    /// <summary>The operation is done, and the response includes its reply.</summary>
     Done,
 
     /// <summary>The session is open; its id is the reply.</summary>
@@ -18,20 +18,20 @@ internal enum AnswerKind : byte
     /// <summary>The sequence number lies outside the window: whether an earlier attempt was run is unknown.</summary>
     Stale,
 
-    /// <summary>It was done before; its reply is remembered no more.</summary>
+    /// <summary>The operation ran before, but its reply was evicted.</summary>
     Forgotten,
 
-    /// <summary>It was certainly not admitted; the node may know a leader.</summary>
+    /// <summary>The request was definitely not admitted. The response may name the leader.</summary>
     Refused,
 
-    /// <summary>It was admitted and given up: the outcome is unknown.</summary>
+    /// <summary>The request was admitted and then lost: the outcome is unknown.</summary>
     Lost,
 }
 
 /// <summary>One answer to one attempt.</summary>
-/// <param name="Request">What was asked.</param>
-/// <param name="Attempt">Which attempt of it.</param>
-/// <param name="Kind">What became of it.</param>
+/// <param name="Request">The request.</param>
+/// <param name="Attempt">The attempt number.</param>
+/// <param name="Kind">The outcome.</param>
 /// <param name="Value">The reply.</param>
 /// <param name="Leader">The node that leads, as far as is known, or -1.</param>
 internal sealed record Answer(Request Request, int Attempt, AnswerKind Kind, ulong Value, int Leader);

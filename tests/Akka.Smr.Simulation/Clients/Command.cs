@@ -4,17 +4,17 @@ using Akka.Smr.Simulation.Linearizability;
 namespace Akka.Smr.Simulation.Clients;
 
 /// <summary>The store's command as the log carries it.</summary>
-/// <param name="Kind">What to do.</param>
-/// <param name="Key">Where.</param>
-/// <param name="Argument">With what.</param>
+/// <param name="Kind">The kind of operation.</param>
+/// <param name="Key">The key.</param>
+/// <param name="Argument">The operation's argument.</param>
 /// <param name="Expected">What a compare-and-set expects.</param>
 /// <param name="Operation">The operation's number, for the checkers only.</param>
 internal readonly record struct Command(OperationKind Kind, int Key, ulong Argument, ulong Expected, long Operation)
 {
-    /// <summary>Its length in bytes.</summary>
+    /// <summary>The encoded length in bytes.</summary>
     public const int Bytes = 2 + (3 * sizeof(long));
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Encodes the command.</summary>
     public void Write(Span<byte> destination)
     {
         destination[0] = (byte)Kind;
@@ -24,7 +24,7 @@ internal readonly record struct Command(OperationKind Kind, int Key, ulong Argum
         BinaryPrimitives.WriteInt64LittleEndian(destination[18..], Operation);
     }
 
-    /// <summary>Reads it.</summary>
+    /// <summary>Decodes a command.</summary>
     public static Command Read(ReadOnlySpan<byte> source) => new(
         (OperationKind)source[0],
         source[1],

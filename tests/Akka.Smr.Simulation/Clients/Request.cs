@@ -4,41 +4,41 @@ using Akka.Smr.Simulation.Linearizability;
 
 namespace Akka.Smr.Simulation.Clients;
 
-/// <summary>By which way an operation goes.</summary>
+/// <summary>How an operation is submitted.</summary>
 internal enum Way : byte
 {
-    /// <summary>Through the log, inside a session, tried again until it is answered.</summary>
+    /// <summary>Through the log, in a session. Retried until it is answered.</summary>
     Session,
 
-    /// <summary>Through the log without a session: after any doubt it is not tried again.</summary>
+    /// <summary>Through the log, without a session. Not retried once the outcome is in doubt.</summary>
     Bare,
 
-    /// <summary>A linearizable read by read index, of any node.</summary>
+    /// <summary>A linearizable read by read index, on any node.</summary>
     Read,
 
-    /// <summary>A linearizable read by lease, where there is one, of any node.</summary>
+    /// <summary>A linearizable read on any node, by lease if there is one.</summary>
     LeaseRead,
 
     /// <summary>The opening of the client's session.</summary>
     Open,
 }
 
-/// <summary>One attempt as it travels: what it carries was decided when it was sent.</summary>
+/// <summary>One attempt of a request. Its payload is fixed when it is sent.</summary>
 internal sealed record Attempt(Request Request, int Number, ReadOnlyMemory<byte> Payload);
 
-/// <summary>What a client wants, over all its attempts.</summary>
+/// <summary>A client's request, across all its attempts.</summary>
 internal sealed class Request
 {
-    /// <summary>Who asks.</summary>
+    /// <summary>The number of the client.</summary>
     public required int Client { get; init; }
 
-    /// <summary>The operation; for an opening only its number counts.</summary>
+    /// <summary>The operation. For a request that opens a session, only its id matters.</summary>
     public required Operation Operation { get; init; }
 
-    /// <summary>The way it goes.</summary>
+    /// <summary>How the request is submitted.</summary>
     public required Way Way { get; init; }
 
-    /// <summary>When the client gives up for good.</summary>
+    /// <summary>The time at which the client stops retrying.</summary>
     public long GivesUpAt { get; set; }
 
     /// <summary>The session; zero outside of one, and in one that has a name.</summary>
@@ -50,10 +50,10 @@ internal sealed class Request
     /// <summary>The number within the session.</summary>
     public long Sequence { get; set; }
 
-    /// <summary>How often it was sent.</summary>
+    /// <summary>The number of attempts so far.</summary>
     public int Attempt { get; set; }
 
-    /// <summary>Whether the client knows the end, or has given up.</summary>
+    /// <summary>True once the client knows the outcome or has given up.</summary>
     public bool IsOver { get; set; }
 
     /// <summary>Whether an attempt may have been admitted without the client knowing.</summary>
@@ -71,7 +71,7 @@ internal sealed class Request
     /// <summary>Whether it is a read that does not go through the log.</summary>
     public bool IsRead => Way is Way.Read or Way.LeaseRead;
 
-    /// <summary>Its bytes in the log; the client has all replies up to a sequence number.</summary>
+    /// <summary>Encodes the log payload. The client has all replies up to <paramref name="lowWater"/>.</summary>
     public ReadOnlyMemory<byte> Encode(long lowWater)
     {
         if (Way == Way.Open || IsRead)

@@ -4,9 +4,8 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Clients;
 
 /// <summary>
-/// A client as one should be: it keeps several commands of its session under way, tries again with the same sequence number
-/// until it is answered, says which answers it no longer needs, and opens a new session when the old one has expired. It
-/// never takes silence for an answer.
+/// A well-behaved client. It pipelines several commands in its session, retries with the same sequence number until it gets a response,
+/// acknowledges replies, and opens a new session when the old one has expired. It never infers an outcome from a timeout.
 /// </summary>
 internal sealed class SimulatedClient
 {
@@ -42,24 +41,24 @@ internal sealed class SimulatedClient
     /// <summary>How many operations have not ended.</summary>
     public int Unfinished => _waiting.Count + _underWay.Count;
 
-    /// <summary>Whether it does nothing for a while: it neither sends nor listens.</summary>
+    /// <summary>True while the client is suspended: it neither sends nor receives.</summary>
     public bool IsAsleep => _group.Now < _asleepUntil;
 
-    /// <summary>Lets it sleep: its session may expire over it.</summary>
+    /// <summary>Suspends the client. Its session may expire in the meantime.</summary>
     public void Sleep(long until)
     {
         _asleepUntil = Math.Max(_asleepUntil, until);
         _group.Agenda.Add(new Happening(until, HappeningKind.ClientWakes, _number, 0, 0, null));
     }
 
-    /// <summary>Wants one thing more.</summary>
+    /// <summary>Queues an operation.</summary>
     public void Wants(Operation operation, Way way)
     {
         _waiting.Enqueue(new Request { Client = _number, Operation = operation, Way = way });
         Pump();
     }
 
-    /// <summary>An attempt was given its time; or, if it was turned away before, so much time has passed since.</summary>
+    /// <summary>An attempt has timed out, or the backoff delay after a rejection has passed.</summary>
     public void PatienceEnds(Request request, long attempt, bool wasTurnedAway)
     {
         if (IsAsleep)
@@ -79,7 +78,7 @@ internal sealed class SimulatedClient
         Pump();
     }
 
-    /// <summary>An answer has come.</summary>
+    /// <summary>Handles a response.</summary>
     public void Hears(Answer answer)
     {
         var request = answer.Request;
@@ -111,7 +110,7 @@ internal sealed class SimulatedClient
         Pump();
     }
 
-    /// <summary>Sends what waits, as far as session and window allow.</summary>
+    /// <summary>Sends queued requests, as far as the session and the window allow.</summary>
     public void Pump()
     {
         if (IsAsleep)
@@ -130,7 +129,7 @@ internal sealed class SimulatedClient
         }
     }
 
-    /// <summary>Up to which sequence number of its session the client has all answers.</summary>
+    /// <summary>Returns the sequence number up to which the client has all replies of the session.</summary>
     private long LowWaterOf(Request request)
     {
         var low = request.Sequence;
@@ -155,8 +154,8 @@ internal sealed class SimulatedClient
             return _session != 0;
         }
 
-        // A name serves for a while. What the client leaves behind expires by itself, and fills the table until then: in the end, when
-        // all is to be carried through, it keeps to its name.
+        // The client changes its session name from time to time. Abandoned sessions fill the table until they expire, so the client keeps
+        // its name after healing, when all operations must complete.
         if (_isNameKnown && _underWay.Count == 0 && _chance.Happens(60) && !_group.IsHealed)
             ForgetsSession();
         if (_name is null)
@@ -170,7 +169,7 @@ internal sealed class SimulatedClient
         return _isNameKnown;
     }
 
-    /// <summary>One command that finds no answer holds the others back, lest they leave the window of the session (§6.3).</summary>
+    /// <summary>An unanswered command holds back later ones, so that they stay inside the session's window (§6.3).</summary>
     private bool IsFarAhead()
     {
         foreach (var request in _underWay)
@@ -229,12 +228,12 @@ internal sealed class SimulatedClient
             return;
         }
 
-        // A hint may be wrong, and a leader may not be there yet: a little later.
+        // Retry after a delay: the leader hint may be wrong, or there may be no leader yet.
         _target = answer.Leader;
         Waits(_group.Now + _chance.Between(10 * Scene.Ms, 60 * Scene.Ms), request, wasTurnedAway: true);
     }
 
-    /// <summary>Nobody knows what became of the last attempt. Only inside a session it is safe to try again.</summary>
+    /// <summary>The outcome of the last attempt is unknown. A command can be retried safely only in a session.</summary>
     private void IsUncertain(Request request)
     {
         request.IsDoubtful = true;
@@ -258,8 +257,9 @@ internal sealed class SimulatedClient
     }
 
     /// <summary>
-    /// Wires may bring a request again, long after it was answered. Sessions are there for that; but that one copy was refused says
-    /// nothing of the other. A first command under a name comes again everywhere, when its session may long have ended.
+    /// Simulates a network that delivers a request again, long after it was answered. Sessions deduplicate it, but the refusal of one copy
+    /// says nothing about the other. The first command of a named session may be redelivered to every node, possibly long after the session
+    /// has ended.
     /// </summary>
     private void SendsCopies(Attempt attempt)
     {
@@ -290,7 +290,7 @@ internal sealed class SimulatedClient
     {
         request.IsOver = true;
 
-        // Without an answer to its first command, nobody knows whether the name is taken.
+        // Without a reply to its first command, the client cannot know whether the named session exists.
         if (outcome != Outcome.Done && request.Sequence == 1 && !request.Name.IsEmpty && request.Name.Span.SequenceEqual(_name))
             ForgetsSession();
         if (request.Way == Way.Open)

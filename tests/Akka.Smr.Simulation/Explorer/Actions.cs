@@ -3,10 +3,10 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>What can happen in a world, and how it happens.</summary>
+/// <summary>Enumerates and applies the actions that are possible in a state.</summary>
 internal static class Actions
 {
-    /// <summary>Everything that can happen next, in an order that never changes.</summary>
+    /// <summary>Lists all enabled actions in a deterministic order.</summary>
     public static void Enabled(SmallWorld world, List<ExplorerAction> into)
     {
         into.Clear();
@@ -20,7 +20,7 @@ internal static class Actions
             OfMember(world, slot, into);
     }
 
-    /// <summary>The world after an action. Throws <see cref="SafetyViolation"/> where it breaks a promise.</summary>
+    /// <summary>Returns the state after an action. Throws <see cref="SafetyViolation"/> if the action violates a safety property.</summary>
     public static SmallWorld Apply(SmallWorld world, ExplorerAction action)
     {
         var next = world.Copy();
@@ -52,7 +52,7 @@ internal static class Actions
                 break;
             into.Add(new ExplorerAction(ActionKind.Deliver, from, to, position));
 
-            // Where messages overtake each other, one that is never delivered is as good as lost.
+            // With reordering, a message that is never delivered is equivalent to a dropped one.
             if (world.Budget.Drops > 0 && !world.Rules.Reorders)
                 into.Add(new ExplorerAction(ActionKind.Drop, from, to, position));
             if (world.Budget.Duplicates > 0)

@@ -1,11 +1,11 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>How often what need not happen may happen. What a slice does not name does not happen.</summary>
+/// <summary>Limits how often each optional action may occur. An action that a slice does not list never occurs.</summary>
 internal readonly record struct Budget()
 {
     private const int Unbounded = byte.MaxValue;
 
-    /// <summary>Messages delivered; as many as there are, if nothing is said.</summary>
+    /// <summary>Messages delivered. Unlimited by default.</summary>
     public int Messages { get; init; } = Unbounded;
 
     /// <summary>Timers that fire at members that do not lead.</summary>
@@ -17,7 +17,7 @@ internal readonly record struct Budget()
     /// <summary>Times that a member's clock passes an election timeout without its timer being served.</summary>
     public int Ages { get; init; }
 
-    /// <summary>Crashes; the member starts again at once, and what it has not heard is as if it had been down.</summary>
+    /// <summary>Crashes. The member restarts immediately; undelivered messages model its downtime.</summary>
     public int Crashes { get; init; }
 
     /// <summary>Messages lost.</summary>

@@ -7,12 +7,12 @@ using Akka.Smr.Simulation.Checkers;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// What Raft promises (figure 3.2), judged from outside: by the disks, by what is said and by what was ever committed, with
-/// a quorum rule of its own.
+/// Checks Raft's safety properties (figure 3.2) from outside, using the disks, the messages and the commit history. Has its own quorum
+/// implementation.
 /// </summary>
 internal static class Checker
 {
-    /// <summary>Nothing is said before it is durable: votes, candidacies, acknowledgements.</summary>
+    /// <summary>Checks that votes, vote requests and acknowledgements are durable before they are sent.</summary>
     public static void OnSend(SmallWorld world, int slot, Envelope envelope)
     {
         var disk = world.Hosts[slot].Disk;
@@ -41,7 +41,7 @@ internal static class Checker
         world.History = world.History.WithLeader(term, slot);
         var (self, configuration) = (world.Hosts[slot].Identity, ReplicaView.Configuration(world.Hosts[slot].Replica)!);
 
-        // Who has gone on to a later term may have voted before.
+        // A member that has moved to a later term may have voted before.
         bool Voted(ExplorerDisk disk) => disk.Hard.Term > term || (disk.Hard.Term == term && disk.Hard.Vote == self);
         if (!HasQuorum(world, configuration, Voted))
             throw new SafetyViolation("leaders have a quorum's votes", $"{self} leads term {term} of {configuration}");
@@ -54,7 +54,7 @@ internal static class Checker
             throw new SafetyViolation("messages are for the disk that they name", $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{Standing.Of(replica)}'");
     }
 
-    /// <summary>What a leader knows of a follower only grows (§3.5).</summary>
+    /// <summary>Checks that a leader's match index for a follower never decreases (§3.5).</summary>
     public static void OnMatch(RaftReplica replica, Identity follower, LogIndex? before)
     {
         if (before is { } known && ReplicaView.Match(replica, follower) is { } match && match < known)
@@ -62,8 +62,8 @@ internal static class Checker
     }
 
     /// <summary>
-    /// What a member commits was committed before, or is on a quorum of disks now (§3.6): of the configuration that it went by before
-    /// its step, or, once the entry of that one is committed itself, of the one that it has appended since (§4.3).
+    /// Checks that an entry that a member commits was committed before, or is now durable on a quorum (§3.6). The quorum is that of the
+    /// configuration before the step or, once that configuration's entry is committed, of the one appended since (§4.3).
     /// </summary>
     public static void OnCommit(SmallWorld world, int slot, RaftConfiguration? before, LogIndex since)
     {
@@ -101,7 +101,7 @@ internal static class Checker
             throw new SafetyViolation("a snapshot equals replay", $"{host.Identity} installs another state at {host.Applied}");
     }
 
-    /// <summary>A read sees everything that was committed when it was asked (§6.4).</summary>
+    /// <summary>Checks that a read sees everything that was committed when it was requested (§6.4).</summary>
     public static void OnRead(Host host, long waiter, LogIndex index)
     {
         foreach (var read in host.Reads)
@@ -111,7 +111,7 @@ internal static class Checker
         }
     }
 
-    /// <summary>What must hold of the members that were touched, against all others.</summary>
+    /// <summary>Checks the invariants of the changed member, and compares its log with all others.</summary>
     public static void OnState(SmallWorld world, int slot)
     {
         var host = world.Hosts[slot];
@@ -199,7 +199,10 @@ internal static class Checker
         }
     }
 
-    /// <summary>One change at a time; each configuration follows from the one before, and what is in force is the last in the log (§4.3).</summary>
+    /// <summary>
+    /// Checks that there is one change at a time, that each configuration follows from the previous one, and that the last one in the log
+    /// is active (§4.3).
+    /// </summary>
     private static void ConfigurationSafety(SmallWorld world, Host host)
     {
         var replica = host.Replica;

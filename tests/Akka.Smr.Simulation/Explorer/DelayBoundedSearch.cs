@@ -2,10 +2,9 @@
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// Searches the whole small world, in which everything may happen, by its distance from the ordinary course of events: writes
-/// end at once, the oldest message comes first, timers fire only when nothing else is left, and a leader then gets a command.
-/// Whatever else happens costs a delay. All schedules with few delays are tried, then those with one more, until the steps
-/// are used up.
+/// Delay-bounded search of the unrestricted model, in which every action is allowed. In the default schedule, writes complete immediately,
+/// the oldest message is delivered first, and timers fire or a leader gets a command only when nothing else is pending. Every deviation
+/// costs one delay. The search tries all schedules with n delays, then n + 1, until the step limit is reached.
 /// </summary>
 internal sealed class DelayBoundedSearch(Slice world, int depth, long maxSteps)
 {
@@ -16,10 +15,10 @@ internal sealed class DelayBoundedSearch(Slice world, int depth, long maxSteps)
 
     public int States => _seen.Count;
 
-    /// <summary>All schedules with so many delays were tried.</summary>
+    /// <summary>The highest number of delays for which all schedules were tried.</summary>
     public int CompleteDelays { get; private set; } = -1;
 
-    /// <summary>Where the search was cut, if not by the depth alone.</summary>
+    /// <summary>Describes where the step limit stopped the search; null if it has not.</summary>
     public string? Cut { get; private set; }
 
     public string? Violation { get; private set; }

@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Membership;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// The canonical form of a part of a state: numbers, members, and records kept by member whose order means nothing. Its
-/// hash under each renaming of members is computed once.
+/// The canonical encoding of part of a state: numbers, members, and unordered per-member records. Its hash is computed once for each
+/// renaming of members.
 /// </summary>
 internal sealed class Encoding
 {
@@ -70,7 +70,7 @@ internal sealed class Encoding
 
     private readonly record struct Token(TokenKind Kind, long Value);
 
-    /// <summary>Collects one encoding after the other.</summary>
+    /// <summary>Builds encodings, one at a time.</summary>
     public sealed class Writer(Renaming renaming) : IStateWriter
     {
         private readonly List<Token> _tokens = new(256);

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>What can happen next in a small world.</summary>
+/// <summary>The kinds of action in the model.</summary>
 internal enum ActionKind : byte
 {
     Deliver,
@@ -23,11 +23,11 @@ internal enum ActionKind : byte
     Hint,
 }
 
-/// <summary>One thing that happens.</summary>
-/// <param name="Kind">What.</param>
-/// <param name="Slot">To whom, or who sends.</param>
-/// <param name="Other">The other end, a transfer's target, or which change.</param>
-/// <param name="Position">Which message of a link.</param>
+/// <summary>One action.</summary>
+/// <param name="Kind">The kind of action.</param>
+/// <param name="Slot">The affected member, or the sender.</param>
+/// <param name="Other">The receiver, the target of a transfer, or the index of a membership change.</param>
+/// <param name="Position">The position of the message on its link.</param>
 internal readonly record struct ExplorerAction(ActionKind Kind, int Slot, int Other = 0, int Position = 0)
 {
     public override string ToString() => Kind switch

@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>What is durable on one disk. Immutable: worlds share it until one of them writes.</summary>
+/// <summary>The durable content of one disk. Immutable, so states share it until one of them writes.</summary>
 internal sealed class ExplorerDisk
 {
     private readonly long _lastRecord;

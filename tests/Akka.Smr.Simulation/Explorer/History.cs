@@ -2,7 +2,7 @@ using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>What has happened that the present state may no longer show: who led which term, and what was ever committed.</summary>
+/// <summary>Facts that the current state may no longer show: the leader of each term, and every entry that was ever committed.</summary>
 internal sealed class History
 {
     private readonly (EntryId Id, Term In)[] _committed;
@@ -20,12 +20,12 @@ internal sealed class History
     /// <summary>Number of committed entries; entry i has index i + 1.</summary>
     public int Committed => _committed.Length;
 
-    /// <summary>A committed entry, with the term in which it was first known to be.</summary>
+    /// <summary>Returns a committed entry and the term in which it was first known to be committed.</summary>
     public (EntryId Id, Term In) this[int at] => _committed[at];
 
     public History WithCommitted(EntryId id, Term term) => new([.. _committed, (id, term)], _leaders);
 
-    /// <summary>Notes who leads a term. Two for one term break election safety.</summary>
+    /// <summary>Records the leader of a term. A second leader for the term violates election safety.</summary>
     public History WithLeader(Term term, int slot)
     {
         foreach (var (known, leader) in _leaders)

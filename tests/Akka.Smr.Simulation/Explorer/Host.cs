@@ -7,8 +7,8 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// One member with its disk and its state machine, which is nothing but a digest of what was applied. A world that
-/// changes a host clones it first; all other worlds keep the old one.
+/// One member with its disk and its state machine, which is only a digest of the applied entries. A state clones a host before changing it,
+/// so other states keep the old one.
 /// </summary>
 internal sealed class Host
 {
@@ -24,16 +24,16 @@ internal sealed class Host
 
     public ExplorerDisk Disk { get; set; }
 
-    /// <summary>The disk that was here before, if it was replaced: what it held was durable once.</summary>
+    /// <summary>The previous disk, if it was replaced. Its content still counts as having been durable.</summary>
     public ExplorerDisk? Lost { get; set; }
 
     /// <summary>The record on its way to the disk.</summary>
     public StorageRecord? InFlight { get; set; }
 
-    /// <summary>This member's own clock: clocks agree about nothing, unless the slice says so.</summary>
+    /// <summary>This member's clock. Clocks are independent unless the slice shares one.</summary>
     public TimeSpan Now { get; set; }
 
-    /// <summary>When the role has something to do. Not what the timer was last set to, which may fire too early.</summary>
+    /// <summary>The role's next deadline. This can be later than the time for which the timer was last set.</summary>
     public TimeSpan Deadline => Replica.Deadline ?? TimeSpan.MaxValue;
 
     public LogIndex Applied { get; private set; }
@@ -45,7 +45,7 @@ internal sealed class Host
 
     public (Identity To, SnapshotMeta Meta)[] Sending { get; set; } = [];
 
-    /// <summary>Reads that were asked for and not answered, each with what was committed when it was asked.</summary>
+    /// <summary>Pending reads, each with the number of entries that were committed when it was requested.</summary>
     public (long Waiter, int Floor)[] Reads { get; set; } = [];
 
     public Identity Identity => Replica.Self;
@@ -89,7 +89,7 @@ internal sealed class Host
     public static ulong Chain(ulong digest, EntryId id) =>
         (ulong)StateHash.Add(StateHash.Add(StateHash.Start(digest), (ulong)id.Index.Value), (ulong)id.Term.Value);
 
-    /// <summary>The canonical form of everything that can matter to the future. Asked for only once the world is left alone.</summary>
+    /// <summary>Returns the canonical encoding of everything that can affect future steps. Call it only after the state is final.</summary>
     public Encoding Encode(Encoding.Writer writer)
     {
         if (_encoding is not null)

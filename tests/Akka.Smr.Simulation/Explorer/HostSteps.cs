@@ -4,7 +4,7 @@ using Akka.Smr.Simulation.Checkers;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>One input to one member, all its effects, and what fast hosts answer at once; checked as it happens.</summary>
+/// <summary>Passes one input to one member, executes its effects and the host's immediate responses, and checks each of them.</summary>
 internal static class HostSteps
 {
     public static void Step(SmallWorld world, int slot, in Input input)

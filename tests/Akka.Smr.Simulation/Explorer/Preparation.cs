@@ -1,13 +1,13 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>Leads a world, outside any budget, to the state where a slice begins.</summary>
+/// <summary>Drives the model to the initial state of a slice, without using its budget.</summary>
 internal sealed class Preparation(SmallWorld world)
 {
     private const int Plenty = 200;
 
     public SmallWorld World { get; private set; } = world;
 
-    /// <summary>A member leads, and everybody has heard it.</summary>
+    /// <summary>Elects a member and delivers all resulting messages.</summary>
     public Preparation Elect(int slot)
     {
         Settle().Age(leadersToo: true).Do(ActionKind.Timeout, slot).Settle();
@@ -17,8 +17,8 @@ internal sealed class Preparation(SmallWorld world)
     }
 
     /// <summary>
-    /// Every clock passes an election timeout: nobody sticks to a leader any more. A leader that is to go on leading is left out: with
-    /// its own clock past the timeout it has lost its quorum (§6.2).
+    /// Advances every clock by an election timeout, so that no member is sticky. Leaders are skipped by default, because a leader whose own
+    /// clock passes the timeout loses its quorum (§6.2).
     /// </summary>
     public Preparation Age(bool leadersToo = false)
     {
@@ -51,10 +51,10 @@ internal sealed class Preparation(SmallWorld world)
         return this;
     }
 
-    /// <summary>Everything on the way arrives and every write ends, among these members, or all.</summary>
+    /// <summary>Delivers all messages and completes all writes among the given members, or among all if none are given.</summary>
     public Preparation Settle(params int[] among) => SettleUntil(static _ => false, among);
 
-    /// <summary>The same, but no further than to where a condition holds.</summary>
+    /// <summary>Like <see cref="Settle"/>, but stops as soon as the condition holds.</summary>
     public Preparation SettleUntil(Func<SmallWorld, bool> condition, params int[] among)
     {
         bool IsIn(int slot) => among.Length == 0 || among.Contains(slot);
@@ -73,10 +73,10 @@ internal sealed class Preparation(SmallWorld world)
         }
     }
 
-    /// <summary>One message goes there, and one comes back.</summary>
+    /// <summary>Delivers one message in each direction.</summary>
     public Preparation Exchange(int from, int to) => Do(ActionKind.Deliver, from, to).Do(ActionKind.Deliver, to, from);
 
-    /// <summary>Everything on the way is lost.</summary>
+    /// <summary>Drops all messages in flight.</summary>
     public Preparation Lose()
     {
         World = World.Copy();

@@ -1,15 +1,15 @@
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// The renamings of members under which a slice's prepared state looks the same. A state and its renamed twin have the same
-/// future, so one of the two is enough.
+/// Symmetry reduction: the renamings of members under which a slice's initial state is unchanged. A state and its renamed copy behave the
+/// same, so only one of them is explored.
 /// </summary>
 internal sealed class Renaming
 {
     private readonly int[][] _slots;
 
     /// <summary>Creates all renamings that move members only within their own group.</summary>
-    /// <param name="members">How many members there are.</param>
+    /// <param name="members">The number of members.</param>
     /// <param name="groups">Members of equal role, by slot.</param>
     public Renaming(int members, IReadOnlyList<int[]> groups)
     {

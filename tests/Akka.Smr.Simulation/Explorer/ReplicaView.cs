@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Roles;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>The one place that looks inside the core.</summary>
+/// <summary>The explorer's only access to the core's internal state.</summary>
 internal static class ReplicaView
 {
     public static Term Term(RaftReplica replica) => replica.State.Term;
@@ -24,7 +24,9 @@ internal static class ReplicaView
 
     public static LogIndex ConfigurationIndex(RaftReplica replica) => replica.State.Configurations.LatestIndex;
 
-    /// <summary>What a leader knows of a follower; null where nobody leads or nothing is known.</summary>
+    /// <summary>
+    /// Returns the leader's match index for a follower, or null if the replica is not leader or does not know the follower.
+    /// </summary>
     public static LogIndex? Match(RaftReplica replica, Identity follower) => (replica.CurrentRole as Leader)?.Followers.Find(follower)?.Match;
 
     public static string Describe(RaftReplica replica)

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>A state, or a step, that Raft promises never to reach.</summary>
+/// <summary>Thrown for a state or step that violates one of Raft's safety properties.</summary>
 /// <param name="property">The property that is broken.</param>
-/// <param name="detail">Where.</param>
+/// <param name="detail">A description of the violation.</param>
 internal sealed class SafetyViolation(string property, string detail) : Exception($"{property}: {detail}")
 {
     /// <summary>The property that is broken.</summary>

@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>A message on its way.</summary>
+/// <summary>A message in flight.</summary>
 internal sealed class Sent
 {
     private Sent(Envelope envelope, Encoding encoding, int order)
@@ -17,7 +17,7 @@ internal sealed class Sent
 
     public Encoding Encoding { get; }
 
-    /// <summary>How many messages were sent before it. Says what comes first where nothing is delayed; no part of the state.</summary>
+    /// <summary>The number of messages sent before this one. Defines the default delivery order and is not part of the state.</summary>
     public int Order { get; }
 
     public static Sent Of(Envelope envelope, int order, Encoding.Writer writer)

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>Makes a schedule that breaks a promise shorter, as long as it still breaks the same one.</summary>
+/// <summary>Shortens a failing schedule for as long as it still violates the same property.</summary>
 internal static class Shrinking
 {
     public static IReadOnlyList<ExplorerAction> Shortest(Slice slice, IEnumerable<ExplorerAction> schedule, string property)
@@ -21,7 +21,9 @@ internal static class Shrinking
         return best;
     }
 
-    /// <summary>Plays a schedule, skipping what cannot happen, and returns what was played up to the break; null if nothing breaks.</summary>
+    /// <summary>
+    /// Plays a schedule, skipping disabled actions. Returns the actions up to the violation, or null if the property is not violated.
+    /// </summary>
     private static List<ExplorerAction>? Breaks(Slice slice, List<ExplorerAction> schedule, string property)
     {
         var world = slice.Start();

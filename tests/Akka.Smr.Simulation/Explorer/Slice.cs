@@ -1,10 +1,10 @@
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>A corner of the state space that is searched whole: a prepared world and what may happen in it.</summary>
-/// <param name="Name">Its name, under which the least number of its states is kept.</param>
-/// <param name="Rules">What stays the same.</param>
-/// <param name="Budget">How often what need not happen may happen.</param>
-/// <param name="Prepare">Brings the founded group to where the search begins.</param>
+/// <summary>A part of the state space that is searched exhaustively: an initial state and the actions allowed from it.</summary>
+/// <param name="Name">The name, which is also the key of the slice's minimum state count.</param>
+/// <param name="Rules">The fixed parameters.</param>
+/// <param name="Budget">How often each optional action may occur.</param>
+/// <param name="Prepare">Drives the bootstrapped group to the initial state.</param>
 internal sealed record Slice(string Name, WorldRules Rules, Budget Budget, Func<Preparation, Preparation> Prepare)
 {
     public SmallWorld Start()

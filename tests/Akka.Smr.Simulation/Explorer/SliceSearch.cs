@@ -3,8 +3,8 @@ using System.Text;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// Searches a slice depth first until no state is left, or too many are. A state is recognized by its hash, so that each is
-/// entered once, however it is reached.
+/// Searches a slice depth first until all states are visited or the limit is exceeded. States are identified by their hash, so each is
+/// visited once.
 /// </summary>
 internal sealed class SliceSearch(Slice slice, int maxStates)
 {
@@ -21,10 +21,10 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
     /// <summary>Whether every reachable state was entered.</summary>
     public bool IsExhausted { get; private set; }
 
-    /// <summary>The promise that was broken, with the way there, or null.</summary>
+    /// <summary>The violated property and the schedule that leads to it, or null.</summary>
     public string? Violation { get; private set; }
 
-    /// <summary>The shortest way found to the violation.</summary>
+    /// <summary>The shortest schedule found for the violation.</summary>
     public IReadOnlyList<ExplorerAction> Schedule { get; private set; } = [];
 
     public SliceSearch Run()
@@ -64,7 +64,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
         return this;
     }
 
-    /// <summary>False where a promise is broken; a null world where the state is known.</summary>
+    /// <summary>Returns false on a violation. Sets <paramref name="world"/> to null if the state was already visited.</summary>
     private bool TryEnter(SmallWorld from, ExplorerAction action, out SmallWorld? world)
     {
         world = null;

@@ -6,8 +6,7 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// Bounded model checking of the core itself: every slice is searched until no state is left, and must not become smaller
-/// than it was when it was last looked at.
+/// Bounded model checking of the core. Every slice is searched exhaustively and must have at least as many states as last recorded.
 /// </summary>
 public abstract class SliceTests(ITestOutputHelper output)
 {
@@ -25,7 +24,7 @@ public abstract class SliceTests(ITestOutputHelper output)
     }
 }
 
-/// <summary>Slices about who leads. They run beside the others, so that two cores are busy.</summary>
+/// <summary>Slices about leadership. A separate class, so that they run in parallel with the other slices.</summary>
 public sealed class LeadershipSliceTests(ITestOutputHelper output) : SliceTests(output)
 {
     [Fact, Hazard(1), Hazard(2)]

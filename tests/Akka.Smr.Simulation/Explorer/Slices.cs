@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>The corners that are searched whole.</summary>
+/// <summary>The slices that are searched exhaustively.</summary>
 internal static class Slices
 {
     private const int A = 0;
@@ -18,7 +18,7 @@ internal static class Slices
 
     private static RaftOptions Snapshots { get; } = WorldRules.Small with { SnapshotAfterEntries = 2, TrailingEntries = 0 };
 
-    /// <summary>Everything may happen, more often than any schedule is long.</summary>
+    /// <summary>The unrestricted model: its budgets exceed the length of any schedule.</summary>
     public static Slice WholeSmallWorld { get; } = new(
         "whole",
         Voters(3, waiting: 1) with { SlowDisks = [A, B, C], Options = Snapshots, Intents = [Intent([A, B, D]), Intent([B, C])] },
@@ -139,7 +139,7 @@ internal static class Slices
 
     private static MembershipIntent Intent(int[] voters) => new([.. voters.Select(slot => new Member(SmallWorld.FirstIdentity(slot), MemberRole.Voter))]);
 
-    /// <summary>Two members stand for the same term, and the third has voted for neither.</summary>
+    /// <summary>Two members are candidates in the same term, and the third has voted for neither.</summary>
     private static Preparation TwoCandidates(Preparation start) => start
         .Do(ActionKind.Timeout, A).Do(ActionKind.Timeout, B)
         .Do(ActionKind.Deliver, A, C).Do(ActionKind.Deliver, B, C)
@@ -147,8 +147,8 @@ internal static class Slices
         .Do(ActionKind.Deliver, C, A).Do(ActionKind.Deliver, C, B);
 
     /// <summary>
-    /// As in figure 3.7: the first leader has an entry of an old term that nobody else has, the third member one of a later
-    /// term at the same place; now the first leads again, and has learned where to begin.
+    /// As in figure 3.7: only the first leader has an entry of an old term, and the third member has an entry of a later term at the same
+    /// index. The first member now leads again and knows where to resume replication.
     /// </summary>
     private static Preparation OldTermEntry(Preparation start) => start
         .Elect(A)
@@ -161,13 +161,15 @@ internal static class Slices
         .Expect(world => Preparation.Leads(world, A), "a leads again")
         .Exchange(A, B).Exchange(A, B);
 
-    /// <summary>A deposed leader with entries that nobody else has, while another leads.</summary>
+    /// <summary>A deposed leader has entries that no other member has, and another member leads.</summary>
     private static Preparation DivergedLogs(Preparation start) => start
         .Elect(A)
         .Do(ActionKind.Propose, A).Do(ActionKind.Propose, A).Lose()
         .Age(leadersToo: true).Do(ActionKind.Timeout, B).Settle(B, C).Lose();
 
-    /// <summary>Two members are to be replaced by two others, who have learned that, and their leader falls silent.</summary>
+    /// <summary>
+    /// Two members are being replaced by two new ones, which have received the joint configuration. The leader then falls silent.
+    /// </summary>
     private static Preparation JointOfStrangers(Preparation start) => start
         .Elect(A)
         .Do(ActionKind.Change, A)
@@ -176,7 +178,7 @@ internal static class Slices
         .Expect(world => ReplicaView.Configuration(world.Hosts[C].Replica) is { IsJoint: true }, "the strangers have the joint configuration").Lose()
         .Age(leadersToo: true);
 
-    /// <summary>A follower that has missed so much that the leader has only a snapshot for it.</summary>
+    /// <summary>A follower lags so far that the leader can only send it a snapshot.</summary>
     private static Preparation Behind(Preparation start) => start
         .Elect(A)
         .Do(ActionKind.Propose, A).Settle(A, B).Lose()

@@ -6,8 +6,8 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// One state of a small group: members, links, what is left of the budget, and the history that checkers need. A world is
-/// changed only while it is being made, by <see cref="Actions.Apply"/>; it shares with its predecessor all that did not change.
+/// One state of the model: members, links, the remaining budget, and the history that the checkers need. A state is mutable only while
+/// <see cref="Actions.Apply"/> creates it. It shares all unchanged parts with its predecessor.
 /// </summary>
 internal sealed class SmallWorld
 {
@@ -48,12 +48,12 @@ internal sealed class SmallWorld
 
     public static string NameOf(int slot) => ((char)('a' + slot)).ToString();
 
-    /// <summary>A disk's name tells whose it is and which.</summary>
+    /// <summary>Returns a storage id that encodes the member and the generation of its disk.</summary>
     public static StorageId StorageOf(int slot, int generation) => new(((slot + 10) << 4) + generation);
 
     public static Identity FirstIdentity(int slot) => new(MemberOf(slot), StorageOf(slot, 1));
 
-    /// <summary>Whose disk a storage id names; nobody's for the founding.</summary>
+    /// <summary>Returns the identity that a storage id belongs to, or none for the bootstrap snapshot.</summary>
     public static Identity OwnerOf(long storage) => storage == 0 ? Identity.None : new Identity(MemberOf((int)(storage >> 4) - 10), new StorageId(storage));
 
     public static SmallWorld Found(WorldRules rules)
@@ -77,10 +77,10 @@ internal sealed class SmallWorld
         return world;
     }
 
-    /// <summary>A copy to which the next thing may happen.</summary>
+    /// <summary>Returns a copy to which the next action can be applied.</summary>
     public SmallWorld Copy() => new(Rules, Renaming, (Host[])_hosts.Clone(), (Sent[][])_links.Clone(), Budget, History, _writer) { _sent = _sent };
 
-    /// <summary>The host as one that this world may change.</summary>
+    /// <summary>Returns a host that this state may modify, cloning it on first use.</summary>
     public Host Own(int slot)
     {
         if ((_ownHosts >> slot & 1) == 0)
@@ -98,7 +98,7 @@ internal sealed class SmallWorld
         _ownHosts |= 1UL << slot;
     }
 
-    /// <summary>No host of this world will be changed any more, except as a copy.</summary>
+    /// <summary>Freezes the state: its hosts are cloned before any further change.</summary>
     public void Close() => _ownHosts = 0;
 
     public ReadOnlySpan<Sent> Link(int from, int to) => _links[(from * Members) + to];
@@ -153,7 +153,7 @@ internal sealed class SmallWorld
             var link = _links[at];
             for (var position = 0; position < link.Length; position++)
             {
-                // Both ends stand in the message itself; where messages overtake each other, their places mean nothing.
+                // The message itself encodes both ends. With reordering, its position on the link is irrelevant.
                 var part = StateHash.Add(StateHash.Start(6), Rules.Reorders ? 0UL : (ulong)position);
                 sum += StateHash.Finish(StateHash.Add(part, link[position].Encoding.Hash(Renaming, which)));
             }

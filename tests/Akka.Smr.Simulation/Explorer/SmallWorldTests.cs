@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>The one search that is cut: everything may happen, as far as the steps reach.</summary>
+/// <summary>The only search that is not exhaustive: every action is allowed, up to a step limit.</summary>
 public sealed class SmallWorldTests(ITestOutputHelper output)
 {
     private const int Depth = 60;

@@ -5,8 +5,8 @@ using Xunit;
 namespace Akka.Smr.Simulation.Explorer;
 
 /// <summary>
-/// How many states each slice had when it was last looked at, so that a slice which quietly reaches less is noticed.
-/// <c>SMR_REWRITE=1</c> writes the file anew.
+/// Records the number of states of each slice, to detect a slice that silently explores less than before. <c>SMR_REWRITE=1</c> rewrites the
+/// file.
 /// </summary>
 internal static class StateCounts
 {

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>128 bits that stand for a state. With some million states, two different ones share a hash less often than memory fails.</summary>
+/// <summary>A 128-bit hash of a state. With a few million states, a collision is less likely than a memory error.</summary>
 internal static class StateHash
 {
     private const ulong First = 0x9E3779B97F4A7C15;

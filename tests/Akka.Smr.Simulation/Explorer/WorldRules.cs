@@ -3,31 +3,31 @@ using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Simulation.Explorer;
 
-/// <summary>What stays the same in all worlds of one slice.</summary>
+/// <summary>The parameters that are fixed for all states of a slice.</summary>
 internal sealed record WorldRules
 {
-    /// <summary>The members' lines in the founding configuration; a member that is not in it starts blank.</summary>
+    /// <summary>The members of the bootstrap configuration. Other members start with an empty disk.</summary>
     public required IReadOnlyList<Member> Founders { get; init; }
 
     /// <summary>How many members there are, those that wait to be added included.</summary>
     public required int Members { get; init; }
 
-    /// <summary>The group's terms of lease reads.</summary>
+    /// <summary>The lease parameters of the group.</summary>
     public LeaseTerms? Lease { get; init; }
 
-    /// <summary>Whether any message on a link may come next, or only the first, as Akka gives it.</summary>
+    /// <summary>True if any message on a link may be delivered next. False if only the first may, as in Akka.</summary>
     public bool Reorders { get; init; }
 
-    /// <summary>The members whose disks take their time; the others' records are durable at once.</summary>
+    /// <summary>The members whose writes complete in a separate action. The others' records are durable immediately.</summary>
     public IReadOnlyList<int> SlowDisks { get; init; } = [];
 
-    /// <summary>Whether all clocks are one, as lease reads need it.</summary>
+    /// <summary>True if all members share one clock, as lease reads require.</summary>
     public bool SharesClock { get; init; }
 
     /// <summary>The memberships that <see cref="ActionKind.Change"/> asks for.</summary>
     public IReadOnlyList<MembershipIntent> Intents { get; init; } = [];
 
-    /// <summary>How a read asks.</summary>
+    /// <summary>The mode of reads.</summary>
     public ReadMode ReadMode { get; init; } = ReadMode.ReadIndex;
 
     /// <summary>Members of equal role, by slot.</summary>

@@ -1,15 +1,15 @@
 namespace Akka.Smr.Simulation.Linearizability;
 
 /// <summary>
-/// The order of operations that the replicated log suggests. The log is not trusted: what it suggests is held against what the clients
-/// saw, and explains it or does not. Where it does, there is no need to search; where it does not, a search may yet find another order.
+/// Checks a history against the order of operations in the replicated log. The log is not trusted: its order must explain what the clients
+/// observed. If it does, no search is needed. If it does not, a search may still find another valid order.
 /// </summary>
 internal sealed class LogOrder
 {
     private readonly List<Operation> _history;
     private readonly Operation[] _run;
 
-    // After so many operations of the log: the value, and the latest moment at which one of them was invoked.
+    // For each prefix of the log: the resulting value, and the latest invocation time of its operations.
     private readonly ulong[] _values;
     private readonly long[] _invoked;
 
@@ -24,8 +24,8 @@ internal sealed class LogOrder
     }
 
     /// <summary>
-    /// Whether the operations of one key that starts at zero, in the order of the log and with every read that is not in it at the first
-    /// place where it fits, keep to real time and explain every reply.
+    /// Returns whether the log order respects real time and explains every reply, for one key whose initial value is zero. Each read that
+    /// is not in the log is placed at the first position where it fits.
     /// </summary>
     /// <param name="history">The operations.</param>
     /// <param name="ranAt">The index at which an operation ran; zero if at none.</param>
@@ -49,7 +49,7 @@ internal sealed class LogOrder
         return true;
     }
 
-    /// <summary>The first place is the best: the earlier a read stands, the less it asks of those after it.</summary>
+    /// <summary>Places each read at the earliest possible position, which constrains later reads the least.</summary>
     private bool ExplainsReads()
     {
         foreach (var operation in _history.Where(static operation => operation.Outcome == Outcome.Done).Except(_run).OrderBy(static operation => operation.InvokedAt))
@@ -67,7 +67,7 @@ internal sealed class LogOrder
         return true;
     }
 
-    /// <summary>Behind everything that had returned when it was invoked.</summary>
+    /// <summary>Returns the position after all operations that had returned when the read was invoked.</summary>
     private int FirstPlaceOf(Operation read)
     {
         var first = 0;

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.Linearizability;
 
-/// <summary>What a client can ask of the store.</summary>
+/// <summary>The operations of the store.</summary>
 internal enum OperationKind : byte
 {
     /// <summary>Read the value.</summary>
@@ -22,13 +22,13 @@ internal enum OperationKind : byte
 /// </summary>
 internal sealed class Operation : Call<ulong>
 {
-    /// <summary>What is asked.</summary>
+    /// <summary>The kind of operation.</summary>
     public required OperationKind Kind { get; init; }
 
-    /// <summary>Of which key.</summary>
+    /// <summary>The key.</summary>
     public required int Key { get; init; }
 
-    /// <summary>What is put, appended, or set.</summary>
+    /// <summary>The value to put, append or set.</summary>
     public ulong Argument { get; init; }
 
     /// <summary>What a compare-and-set expects.</summary>

@@ -2,7 +2,7 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Linearizability;
 
-/// <summary>What one key of the store does: the same for the replicas' state machines and for the judge of their histories.</summary>
+/// <summary>The semantics of one key of the store, shared by the replicas' state machines and the linearizability check.</summary>
 internal static class Register
 {
     /// <summary>Runs an operation on a value; gives the reply and the value after it.</summary>

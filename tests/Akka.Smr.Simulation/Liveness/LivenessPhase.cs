@@ -9,10 +9,10 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Liveness;
 
 /// <summary>
-/// What must come to pass once the trouble is over. First, in some worlds, only part of it is over: links stay cut, and where
-/// nevertheless some voter could lead, it has to. Then all of it is: within ten of the longest election timeouts something is
-/// committed, in at most two further terms; then joint configurations are left, learners have caught up, transfers have ended,
-/// every waiter has its answer, and all replicas are equal.
+/// Checks liveness after the faults end. Some runs first heal only partly: links stay cut, and if some voter can still become leader, a
+/// leader must be elected. Then all faults end. An entry must be committed within ten maximum election timeouts and at most two further
+/// terms. Finally, joint configurations must be left, learners must catch up, transfers must end, every waiter must be answered, and all
+/// replicas must be equal.
 /// </summary>
 internal sealed class LivenessPhase(SimulatedGroup group)
 {
@@ -24,7 +24,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     private readonly long _longestTimeout = group.Scene.Options.ElectionTimeoutMax.Ticks;
     private long _probes;
 
-    /// <summary>Heals the world and waits for what it owes.</summary>
+    /// <summary>Heals all faults and waits for the liveness conditions.</summary>
     public void Run()
     {
         group.Heal();
@@ -59,7 +59,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         }
     }
 
-    /// <summary>Either somebody can lead, and then somebody must; or nobody can, and then at least terms must not run away.</summary>
+    /// <summary>If some member can become leader, an entry must be committed. Otherwise the term must at least not keep growing.</summary>
     private void CommitsWhereItCan()
     {
         DeposedLeadersStepDown();
@@ -77,15 +77,14 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     }
 
     /// <summary>
-    /// What was said before has to arrive, and processes have to come up, before it is clear how things stand. Nor are terms held
-    /// against the group into which somebody comes by a pre-vote that it asked for in the time of trouble (seed 50178).
+    /// Waits for messages in flight to arrive and for processes to start. This also excludes from the term limit any term reached through a
+    /// pre-vote that was requested during the faults (seed 50178).
     /// </summary>
     private void Arrives() => group.RunUntil(group.Now + (group.Scene.MaxDelay * 2) + (group.Scene.MaxFlush * 4));
 
     /// <summary>
-    /// A leader that the cuts have parted from its quorum goes on for an election timeout, and what it appends may make newer the very
-    /// logs that another one's votes depend on. Who can lead is clear only when it has stepped down, and what it said has arrived
-    /// (seed 718211).
+    /// Waits until a leader that was cut off from its quorum has stepped down and its messages have arrived. It leads for another election
+    /// timeout, and its appends can change the logs on which another member's votes depend (seed 718211).
     /// </summary>
     private void DeposedLeadersStepDown()
     {
@@ -109,12 +108,15 @@ internal sealed class LivenessPhase(SimulatedGroup group)
             group.RunUntil(group.Now + Between);
         }
 
-        // A leader that has committed may have stepped down since, in good order (seed 726895).
+        // A leader that has committed may have legitimately stepped down since (seed 726895).
         if (committedIn.Value.Value > term + FurtherTerms)
             throw new RuleBroken("Liveness", $"{when} it took the terms from {term} to {committedIn} until something was committed");
     }
 
-    /// <summary>A client that found the table of sessions full all the time may have much to do; what counts is that it goes on.</summary>
+    /// <summary>
+    /// Waits for the group to converge. The deadline is extended while clients make progress, because a client that always found the
+    /// session table full may have a long backlog.
+    /// </summary>
     private void Settle()
     {
         var least = int.MaxValue;
@@ -132,7 +134,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         }
     }
 
-    /// <summary>What is not yet as it should be in the end, or null.</summary>
+    /// <summary>Describes the first unmet final condition, or returns null.</summary>
     private string? Unsettled()
     {
         if (group.FindLeader() is not { Configuration: { } configuration } leader)
@@ -169,7 +171,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
 
     private bool IsAlive(Member member) => group.Nodes[(int)member.Id.Value - 1].Disk.Identity == member.Identity;
 
-    /// <summary>Whether a voter hears and is heard by a quorum whose logs are no newer than its own (§3.6.1).</summary>
+    /// <summary>Returns whether a voter has two-way contact with a quorum whose logs are no newer than its own (§3.6.1).</summary>
     private bool SomebodyCanLead()
     {
         foreach (var node in group.Nodes)
@@ -192,7 +194,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         return false;
     }
 
-    /// <summary>The highest term that anybody is in, or will be in when its process has come up from its disk.</summary>
+    /// <summary>Returns the highest term of any node. For a node that is down, uses the term on its disk.</summary>
     private long HighestTerm()
     {
         var highest = 0L;
@@ -201,7 +203,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         return highest;
     }
 
-    /// <summary>Whoever sleeps relies on its host to say when its leader can't be reached, or leads no more.</summary>
+    /// <summary>Acts as the host of quiesced followers: sends them a hint when their leader is unreachable or no longer leads.</summary>
     private void RouseSleepers()
     {
         foreach (var node in group.Nodes)
@@ -215,7 +217,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
         }
     }
 
-    /// <summary>Everybody who takes itself for the leader is asked to put a probe in; a read of a key does no harm.</summary>
+    /// <summary>Proposes a probe, a harmless Get command, on every node that considers itself leader.</summary>
     private void Probe(long number)
     {
         foreach (var node in group.Nodes)

@@ -2,10 +2,10 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Nemesis;
 
-/// <summary>What a schedule can do to a world.</summary>
+/// <summary>The kinds of action in a schedule.</summary>
 internal enum ActKind : byte
 {
-    /// <summary>A client wants something.</summary>
+    /// <summary>A client starts an operation.</summary>
     Operate,
 
     /// <summary>A process dies, and starts again later.</summary>
@@ -17,7 +17,7 @@ internal enum ActKind : byte
     /// <summary>A process dies, and its disk with it.</summary>
     Wipe,
 
-    /// <summary>A process stands still.</summary>
+    /// <summary>A process is paused.</summary>
     Pause,
 
     /// <summary>A node is cut off from all others.</summary>
@@ -32,16 +32,16 @@ internal enum ActKind : byte
     /// <summary>The nodes are cut into two parts that share one node.</summary>
     Bridge,
 
-    /// <summary>Messages are lost and doubled.</summary>
+    /// <summary>Messages are lost and duplicated.</summary>
     Noise,
 
     /// <summary>Messages come a second time from another group, from another epoch, or for another disk.</summary>
     Strays,
 
-    /// <summary>All that leaves a node takes long.</summary>
+    /// <summary>All messages from a node are delayed.</summary>
     Slow,
 
-    /// <summary>A disk answers nobody.</summary>
+    /// <summary>A disk stops responding.</summary>
     StallDisk,
 
     /// <summary>The next write of a disk fails.</summary>
@@ -50,25 +50,25 @@ internal enum ActKind : byte
     /// <summary>A clock runs at another rate.</summary>
     Drift,
 
-    /// <summary>A node notices something about a peer, true or not.</summary>
+    /// <summary>A node gets a hint about a peer, which may be wrong.</summary>
     Hint,
 
-    /// <summary>Somebody asks for another membership.</summary>
+    /// <summary>A membership change is requested.</summary>
     Change,
 
-    /// <summary>Somebody asks for another leader.</summary>
+    /// <summary>A leadership transfer is requested.</summary>
     Transfer,
 
-    /// <summary>Two followers fall behind together and are led on by the first that has caught up.</summary>
+    /// <summary>Two followers fall behind together, and the first to catch up becomes the leader.</summary>
     Relay,
 
     /// <summary>A leader that is cut off takes many commands that it cannot commit; when it comes back, its successor dies.</summary>
     Strand,
 
-    /// <summary>The leader dies, and votes come late and twice, or are not asked for at all.</summary>
+    /// <summary>The leader dies. Vote requests are lost, and votes arrive late and twice.</summary>
     Ballots,
 
-    /// <summary>Somebody whom the leader cannot reach stands for election just when all other voters have restarted.</summary>
+    /// <summary>A member that the leader cannot reach campaigns just when all other voters have restarted.</summary>
     Usurp,
 
     /// <summary>A client does nothing for so long that its session may expire.</summary>
@@ -76,17 +76,17 @@ internal enum ActKind : byte
 }
 
 /// <summary>
-/// One action of a schedule: recorded, so that it can be replayed, left out, and handed on. It names its target by a number or as
-/// "whoever leads then", and draws what else it needs from a salt of its own, so that leaving out one act changes no other.
+/// One action of a schedule. It is recorded so that it can be replayed, omitted or shared. Its target is a number or the current leader.
+/// Its random choices come from its own salt, so omitting one action does not change another.
 /// </summary>
-/// <param name="At">When it begins.</param>
-/// <param name="Kind">What it does.</param>
-/// <param name="Target">The node or client; <see cref="Leader"/> for whoever leads then.</param>
-/// <param name="Lasts">How long it lasts, where that has a meaning.</param>
-/// <param name="Salt">What its own chance comes from.</param>
+/// <param name="At">The start time.</param>
+/// <param name="Kind">The kind of action.</param>
+/// <param name="Target">The node or client; <see cref="Leader"/> for the leader at that time.</param>
+/// <param name="Lasts">The duration, where applicable.</param>
+/// <param name="Salt">The seed of the action's random choices.</param>
 internal readonly record struct Act(long At, ActKind Kind, int Target, long Lasts, ulong Salt)
 {
-    /// <summary>Whoever leads when the act begins.</summary>
+    /// <summary>Targets the node that leads when the action starts.</summary>
     public const int Leader = -1;
 
     /// <inheritdoc />

@@ -5,8 +5,8 @@ using Akka.Smr.Simulation.World;
 namespace Akka.Smr.Simulation.Nemesis;
 
 /// <summary>
-/// Asks for memberships as a careless operator would, who yet keeps to one rule: never to lose more disks for good than the
-/// group can bear, for then nothing is promised any more.
+/// Requests membership changes like a careless operator. It keeps one rule: the group never permanently loses more disks than it can
+/// tolerate, because no guarantees would hold then.
 /// </summary>
 internal sealed class MembershipChanges(SimulatedGroup group)
 {
@@ -19,7 +19,7 @@ internal sealed class MembershipChanges(SimulatedGroup group)
         var members = new List<Member>();
         foreach (var member in now.Members)
         {
-            // Disks that are gone do not come back: their members come as the strangers they are.
+            // Lost disks do not come back. Their members rejoin under their new storage ids.
             var node = group.Nodes[(int)member.Id.Value - 1];
             if (member.IsIncomingVoter || !member.IsOutgoingVoter)
                 members.Add(member with { Identity = node.Disk.Identity, Role = member.Role & MemberRole.Voter });
@@ -32,13 +32,13 @@ internal sealed class MembershipChanges(SimulatedGroup group)
             Changes(members, leader, chance);
         Repair(members);
 
-        // Lease terms change too, in worlds whose clocks allow for them.
+        // Lease parameters change too, in simulations whose clocks allow leases.
         var lease = chance.Happens(200) ? (now.Lease is null ? group.Scene.Lease : null) : now.Lease;
         if (members.Exists(static member => member.IsIncomingVoter && !member.IsWitness))
             leader.AsksForChange(new MembershipIntent(members, lease) { Sessions = OtherLimits(chance.Fork(1)) });
     }
 
-    /// <summary>Whether the group can lose this node's disk for good, whatever configuration turns out to be the one.</summary>
+    /// <summary>Returns whether the group can permanently lose this node's disk, whichever configuration is eventually committed.</summary>
     public bool MayLose(SimulatedNode node)
     {
         if (!group.HasDisksLeft)
@@ -124,7 +124,7 @@ internal sealed class MembershipChanges(SimulatedGroup group)
         }
     }
 
-    /// <summary>A witness never makes a quorum without data: with few voters it has to go.</summary>
+    /// <summary>Removes witnesses when there are too few voters, because a quorum must always include a data member.</summary>
     private static void Repair(List<Member> members)
     {
         var voters = members.Count(static member => member.IsIncomingVoter);

@@ -5,10 +5,10 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Nemesis;
 
-/// <summary>Troubles that must meet in the right order, and hardly ever would by chance.</summary>
+/// <summary>Combinations of faults that must occur in a specific order and would rarely do so at random.</summary>
 internal sealed class Plots(SimulatedGroup group, Troublemaker troublemaker)
 {
-    // What was asked for is everywhere after so long.
+    // After this time, earlier requests have reached all members.
     private const long Quiets = 100 * Scene.Ms;
 
     private const int StrandedCommands = 20;
@@ -16,8 +16,8 @@ internal sealed class Plots(SimulatedGroup group, Troublemaker troublemaker)
     private long _stranded;
 
     /// <summary>
-    /// Two followers miss so much that they need a snapshot. One gets it fast and becomes the leader, while the other is still
-    /// in the middle of the same one.
+    /// Two followers fall so far behind that they need a snapshot. One receives it quickly and becomes leader while the other is still
+    /// receiving the same snapshot.
     /// </summary>
     public void Relays(long lasts, Chance chance)
     {
@@ -36,8 +36,8 @@ internal sealed class Plots(SimulatedGroup group, Troublemaker troublemaker)
     }
 
     /// <summary>
-    /// A leader is cut off and goes on taking commands until it notices: its log becomes the longest, and stays the oldest. When it
-    /// is back, the one who has followed it dies, and somebody has to be elected.
+    /// An isolated leader accepts commands until it steps down, so its log is the longest but has the oldest term. When it returns, its
+    /// successor dies and forces an election.
     /// </summary>
     public void Strands(long lasts, Chance chance)
     {
@@ -63,9 +63,9 @@ internal sealed class Plots(SimulatedGroup group, Troublemaker troublemaker)
     }
 
     /// <summary>
-    /// While no client asks for anything, one follower does not hear the leader: it has all there is and would be elected, if the
-    /// others did not stick to their leader. Then that is cut off from all, and in the same moment they restart: whatever they have
-    /// promised it, they have forgotten.
+    /// While the clients are silent, one follower is cut off from the leader. It has the whole log and would be elected if the others were
+    /// not sticky. Then the leader is isolated and the other members restart at the same moment, which erases their in-memory promises to
+    /// it.
     /// </summary>
     public void Usurps(long lasts, Chance chance)
     {

@@ -2,7 +2,7 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Nemesis;
 
-/// <summary>Draws the acts of a seed.</summary>
+/// <summary>Generates the actions for a seed.</summary>
 internal static class Schedule
 {
     private static readonly (ActKind Kind, int Weight)[] Weights =
@@ -13,7 +13,7 @@ internal static class Schedule
         (ActKind.Usurp, 5), (ActKind.Strays, 4), (ActKind.Strand, 5), (ActKind.Ballots, 6),
     ];
 
-    /// <summary>All acts of a scene, by time.</summary>
+    /// <summary>Returns all actions of a simulation, ordered by time.</summary>
     public static List<Act> Of(Scene scene)
     {
         var chance = new Chance(scene.Seed).Fork(2);
@@ -30,7 +30,7 @@ internal static class Schedule
         var at = 0L;
         for (var i = 0; i < scene.Operations; i++)
         {
-            // One in three comes together with the one before: clients pipeline.
+            // One operation in three starts together with the previous one, so that clients pipeline.
             if (i == 0 || chance.Below(3) > 0)
                 at = chance.Between(400 * Scene.Ms, scene.Chaos - (500 * Scene.Ms));
             acts.Add(new Act(at, ActKind.Operate, chance.Below(scene.Clients), 0, chance.Next()));

@@ -4,7 +4,7 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Nemesis;
 
-/// <summary>Carries out the acts of a schedule, and takes back those that last.</summary>
+/// <summary>Executes the actions of a schedule and reverts temporary faults.</summary>
 internal sealed class Troublemaker(SimulatedGroup group)
 {
     private const int StraysPerMille = 100;
@@ -13,7 +13,7 @@ internal sealed class Troublemaker(SimulatedGroup group)
     private readonly MembershipChanges _changes = new(group);
     private Plots Plots => field ??= new Plots(group, this);
 
-    /// <summary>An act begins.</summary>
+    /// <summary>Starts an action.</summary>
     public void Begins(in Act act)
     {
         var chance = new Chance(act.Salt);
@@ -46,10 +46,10 @@ internal sealed class Troublemaker(SimulatedGroup group)
         }
     }
 
-    /// <summary>Takes back everything that still lasts.</summary>
+    /// <summary>Reverts all active faults.</summary>
     public void StopsAll()
     {
-        // An ending may begin something that lasts in turn.
+        // A deferred action may add further deferred actions.
         for (var i = 0; i < _endings.Count; i++)
             _endings[i].Run();
         _endings.Clear();
@@ -127,7 +127,7 @@ internal sealed class Troublemaker(SimulatedGroup group)
             case ActKind.Change:
                 _changes.AsksFor(chance);
 
-                // Somebody else asks for something else at the same time.
+                // A second change is requested concurrently.
                 if (chance.Happens(400))
                 {
                     group.Coverage.Count(Met.ChangesAskedForAtOnce);
@@ -153,7 +153,7 @@ internal sealed class Troublemaker(SimulatedGroup group)
         node.Crash();
         Later(downtime, () => group.Starts(node));
 
-        // A dead process closes its connections, and whoever can hear that does.
+        // A dead process closes its connections, which reachable peers may notice.
         foreach (var other in group.Nodes)
         {
             if (other != node && other.IsUp && group.Network.IsOpen(node.Number, other.Number) && (downtime & 1) == 0)
@@ -199,14 +199,14 @@ internal sealed class Troublemaker(SimulatedGroup group)
         disk.IsStalled = true;
         Later(lasts, () =>
         {
-            // The process may have died meanwhile, and the disk may be in nobody's hands.
+            // The process may have died in the meantime, and the disk may have been replaced.
             disk.IsStalled = false;
             if (node.Disk == disk)
                 node.Happens(new Happening(group.Now, HappeningKind.StallEnded, node.Number, 0, 0, null));
         });
     }
 
-    /// <summary>Cuts all links that fit, now, and joins the same ones later.</summary>
+    /// <summary>Cuts all matching links now and restores them later.</summary>
     public void Cuts(long lasts, Func<int, int, bool> which)
     {
         Cut(1);
@@ -225,7 +225,7 @@ internal sealed class Troublemaker(SimulatedGroup group)
         }
     }
 
-    /// <summary>Something is done after a while, or at the general healing.</summary>
+    /// <summary>Runs an action after a delay, or when all faults are healed.</summary>
     public void Later(long after, Action what)
     {
         var ending = new Ending(what);
@@ -234,12 +234,12 @@ internal sealed class Troublemaker(SimulatedGroup group)
     }
 }
 
-/// <summary>The end of an act that lasts: it comes once, in time or at the general healing.</summary>
+/// <summary>The end of a temporary fault. Runs once: when it is due, or when all faults are healed.</summary>
 internal sealed class Ending(Action what)
 {
     private bool _isOver;
 
-    /// <summary>Ends the act, unless that was done.</summary>
+    /// <summary>Runs the action unless it has already run.</summary>
     public void Run()
     {
         if (_isOver)

@@ -6,20 +6,20 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Runs;
 
-/// <summary>One seed from beginning to end: trouble, healing, judgement.</summary>
+/// <summary>Runs one seed: faults, healing, and the final checks.</summary>
 internal static class SimulationRun
 {
-    /// <summary>What every seed has to do at least, lest it prove nothing.</summary>
+    /// <summary>The minimum number of steps for a run to be meaningful.</summary>
     public const int FewestSteps = 5_000;
 
-    /// <summary>Runs a seed with the schedule that it draws.</summary>
+    /// <summary>Runs a seed with its generated schedule.</summary>
     public static RunReport Of(ulong seed)
     {
         var scene = Scene.Of(seed);
         return JudgeEffort(Of(scene, Schedule.Of(scene)));
     }
 
-    /// <summary>A run that has found nothing fails all the same if it has done too little to find anything.</summary>
+    /// <summary>Fails a run that found no violation if it did too little work to find one.</summary>
     public static RunReport JudgeEffort(RunReport report)
     {
         if (report.Failure is not null)
@@ -31,7 +31,7 @@ internal static class SimulationRun
         RunReport Idle(string message) => report with { Failure = new Failure("Effort", message, report.Steps, Scene.Of(report.Seed).Chaos) };
     }
 
-    /// <summary>Runs a scene with any schedule.</summary>
+    /// <summary>Runs a simulation with the given schedule.</summary>
     public static RunReport Of(Scene scene, IReadOnlyList<Act> acts, StepTrace? trace = null)
     {
         var group = new SimulatedGroup(scene, acts) { Trace = trace };
@@ -59,7 +59,7 @@ internal static class SimulationRun
     {
         foreach (var key in group.History.GroupBy(static operation => operation.Key))
         {
-            // Where much is unknown the search alone may run out of steps (seed 746404).
+            // With many unknown outcomes, the search alone may run out of steps (seed 746404).
             if (LogOrder.Explains(key, operation => group.Referee.RanAt(operation.Id)))
                 continue;
             var verdict = LinearizabilityChecker.Check(key, 0UL);

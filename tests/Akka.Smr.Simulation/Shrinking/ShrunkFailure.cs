@@ -6,7 +6,7 @@ using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Shrinking;
 
-/// <summary>A failure as it is told: its seed, the command that repeats it, and as few acts as bring it about.</summary>
+/// <summary>A failure report: the seed, the command that reproduces it, and a small set of actions that cause it.</summary>
 internal sealed class ShrunkFailure
 {
     private ShrunkFailure(Scene scene, Failure failure, IReadOnlyList<Act> schedule, IReadOnlyList<int> kept, Failure shrunk)
@@ -21,16 +21,16 @@ internal sealed class ShrunkFailure
     /// <summary>The seed.</summary>
     public ulong Seed { get; }
 
-    /// <summary>What the whole schedule ended in.</summary>
+    /// <summary>The failure of the full schedule.</summary>
     public Failure Failure { get; }
 
     /// <summary>The whole schedule.</summary>
     public IReadOnlyList<Act> Schedule { get; }
 
-    /// <summary>The places in the schedule of those acts that are enough.</summary>
+    /// <summary>The indexes of the actions that are sufficient to cause the failure.</summary>
     public IReadOnlyList<int> Kept { get; }
 
-    /// <summary>What these end in: the same rule.</summary>
+    /// <summary>The failure of the shrunk schedule, which violates the same rule.</summary>
     public Failure Shrunk { get; }
 
     /// <summary>Looks for a small part of a schedule that breaks the same rule.</summary>
@@ -51,7 +51,7 @@ internal sealed class ShrunkFailure
         return new ShrunkFailure(scene, failure, schedule, kept, shrunk);
     }
 
-    /// <summary>The acts at some places of a schedule.</summary>
+    /// <summary>Returns the actions at the given indexes of a schedule.</summary>
     public static IReadOnlyList<Act> Select(IReadOnlyList<Act> schedule, IReadOnlyList<int> places) => [.. places.Select(place => schedule[place])];
 
     /// <inheritdoc />

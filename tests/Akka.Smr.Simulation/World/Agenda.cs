@@ -1,21 +1,21 @@
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// All that is to come, by time and then by the order in which it was decided: a binary heap, for equal times must never be
-/// left to the whim of a collection.
+/// The pending events, ordered by time and then by insertion. A custom binary heap, so that the order of simultaneous events is
+/// deterministic.
 /// </summary>
 internal sealed class Agenda
 {
     private Slot[] _heap = new Slot[256];
     private long _order;
 
-    /// <summary>How much is to come.</summary>
+    /// <summary>The number of pending events.</summary>
     public int Count { get; private set; }
 
-    /// <summary>When the next is due.</summary>
+    /// <summary>The time of the next event.</summary>
     public long NextAt => Count == 0 ? long.MaxValue : _heap[0].Happening.At;
 
-    /// <summary>Takes one more.</summary>
+    /// <summary>Adds an event.</summary>
     public void Add(in Happening happening)
     {
         if (Count == _heap.Length)
@@ -35,7 +35,7 @@ internal sealed class Agenda
         _heap[hole] = slot;
     }
 
-    /// <summary>Removes the next.</summary>
+    /// <summary>Removes and returns the next event.</summary>
     public Happening Take()
     {
         var first = _heap[0].Happening;
@@ -60,7 +60,7 @@ internal sealed class Agenda
         return first;
     }
 
-    /// <summary>Removes everything of one kind.</summary>
+    /// <summary>Removes all events of one kind.</summary>
     public void Drop(HappeningKind kind)
     {
         var kept = new List<Slot>(Count);

@@ -1,8 +1,8 @@
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// Where all chance of a simulation comes from: SplitMix64, whose whole state is one number. Every part of the world forks a
-/// stream of its own, so that removing one action from a schedule disturbs the chance of the others as little as possible.
+/// The only source of randomness in a simulation: SplitMix64, whose state is one number. Every component forks its own stream, so that
+/// removing one action from a schedule affects the others as little as possible.
 /// </summary>
 internal sealed class Chance(ulong seed)
 {
@@ -23,10 +23,10 @@ internal sealed class Chance(ulong seed)
     /// <summary>A number between two bounds, both included.</summary>
     public long Between(long low, long high) => low + (long)(Next() % (ulong)(high - low + 1));
 
-    /// <summary>True with a probability of so many in a thousand.</summary>
+    /// <summary>Returns true with a probability of <paramref name="perMille"/> in a thousand.</summary>
     public bool Happens(int perMille) => perMille > 0 && Below(1000) < perMille;
 
-    /// <summary>One of several.</summary>
+    /// <summary>Picks one of the choices.</summary>
     public T Pick<T>(ReadOnlySpan<T> choices) => choices[Below(choices.Length)];
 
     /// <summary>An independent stream that depends on this stream's seed and a salt, and does not move this one.</summary>

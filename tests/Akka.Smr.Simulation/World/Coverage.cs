@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>What the seeds of one run must have met, all of it.</summary>
+/// <summary>The situations that the seeds of a run must cover together.</summary>
 internal enum Met : byte
 {
     LeaderElected,
@@ -58,25 +58,25 @@ internal enum Met : byte
     HealedWithoutPossibleLeader,
 }
 
-/// <summary>Counts what was met.</summary>
+/// <summary>Counts how often each situation occurred.</summary>
 internal sealed class Coverage
 {
     private readonly long[] _counts = new long[Enum.GetValues<Met>().Length];
 
-    /// <summary>How often something was met.</summary>
+    /// <summary>The number of occurrences of a situation.</summary>
     public long this[Met what] => _counts[(int)what];
 
-    /// <summary>Something was met.</summary>
+    /// <summary>Records one occurrence.</summary>
     public void Count(Met what) => _counts[(int)what]++;
 
-    /// <summary>Takes in what another world has met.</summary>
+    /// <summary>Adds the counts of another simulation.</summary>
     public void Add(Coverage other)
     {
         for (var i = 0; i < _counts.Length; i++)
             _counts[i] += other._counts[i];
     }
 
-    /// <summary>What was never met.</summary>
+    /// <summary>Returns the situations that never occurred.</summary>
     public IReadOnlyList<Met> Missing() => [.. Enum.GetValues<Met>().Where(what => _counts[(int)what] == 0)];
 
     /// <inheritdoc />

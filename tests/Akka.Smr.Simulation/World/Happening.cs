@@ -1,6 +1,6 @@
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>What can become due in a simulated world.</summary>
+/// <summary>The kinds of event in a simulation.</summary>
 internal enum HappeningKind : byte
 {
     /// <summary>A replica's deadline.</summary>
@@ -9,7 +9,7 @@ internal enum HappeningKind : byte
     /// <summary>An envelope reaches a node.</summary>
     Message,
 
-    /// <summary>A chunk of a snapshot, or its receipt, reaches a node.</summary>
+    /// <summary>A snapshot chunk, or its acknowledgement, reaches a node.</summary>
     Chunk,
 
     /// <summary>The disk has flushed the record in flight.</summary>
@@ -27,22 +27,22 @@ internal enum HappeningKind : byte
     /// <summary>A stall of the disk ends.</summary>
     StallEnded,
 
-    /// <summary>The state machine gets to its next piece of work.</summary>
+    /// <summary>The state machine processes its next work item.</summary>
     MachineTurn,
 
     /// <summary>A snapshot's bytes are durable.</summary>
     SnapshotWritten,
 
-    /// <summary>A snapshot's sender or receiver looks whether anything must be repeated.</summary>
+    /// <summary>The retry timer of a snapshot transfer fires.</summary>
     TransferTick,
 
-    /// <summary>A node notices something about a peer.</summary>
+    /// <summary>A node gets a hint about a peer.</summary>
     Hint,
 
     /// <summary>A process starts.</summary>
     Restart,
 
-    /// <summary>A paused process goes on.</summary>
+    /// <summary>A paused process resumes.</summary>
     Resume,
 
     /// <summary>A client's request reaches a node.</summary>
@@ -51,24 +51,24 @@ internal enum HappeningKind : byte
     /// <summary>A node's answer reaches a client.</summary>
     Answer,
 
-    /// <summary>A client has waited long enough for an answer.</summary>
+    /// <summary>A client's timeout or backoff delay ends.</summary>
     ClientPatience,
 
-    /// <summary>A client has slept long enough.</summary>
+    /// <summary>A suspended client resumes.</summary>
     ClientWakes,
 
-    /// <summary>The schedule's next act.</summary>
+    /// <summary>The schedule's next action starts.</summary>
     Act,
 
-    /// <summary>The end of an act that lasts.</summary>
+    /// <summary>A temporary fault ends.</summary>
     ActEnds,
 }
 
-/// <summary>One thing that becomes due.</summary>
-/// <param name="At">When, in ticks of the world's own time.</param>
-/// <param name="Kind">What.</param>
-/// <param name="Target">The node, client or act it concerns.</param>
-/// <param name="Life">The life of the process it is meant for; an earlier life's happenings are void.</param>
+/// <summary>A scheduled event.</summary>
+/// <param name="At">The due time, in ticks of simulated time.</param>
+/// <param name="Kind">The kind of event.</param>
+/// <param name="Target">The node, client or action that it concerns.</param>
+/// <param name="Life">The process incarnation that it is for. Events of an earlier incarnation are ignored.</param>
 /// <param name="Number">A record's number, a peer, or whatever the kind needs.</param>
 /// <param name="Body">The message, if there is one.</param>
 internal readonly record struct Happening(long At, HappeningKind Kind, int Target, long Life, long Number, object? Body);

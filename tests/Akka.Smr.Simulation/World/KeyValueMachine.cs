@@ -9,8 +9,8 @@ using Akka.Smr.Simulation.Linearizability;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>What came of applying an entry.</summary>
-/// <param name="Kind">The answer to whoever waits for it.</param>
+/// <summary>The result of applying an entry.</summary>
+/// <param name="Kind">The kind of response for the entry's waiter.</param>
 /// <param name="Value">The reply.</param>
 /// <param name="Operation">The operation that it carried; zero for none.</param>
 /// <param name="Ran">Whether it had its effect now, and not at an earlier index.</param>
@@ -39,7 +39,7 @@ internal sealed class KeyValueMachine
     /// <summary>Cluster time as of that index.</summary>
     public long ClusterTime { get; private set; }
 
-    /// <summary>A hash chained over every entry and what came of it.</summary>
+    /// <summary>A hash chained over every entry and its result.</summary>
     public ulong Digest { get; private set; }
 
     /// <summary>The limits of sessions as of that index.</summary>
@@ -61,7 +61,7 @@ internal sealed class KeyValueMachine
         return applied;
     }
 
-    /// <summary>Everything, as bytes.</summary>
+    /// <summary>Serializes the whole state.</summary>
     public byte[] Save()
     {
         var writer = new ArrayBufferWriter<byte>(256);
@@ -74,7 +74,7 @@ internal sealed class KeyValueMachine
         return writer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Becomes what was saved, under the limits of sessions that were agreed on then, if any were.</summary>
+    /// <summary>Restores a saved state, with the session limits that were agreed at that point, if any.</summary>
     public void Restore(ReadOnlySpan<byte> bytes, SessionOptions? agreed)
     {
         Applied = (long)Read(ref bytes);

@@ -1,12 +1,11 @@
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// A node's own monotonic clock. It runs at a rate of its own, in parts of a million, and starts anywhere; only the world
-/// knows true time.
+/// A node's monotonic clock. It has its own rate, in parts per million, and an arbitrary origin. Only the simulation knows the true time.
 /// </summary>
 internal sealed class NodeClock
 {
-    /// <summary>The rate of a right clock.</summary>
+    /// <summary>The rate of an accurate clock.</summary>
     public const long Right = 1_000_000;
 
     /// <summary>The slowest that a clock may be where leases are on.</summary>
@@ -18,17 +17,17 @@ internal sealed class NodeClock
     private long _worldBase;
     private long _localBase;
 
-    /// <summary>How fast it runs; a million is right.</summary>
+    /// <summary>The rate, in parts per million of true time.</summary>
     public long Rate { get; private set; } = Right;
 
-    /// <summary>A new process begins, whose clock shows anything.</summary>
+    /// <summary>Sets a new origin when a process starts.</summary>
     public void Restart(long worldNow, long localNow)
     {
         _worldBase = worldNow;
         _localBase = localNow;
     }
 
-    /// <summary>The clock runs at another rate from now on; what it shows does not jump.</summary>
+    /// <summary>Changes the rate without a jump in the clock's value.</summary>
     public void Drift(long worldNow, long rate)
     {
         _localBase = Local(worldNow);
@@ -36,7 +35,7 @@ internal sealed class NodeClock
         Rate = rate;
     }
 
-    /// <summary>What the clock shows.</summary>
+    /// <summary>Converts true time to the clock's value.</summary>
     public long Local(long worldNow) => _localBase + Scale(worldNow - _worldBase, Rate, Right);
 
     /// <summary>The earliest world time at which the clock shows at least this.</summary>

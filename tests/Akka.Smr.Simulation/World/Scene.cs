@@ -5,39 +5,39 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// What a seed decides before anything happens: how large the group is, how fast its wires and disks are, which limits its
-/// replicas have and what its clients are like. Limits are small, so that they are met.
+/// The parameters that a seed determines: group size, network and disk speed, replica limits and client behaviour. The limits are small, so
+/// that they are reached.
 /// </summary>
 internal sealed record Scene
 {
-    /// <summary>One millisecond of the world's time.</summary>
+    /// <summary>One millisecond of simulated time.</summary>
     public const long Ms = TimeSpan.TicksPerMillisecond;
 
-    /// <summary>The seed of it all.</summary>
+    /// <summary>The seed.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>The members that found the group.</summary>
+    /// <summary>The number of initial members.</summary>
     public required int Founders { get; init; }
 
-    /// <summary>All nodes, those with empty disks that may be added included.</summary>
+    /// <summary>The number of nodes, including those with empty disks that may be added later.</summary>
     public required int Nodes { get; init; }
 
-    /// <summary>Which founder is a witness, or -1.</summary>
+    /// <summary>The initial member that is a witness, or -1.</summary>
     public required int Witness { get; init; }
 
     /// <summary>Whether members have different priorities.</summary>
     public required bool HasPriorities { get; init; }
 
-    /// <summary>The terms of lease reads, or null.</summary>
+    /// <summary>The lease parameters, or null.</summary>
     public required LeaseTerms? Lease { get; init; }
 
     /// <summary>Whether each link keeps its order.</summary>
     public required bool IsFifo { get; init; }
 
-    /// <summary>The shortest way of a message.</summary>
+    /// <summary>The minimum message delay.</summary>
     public required long MinDelay { get; init; }
 
-    /// <summary>The longest way of a message.</summary>
+    /// <summary>The maximum message delay.</summary>
     public required long MaxDelay { get; init; }
 
     /// <summary>The longest time a flush takes.</summary>
@@ -49,7 +49,7 @@ internal sealed record Scene
     /// <summary>The longest time a snapshot takes until it is durable.</summary>
     public required long MaxSnapshot { get; init; }
 
-    /// <summary>Messages of a thousand that clients and nodes lose between them.</summary>
+    /// <summary>The loss rate between clients and nodes, per thousand messages.</summary>
     public required int ClientLossPerMille { get; init; }
 
     /// <summary>Clients.</summary>
@@ -64,7 +64,7 @@ internal sealed record Scene
     /// <summary>Faults that happen.</summary>
     public required int Faults { get; init; }
 
-    /// <summary>How long faults happen.</summary>
+    /// <summary>The duration of the fault phase.</summary>
     public required long Chaos { get; init; }
 
     /// <summary>How long a session lives without a command.</summary>
@@ -73,20 +73,22 @@ internal sealed record Scene
     /// <summary>How many sessions the table holds.</summary>
     public required int MaxSessions { get; init; }
 
-    /// <summary>Records of a thousand that a disk claims to have flushed and has not: never in earnest, only to see it found out.</summary>
+    /// <summary>How many records in a thousand a disk falsely reports as flushed. Used only to test the checkers.</summary>
     public int LiesPerMille { get; init; }
 
     /// <summary>The replicas' limits; each gets a seed of its own.</summary>
     public required RaftOptions Options { get; init; }
 
     /// <summary>
-    /// The usual rate of a node's clock. Where leases are on, it is at a bound of what they allow for, or right: a lease of 160 by the
-    /// slowest clock ends before a vote is withheld for 200 by the fastest.
+    /// Returns the normal rate of a node's clock. With leases, it is accurate or at a bound of the allowed drift: a 160 ms lease on the
+    /// slowest clock ends before a vote is withheld for 200 ms on the fastest.
     /// </summary>
     public long RateOf(int node) =>
         Lease is null ? NodeClock.Right : new Chance(Seed).Fork(8).Fork((ulong)node).Pick([NodeClock.Slowest, NodeClock.Right, NodeClock.Fastest]);
 
-    /// <summary>The limits of sessions. Replies take so little in most worlds that some are forgotten while they are waited for.</summary>
+    /// <summary>
+    /// The session limits. In most simulations the reply cache is so small that some replies are evicted while clients wait for them.
+    /// </summary>
     public SessionOptions Sessions => new()
     {
         MaxSessions = MaxSessions,
@@ -96,13 +98,13 @@ internal sealed record Scene
         MaxNameBytes = 32,
     };
 
-    /// <summary>Whether the group is founded with these limits, and not only its nodes set to them.</summary>
+    /// <summary>True if these limits are part of the bootstrap configuration, rather than only a setting of each node.</summary>
     public bool AgreesOnSessions => new Chance(Seed).Fork(10).Happens(500);
 
-    /// <summary>Some bound on what remembered replies may take.</summary>
+    /// <summary>Picks a limit for the reply cache.</summary>
     public static int ReplyBytes(Chance chance) => chance.Pick([300, 1000, 64 << 20]);
 
-    /// <summary>What a seed decides.</summary>
+    /// <summary>Generates the parameters for a seed.</summary>
     public static Scene Of(ulong seed)
     {
         var chance = new Chance(seed).Fork(1);
@@ -110,7 +112,7 @@ internal sealed record Scene
         var hasSlowWires = chance.Happens(250);
         var hasSlowDisks = chance.Happens(250);
 
-        // As long as the shortest election timeout, or now and then twice as long.
+        // The lease lasts as long as the minimum election timeout, or sometimes twice as long.
         var times = seed % 4 == 2 ? 2 : 1;
         var lease = chance.Happens(450) ? new LeaseTerms(times * TimeSpan.FromMilliseconds(200), times * TimeSpan.FromMilliseconds(40)) : null;
         var scene = new Scene
@@ -147,12 +149,14 @@ internal sealed record Scene
     private const int NoThreshold = 100_000;
     private const int SmallLog = 16_000;
 
-    /// <summary>Where wires or disks are slow, windows are wide: a group that is starved by its own limits proves nothing.</summary>
+    /// <summary>
+    /// Uses wide windows when the network or the disks are slow, because a group that is starved by its own limits tests nothing.
+    /// </summary>
     private static RaftOptions LimitsOf(Chance chance, bool isTight)
     {
         var options = DrawLimits(chance, isTight);
 
-        // Where no number of entries makes a snapshot due, the log comes to its bound.
+        // Without an entry threshold for snapshots, the log reaches its size limit.
         return options.SnapshotAfterEntries == NoThreshold ? options with { SnapshotAfterBytes = SmallLog, MaxLogBytes = SmallLog } : options;
     }
 

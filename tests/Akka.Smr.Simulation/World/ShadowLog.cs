@@ -3,15 +3,15 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// A log as an outsider knows it: index and term of each entry above a base. The checkers judge by it, never by what
-/// a replica says of itself.
+/// An independent record of a log: the index and term of each entry after a base. The checkers rely on it instead of the replica's own
+/// state.
 /// </summary>
 internal sealed class ShadowLog
 {
     private readonly List<long> _terms = [];
     private readonly List<long> _configurations = [];
 
-    /// <summary>The entry just before the first line: the snapshot's last, or zero.</summary>
+    /// <summary>The entry before the first one: the snapshot's last entry, or zero.</summary>
     public EntryId Base { get; private set; }
 
     /// <summary>The last entry.</summary>
@@ -69,7 +69,7 @@ internal sealed class ShadowLog
         return removed;
     }
 
-    /// <summary>Lets a snapshot cover everything up to its entry; what follows stays.</summary>
+    /// <summary>Discards the entries that a snapshot covers and keeps the rest.</summary>
     public void RebaseTo(EntryId snapshot)
     {
         var covered = (int)Math.Clamp(snapshot.Index.Value - Base.Index.Value, 0, _terms.Count);
@@ -78,7 +78,7 @@ internal sealed class ShadowLog
         Base = snapshot;
     }
 
-    /// <summary>Becomes the same as another.</summary>
+    /// <summary>Replaces the content with a copy of another log.</summary>
     public void CopyFrom(ShadowLog other)
     {
         Base = other.Base;

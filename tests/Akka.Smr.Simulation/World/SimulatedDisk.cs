@@ -7,7 +7,7 @@ namespace Akka.Smr.Simulation.World;
 /// <summary>How the next write ends.</summary>
 internal enum WriteFault : byte
 {
-    /// <summary>Well.</summary>
+    /// <summary>It succeeds.</summary>
     None,
 
     /// <summary>It fails, and nothing was written.</summary>
@@ -18,8 +18,8 @@ internal enum WriteFault : byte
 }
 
 /// <summary>
-/// One disk of one member: a journal of records, of which one may be in flight, and files of snapshots. What is in flight at
-/// a crash is lost or was just in time. It judges nothing; it is what the checkers judge by.
+/// One member's disk: a journal of records, one of which may be in flight, and snapshot files. In a crash, the record in flight is either
+/// lost or written. The disk is the ground truth for the checkers.
 /// </summary>
 internal sealed class SimulatedDisk
 {
@@ -27,7 +27,7 @@ internal sealed class SimulatedDisk
     private readonly Dictionary<TransferId, byte[]> _snapshots = [];
     private readonly SnapshotMeta? _founding;
 
-    /// <summary>Creates a disk that holds the founding of a group, or nothing at all.</summary>
+    /// <summary>Creates a disk that contains a bootstrap snapshot, or an empty one.</summary>
     public SimulatedDisk(int number, MemberId member, MemberKind kind, SnapshotMeta? founding)
     {
         Number = number;
@@ -41,13 +41,13 @@ internal sealed class SimulatedDisk
         _snapshots.Add(founding.Transfer, []);
     }
 
-    /// <summary>Its number among all disks that ever were: a bit in the checkers' masks.</summary>
+    /// <summary>The disk's unique number, which is its bit in the checkers' masks.</summary>
     public int Number { get; }
 
-    /// <summary>The member, and the name of this disk's content.</summary>
+    /// <summary>The member id and the storage id.</summary>
     public Identity Identity { get; }
 
-    /// <summary>What the member keeps on it.</summary>
+    /// <summary>The kind of member that uses the disk.</summary>
     public MemberKind Kind { get; }
 
     /// <summary>The record that is being written.</summary>
@@ -56,28 +56,28 @@ internal sealed class SimulatedDisk
     /// <summary>The log as a crash now would leave it.</summary>
     public ShadowLog Durable { get; } = new();
 
-    /// <summary>The log as the member has handed it over.</summary>
+    /// <summary>The log including all submitted records.</summary>
     public ShadowLog Written { get; } = new();
 
     /// <summary>Term and vote as a crash now would leave them.</summary>
     public HardState DurableHard { get; private set; }
 
-    /// <summary>The snapshot that the durable log stands on.</summary>
+    /// <summary>The snapshot at the base of the durable log.</summary>
     public SnapshotMeta? Snapshot { get; private set; }
 
-    /// <summary>The snapshot that the log stands on as it was handed over.</summary>
+    /// <summary>The snapshot at the base of the submitted log.</summary>
     public SnapshotMeta? WrittenSnapshot { get; private set; }
 
     /// <summary>The number of the last durable record.</summary>
     public long LastRecord => _records.Count == 0 ? 0 : _records[^1].Number;
 
-    /// <summary>Whether the disk answers nobody for now.</summary>
+    /// <summary>True while the disk does not respond.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>How the next write ends.</summary>
     public WriteFault NextWrite { get; set; }
 
-    /// <summary>A record is handed over.</summary>
+    /// <summary>Starts writing a record.</summary>
     public void Begin(StorageRecord record)
     {
         InFlight = record;
@@ -96,10 +96,10 @@ internal sealed class SimulatedDisk
         return Replay(record, Durable);
     }
 
-    /// <summary>A disk that lies: what is in flight will never be there.</summary>
+    /// <summary>Discards the record in flight, to simulate a false flush.</summary>
     public void Forget() => InFlight = null;
 
-    /// <summary>The process has ended: what was handed over and did not land is gone.</summary>
+    /// <summary>Discards submitted data that is not durable, because the process has ended.</summary>
     public void Crash()
     {
         InFlight = null;
@@ -107,7 +107,7 @@ internal sealed class SimulatedDisk
         WrittenSnapshot = Snapshot;
     }
 
-    /// <summary>What a process that starts now finds.</summary>
+    /// <summary>Returns the state that a process would recover now.</summary>
     public RecoveredState Recover()
     {
         WrittenSnapshot = Snapshot;
@@ -123,7 +123,7 @@ internal sealed class SimulatedDisk
     /// <summary>The bytes of a snapshot, or null if they are not here.</summary>
     public byte[]? Find(TransferId snapshot) => _snapshots.GetValueOrDefault(snapshot);
 
-    /// <summary>Lets go of all snapshots below an index.</summary>
+    /// <summary>Deletes all snapshots below an index.</summary>
     public void DropSnapshotsBelow(long index)
     {
         foreach (var id in _snapshots.Keys)

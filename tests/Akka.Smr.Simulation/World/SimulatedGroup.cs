@@ -8,8 +8,8 @@ using Akka.Smr.Simulation.Nemesis;
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// A whole small world under one seed: nodes, network, clients, a troublemaker and a referee, and one agenda that drives them
-/// all. Nothing in it knows any other time or chance.
+/// The simulation of one seed: nodes, network, clients, a fault injector and a safety monitor, all driven by one event queue. It uses no
+/// other source of time or randomness.
 /// </summary>
 internal sealed class SimulatedGroup
 {
@@ -22,7 +22,7 @@ internal sealed class SimulatedGroup
     private long _events;
     private int _disks;
 
-    /// <summary>Founds the group of a scene and makes a schedule due.</summary>
+    /// <summary>Bootstraps the group and schedules the actions.</summary>
     public SimulatedGroup(Scene scene, IEnumerable<Act> acts)
     {
         Scene = scene;
@@ -48,19 +48,19 @@ internal sealed class SimulatedGroup
             Agenda.Add(new Happening(_acts[i].At, HappeningKind.Act, i, 0, 0, null));
     }
 
-    /// <summary>What the seed decided.</summary>
+    /// <summary>The parameters generated from the seed.</summary>
     public Scene Scene { get; }
 
     /// <summary>The group's id.</summary>
     public GroupId Id { get; }
 
-    /// <summary>All that is to come.</summary>
+    /// <summary>The pending events.</summary>
     public Agenda Agenda { get; } = new();
 
     /// <summary>True time, which no node knows.</summary>
     public long Now { get; private set; }
 
-    /// <summary>The wires.</summary>
+    /// <summary>The network.</summary>
     public SimulatedNetwork Network { get; }
 
     /// <summary>The nodes.</summary>
@@ -69,10 +69,10 @@ internal sealed class SimulatedGroup
     /// <summary>The clients.</summary>
     public List<SimulatedClient> Clients { get; } = [];
 
-    /// <summary>Who watches.</summary>
+    /// <summary>The safety monitor.</summary>
     public Referee Referee { get; }
 
-    /// <summary>What was met.</summary>
+    /// <summary>The situations covered so far.</summary>
     public Coverage Coverage { get; } = new();
 
     /// <summary>All operations that clients were to do.</summary>
@@ -81,22 +81,22 @@ internal sealed class SimulatedGroup
     /// <summary>Steps of replicas so far.</summary>
     public long Steps { get; set; }
 
-    /// <summary>Who writes down every step, if somebody does.</summary>
+    /// <summary>Records every step, if set.</summary>
     public StepTrace? Trace { get; init; }
 
-    /// <summary>Whether the last lasting trouble is over.</summary>
+    /// <summary>True once the fault phase has ended.</summary>
     public bool IsHealed { get; private set; }
 
-    /// <summary>How many spells of silence overlap, in which nothing passes between clients and nodes.</summary>
+    /// <summary>The number of overlapping periods in which no messages pass between clients and nodes.</summary>
     public int Silences { get; set; }
 
-    /// <summary>The next number in the one order of what clients do and see.</summary>
+    /// <summary>Returns the next number in the total order of client invocations and responses.</summary>
     public long NextEvent() => ++_events;
 
-    /// <summary>A number for somebody who waits.</summary>
+    /// <summary>Returns a new waiter id.</summary>
     public long NextWaiter() => ++_waiters;
 
-    /// <summary>Lets everything happen that is due until some time.</summary>
+    /// <summary>Processes all events that are due up to the given time.</summary>
     public void RunUntil(long until)
     {
         if (Now == 0)
@@ -113,7 +113,7 @@ internal sealed class SimulatedGroup
         Now = until;
     }
 
-    /// <summary>Who leads: of those who think so, the one of the latest term.</summary>
+    /// <summary>Returns the node with the highest term among those that consider themselves leader.</summary>
     public SimulatedNode? FindLeader()
     {
         SimulatedNode? leader = null;
@@ -145,7 +145,7 @@ internal sealed class SimulatedGroup
     /// <summary>Carries an answer to its client, late or never.</summary>
     public void Deliver(Answer answer, Chance chance) => Deliver(HappeningKind.Answer, answer.Request.Client, answer, chance, 0);
 
-    /// <summary>A client gets something new to do.</summary>
+    /// <summary>Gives a client a random operation.</summary>
     public void Operates(int client, Chance chance)
     {
         var way = chance.Below(100) switch { < 55 => Way.Session, < 65 => Way.Bare, < 85 => Way.Read, _ => Way.LeaseRead };
@@ -163,7 +163,7 @@ internal sealed class SimulatedGroup
         Clients[client].Wants(operation, way);
     }
 
-    /// <summary>Ends all trouble: processes run, disks and wires work, clocks are right.</summary>
+    /// <summary>Ends all faults: processes run, disks and links work, and clocks are accurate.</summary>
     public void Heal()
     {
         IsHealed = true;
@@ -177,7 +177,7 @@ internal sealed class SimulatedGroup
         }
     }
 
-    /// <summary>Cuts links for good, or until the next general healing.</summary>
+    /// <summary>Cuts links until the next call of <see cref="Heal"/>.</summary>
     public void Cut(Func<int, int, bool> which) => _troublemaker.Cuts(long.MaxValue / 4, which);
 
     private static SnapshotMeta Founding(Scene scene)

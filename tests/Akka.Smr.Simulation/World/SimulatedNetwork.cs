@@ -5,8 +5,8 @@ using Akka.Smr.Raft.Messages;
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// What lies between the nodes: for every ordered pair a link of its own that delays, loses, doubles and reorders, or keeps
-/// the order as one connection does, and that can be cut in one direction alone.
+/// The network between the nodes. Each ordered pair has its own link, which delays, loses and duplicates messages. A link either reorders
+/// messages or keeps their order like a connection. It can be cut in one direction.
 /// </summary>
 internal sealed class SimulatedNetwork
 {
@@ -38,10 +38,10 @@ internal sealed class SimulatedNetwork
     /// <summary>How many messages of a thousand come a second time from another group, from another epoch, or for another disk.</summary>
     public int StrayPerMille { get; set; }
 
-    /// <summary>How many troubles overlap in which votes are not asked for, or come late and twice.</summary>
+    /// <summary>The number of active faults that drop vote requests and delay and duplicate votes.</summary>
     public int LateBallots { get; set; }
 
-    /// <summary>Whether anything said now from one node can reach another.</summary>
+    /// <summary>Returns whether a message sent now from one node can reach the other.</summary>
     public bool IsOpen(int from, int to) => _links[from, to].Cuts == 0;
 
     /// <summary>Cuts a link in one direction, or takes one cut away again.</summary>
@@ -61,7 +61,7 @@ internal sealed class SimulatedNetwork
             Send(HappeningKind.Message, from, to, Astray(envelope, _links[from, to].Chance), now);
     }
 
-    /// <summary>Sends anything.</summary>
+    /// <summary>Sends any kind of message.</summary>
     public void Send(HappeningKind kind, int from, int to, object body, long now)
     {
         var link = _links[from, to];
@@ -72,7 +72,7 @@ internal sealed class SimulatedNetwork
             Deliver(kind, from, to, body, now, link);
     }
 
-    /// <summary>Of the requests half are lost; the answers come twice, and mostly when the election is over.</summary>
+    /// <summary>Drops half of the vote requests. Responses arrive twice, usually after the election is over.</summary>
     private void SendBallot(int from, int to, Envelope envelope, long now)
     {
         var chance = _links[from, to].Chance;
@@ -84,7 +84,9 @@ internal sealed class SimulatedNetwork
             Send(HappeningKind.Message, from, to, envelope, now + later);
     }
 
-    /// <summary>The same words in another world: there may well be a later term, in which they would be heeded.</summary>
+    /// <summary>
+    /// Returns a stray copy of a message. It may have a higher term, so that a replica that accepted it would change its state.
+    /// </summary>
     private static Envelope Astray(Envelope envelope, Chance chance)
     {
         var told = chance.Happens(500) ? envelope with { Term = new Term(envelope.Term.Value + 1) } : envelope;

@@ -5,10 +5,10 @@ using Akka.Smr.Simulation.Clients;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>What others ask of a node, and how they get their answers.</summary>
+/// <summary>Handles requests to the node and sends the responses.</summary>
 internal sealed partial class SimulatedNode
 {
-    /// <summary>A client asks for something.</summary>
+    /// <summary>Handles a client request.</summary>
     private void Asks(Attempt attempt)
     {
         var request = attempt.Request;
@@ -27,7 +27,7 @@ internal sealed partial class SimulatedNode
         Step(Input.Proposed(_one));
     }
 
-    /// <summary>Somebody in charge asks for another membership.</summary>
+    /// <summary>Requests a membership change.</summary>
     public void AsksForChange(MembershipIntent intent)
     {
         var waiter = _group.NextWaiter();
@@ -35,7 +35,7 @@ internal sealed partial class SimulatedNode
         Step(Input.ChangeRequested(waiter, intent, force: true));
     }
 
-    /// <summary>Somebody in charge asks for another leader.</summary>
+    /// <summary>Requests a leadership transfer.</summary>
     public void AsksForTransfer(MemberId to)
     {
         var waiter = _group.NextWaiter();
@@ -43,7 +43,7 @@ internal sealed partial class SimulatedNode
         Step(Input.TransferRequested(waiter, to));
     }
 
-    /// <summary>Somebody in charge puts a bare command in, to see whether it is committed.</summary>
+    /// <summary>Proposes a command without a session, to test whether it is committed.</summary>
     public void Probes(ReadOnlyMemory<byte> payload)
     {
         var waiter = _group.NextWaiter();

@@ -6,20 +6,20 @@ using Akka.Smr.Simulation.Clients;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>What a node does for its replica. Every effect stands here; one that is not known throws.</summary>
+/// <summary>Executes the replica's effects. An unknown effect throws.</summary>
 internal sealed partial class SimulatedNode
 {
     private const long Watchdog = 150 * Scene.Ms;
     private const long DownAfterFailure = 300 * Scene.Ms;
 
-    // Nobody is bound to a leader who leads himself.
+    // A leader is not bound to another leader.
     private void Leads()
     {
         (_leaderHeardAt, _withholdsUntil) = (null, 0);
         _contact.Begins(Clock.Local(_group.Now));
     }
 
-    /// <summary>Whether the replica knows that its disk does not answer.</summary>
+    /// <summary>True if the replica was notified that its disk has stalled.</summary>
     public bool IsStallTold => _isStallTold;
 
     private bool _isStallTold;
@@ -147,7 +147,7 @@ internal sealed partial class SimulatedNode
             Flushes();
     }
 
-    /// <summary>The record in flight will be on the disk, or fail, after a while.</summary>
+    /// <summary>Schedules the completion or failure of the record in flight.</summary>
     private void Flushes()
     {
         var kind = Disk.NextWrite == WriteFault.None ? HappeningKind.Flushed : HappeningKind.FlushFailed;
@@ -156,7 +156,7 @@ internal sealed partial class SimulatedNode
 
     private void DiskHappens(in Happening happening)
     {
-        // A stall that ends may have promised the same flush a second time.
+        // The end of a stall may have scheduled the same flush a second time.
         if (happening.Kind is HappeningKind.Flushed or HappeningKind.FlushFailed && Disk.InFlight?.Number != happening.Number)
             return;
         switch (happening.Kind)
@@ -209,7 +209,7 @@ internal sealed partial class SimulatedNode
 
     private TimeSpan _deadline = TimeSpan.MaxValue;
 
-    /// <summary>The clock runs at another rate: the deadline moves in the world's time.</summary>
+    /// <summary>Changes the clock's rate and reschedules the deadline in simulated time.</summary>
     public void Drift(long rate)
     {
         Clock.Drift(_group.Now, rate);
@@ -246,7 +246,7 @@ internal sealed partial class SimulatedNode
         if (reason != HaltReason.StorageFailed)
             throw new RuleBroken("Halt", $"disk {Disk.Number} stops for {reason}: {_haltDetail}");
 
-        // Who waits for what was handed out is the host's own to answer; all others were the replica's.
+        // The host answers the waiters of entries released for applying. The replica must have answered all others.
         foreach (var work in _work)
         {
             foreach (var entry in work.Entries.Span)

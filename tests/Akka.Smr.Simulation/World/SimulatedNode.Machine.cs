@@ -7,7 +7,7 @@ using Akka.Smr.Simulation.Clients;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>A node's state machine at work: one piece after another, in the order in which the replica asked.</summary>
+/// <summary>Runs the node's state machine: one work item at a time, in the order in which the replica requested them.</summary>
 internal sealed partial class SimulatedNode
 {
     private readonly Queue<Work> _work = new();

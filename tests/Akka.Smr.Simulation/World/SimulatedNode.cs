@@ -9,9 +9,8 @@ using Akka.Smr.Simulation.Clients;
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>
-/// One node: a process that hosts a replica as a real host would, with its disk, its clock and its state machine. It can
-/// die, be paused, and start again. What it does for the replica, for its
-/// state machine and for whoever asks stands in its other parts.
+/// One node: a process that hosts a replica like a real host, with a disk, a clock and a state machine. It can crash, pause and restart.
+/// The other parts of the class handle effects, the state machine and requests.
 /// </summary>
 internal sealed partial class SimulatedNode
 {
@@ -53,13 +52,13 @@ internal sealed partial class SimulatedNode
     /// <summary>The state machine of the running process.</summary>
     public KeyValueMachine Machine { get; private set; }
 
-    /// <summary>What carries the bytes of snapshots.</summary>
+    /// <summary>Transfers snapshot data.</summary>
     public SnapshotCouriers Couriers { get; private set; }
 
-    /// <summary>Who waits for the running process.</summary>
+    /// <summary>The waiters of the running process.</summary>
     public WaiterBook Waiters { get; } = new();
 
-    /// <summary>Counts its processes: what was meant for an earlier one is void.</summary>
+    /// <summary>The incarnation of the process. Events for an earlier one are ignored.</summary>
     public long Life { get; private set; }
 
     /// <summary>True time.</summary>
@@ -71,31 +70,35 @@ internal sealed partial class SimulatedNode
     /// <summary>How many pauses overlap.</summary>
     public int Pauses { get; private set; }
 
-    /// <summary>The replica's last word on its role.</summary>
+    /// <summary>The role that the replica last reported.</summary>
     public RoleKind Role { get; private set; }
 
-    /// <summary>The replica's last word on its term.</summary>
+    /// <summary>The term that the replica last reported.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>The configuration that the replica acts by, or null.</summary>
+    /// <summary>The replica's active configuration, or null.</summary>
     public RaftConfiguration? Configuration { get; private set; }
 
-    /// <summary>Since when that is in its log.</summary>
+    /// <summary>The index of the active configuration.</summary>
     public long ConfigurationIndex { get; private set; }
 
-    /// <summary>The term in which the node has last invited somebody to an election.</summary>
+    /// <summary>The term in which the node last sent TimeoutNow.</summary>
     public Term InvitedIn { get; set; }
 
-    /// <summary>Whether it has not heard a leader for so long, by its own clock, that it may vote for another (§4.2.3, §6.4.1).</summary>
+    /// <summary>
+    /// True if, by its own clock, the node has had no leader contact for so long that it may vote for another member (§4.2.3, §6.4.1).
+    /// </summary>
     public bool IsFreeToVote =>
         IsUp
         && Clock.Local(_group.Now) >= _withholdsUntil
         && !(Clock.Local(_group.Now) < _leaderHeardAt + Bound(Configuration));
 
-    /// <summary>Whether it has given its vote in this term so lately that whoever got it may not have been able to say that it leads (§3.4).</summary>
+    /// <summary>
+    /// True if the node voted in this term so recently that the candidate may not have announced its leadership yet (§3.4).
+    /// </summary>
     public bool HasJustVoted => IsUp && Clock.Local(_group.Now) < _votedUntil;
 
-    /// <summary>Whether the replica would serve a read by its lease, were it asked in this moment and not in that of its last step.</summary>
+    /// <summary>True if the replica would serve a lease read at the current time, which may be later than its last step.</summary>
     public bool HoldsLease =>
         Role == RoleKind.Leader
         && Pauses == 0
@@ -111,13 +114,13 @@ internal sealed partial class SimulatedNode
     /// <summary>The term of an entry in the replica's memory, or null.</summary>
     public Term? TermAt(long index) => _replica?.State.Log.TermAt(new LogIndex(index));
 
-    /// <summary>The running replica, for the last questions only: what it says of itself proves nothing.</summary>
+    /// <summary>The running replica. Checkers avoid relying on it, because its own state proves nothing.</summary>
     public RaftReplica? Replica => _replica;
 
-    /// <summary>The input of the step under way.</summary>
+    /// <summary>The input of the current step.</summary>
     public InputKind Doing { get; private set; }
 
-    /// <summary>The message of the step under way.</summary>
+    /// <summary>The message of the current step.</summary>
     public Message? Hearing { get; private set; }
 
     /// <summary>Starts a process from what is on the disk.</summary>
@@ -147,7 +150,7 @@ internal sealed partial class SimulatedNode
         Step(Input.StartedWithOthers());
     }
 
-    /// <summary>The process dies. What its disk had in flight is lost, or was just in time.</summary>
+    /// <summary>Kills the process. The record in flight is either lost or written.</summary>
     public void Crash()
     {
         if (!IsUp)
@@ -173,17 +176,17 @@ internal sealed partial class SimulatedNode
         Couriers.Clear();
     }
 
-    /// <summary>The disk is replaced by an empty one: a stranger to everybody.</summary>
+    /// <summary>Replaces the disk with an empty one, whose storage id no member knows.</summary>
     public void Wipe(SimulatedDisk disk)
     {
         Crash();
         Disk = disk;
     }
 
-    /// <summary>The process stands still; nothing is lost, everything waits.</summary>
+    /// <summary>Pauses the process. Events are queued, not lost.</summary>
     public void Pause() => Pauses++;
 
-    /// <summary>The process goes on, and finds all at once what has come meanwhile.</summary>
+    /// <summary>Resumes the process, which handles all queued events at once.</summary>
     public void Resume()
     {
         if (--Pauses > 0 || _backlog.Count == 0)
@@ -191,7 +194,7 @@ internal sealed partial class SimulatedNode
         var waiting = _backlog.ToArray();
         _backlog.Clear();
 
-        // Which queue a runtime looks at first is not ours to say: late timers come first or last.
+        // A runtime may process overdue timers before or after queued messages.
         var timersFirst = _chance.Happens(500);
         foreach (var happening in waiting)
         {
@@ -206,7 +209,7 @@ internal sealed partial class SimulatedNode
         }
     }
 
-    /// <summary>Something becomes due here.</summary>
+    /// <summary>Handles an event for this node.</summary>
     public void Happens(in Happening happening)
     {
         if (!IsUp || (happening.Life != 0 && happening.Life != Life))
@@ -248,7 +251,7 @@ internal sealed partial class SimulatedNode
         }
     }
 
-    /// <summary>One step of the replica, and all that it asks for.</summary>
+    /// <summary>Runs one step of the replica and executes its effects.</summary>
     internal void Step(in Input input)
     {
         if (_replica is null)
@@ -278,7 +281,7 @@ internal sealed partial class SimulatedNode
             MatchMonotonic.Learns(Disk.Number, input.Envelope, known, learned);
         _group.Trace?.Stepped(this, input, effects);
 
-        // What it was is told first by what it commits, then by what it is now: roles are announced at the end of a step only.
+        // Check the commit index against the previous role first, because role changes are announced only at the end of a step.
         _group.Referee.ClaimsCommit(this, _replica.CommitIndex.Value);
         foreach (ref readonly var effect in effects)
         {
@@ -300,7 +303,7 @@ internal sealed partial class SimulatedNode
             Referee.Ticks(this, _contact, Clock.Local(_group.Now));
     }
 
-    /// <summary>Somebody wants something of a member that slept. From now on it counts as heard whom it has not awaited.</summary>
+    /// <summary>A quiesced member was woken. It treats the members that it has not been waiting for as contacted just now.</summary>
     private void Wakes()
     {
         _group.Coverage.Count(Role == RoleKind.Leader ? Met.LeaderWoken : Met.FollowerWoken);
@@ -310,7 +313,10 @@ internal sealed partial class SimulatedNode
             _leaderHeardAt = Clock.Local(_group.Now);
     }
 
-    /// <summary>A vote that is given holds for the shortest election timeout; in a later term it is nobody's any more, and once the leader is known it is not needed.</summary>
+    /// <summary>
+    /// Tracks the period after a vote, which lasts for the minimum election timeout. It ends early in a later term or once the leader is
+    /// known.
+    /// </summary>
     private void Votes(HardState before, HardState after)
     {
         if (_replica!.Leader != Identity.None || (before.Term != after.Term && after.Vote == Identity.None))
@@ -319,12 +325,14 @@ internal sealed partial class SimulatedNode
             _votedUntil = Clock.Local(_group.Now) + _group.Scene.Options.ElectionTimeoutMin.Ticks;
     }
 
-    /// <summary>How long whoever heard its leader is bound to it: for the shortest election timeout, or a lease that is longer.</summary>
+    /// <summary>
+    /// Returns how long leader contact binds a member: the minimum election timeout, or the lease duration if that is longer.
+    /// </summary>
     private long Bound(RaftConfiguration? configuration) =>
         Math.Max(_group.Scene.Options.ElectionTimeoutMin.Ticks, configuration?.Lease?.Duration.Ticks ?? 0);
 
     private CheckQuorum NoContact() => new((_group.Scene.Options.ElectionTimeoutMin + (3 * _group.Scene.Options.HeartbeatInterval)).Ticks);
 
-    /// <summary>What a leader holds another to have, or null.</summary>
+    /// <summary>Returns the leader's match index for a member, or null.</summary>
     private LogIndex? MatchOf(Identity other) => _replica?.CurrentRole is Raft.Roles.Leader leader ? leader.Followers.Find(other)?.Match : null;
 }

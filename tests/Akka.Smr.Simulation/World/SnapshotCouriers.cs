@@ -5,15 +5,15 @@ using Akka.Smr.Simulation.Checkers;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>One chunk on its way.</summary>
+/// <summary>A snapshot chunk in flight.</summary>
 internal sealed record Chunk(TransferId Transfer, long Offset, ReadOnlyMemory<byte> Bytes);
 
-/// <summary>What a receiver has of a transfer.</summary>
+/// <summary>Acknowledges how much of a transfer has been received.</summary>
 internal sealed record Receipt(TransferId Transfer, long Received, bool IsGap);
 
 /// <summary>
-/// Carries snapshots between nodes in chunks, beside the protocol: any number of sendings, one receiving. It decides nothing
-/// that the core's own two ends of a transfer decide; it only owns the bytes and the clock.
+/// Transfers snapshots between nodes in chunks, separately from the Raft messages: any number outgoing, one incoming. The core's sender and
+/// receiver make all decisions; this class only supplies the bytes and the clock.
 /// </summary>
 internal sealed class SnapshotCouriers(SimulatedNode node, SimulatedGroup group)
 {
@@ -37,7 +37,7 @@ internal sealed class SnapshotCouriers(SimulatedNode node, SimulatedGroup group)
         _from = Identity.None;
     }
 
-    /// <summary>What the replica asks for.</summary>
+    /// <summary>Executes a snapshot transfer effect.</summary>
     public void Handle(in Effect effect)
     {
         switch (effect.Kind)
@@ -57,7 +57,7 @@ internal sealed class SnapshotCouriers(SimulatedNode node, SimulatedGroup group)
         }
     }
 
-    /// <summary>Something has come, or is to be repeated.</summary>
+    /// <summary>Handles a chunk, an acknowledgement, a retry timer or a completed write.</summary>
     public void Happens(in Happening happening)
     {
         switch (happening.Body)
@@ -87,7 +87,7 @@ internal sealed class SnapshotCouriers(SimulatedNode node, SimulatedGroup group)
         var sending = new Sending(to, bytes, new SnapshotSending(meta.Transfer, ChunkBytes, WindowChunks, RetryAfter, Now));
         _sendings.Add(sending);
 
-        // The disk says so when it is read.
+        // Simulates corruption that is detected when the snapshot is read.
         sending.IsDamaged = !group.IsHealed && new Chance(group.Scene.Seed).Fork(11).Fork(meta.Digest).Happens(100);
         if (!sending.IsDamaged)
             Pump(sending);
@@ -186,7 +186,7 @@ internal sealed class SnapshotCouriers(SimulatedNode node, SimulatedGroup group)
 
         public SnapshotSending Chunks { get; } = chunks;
 
-        /// <summary>What the receiver said last: it may have started over.</summary>
+        /// <summary>The offset that the receiver last reported. It decreases if the receiver starts over.</summary>
         public long? Heard { get; set; }
 
         public int Retries { get; set; }

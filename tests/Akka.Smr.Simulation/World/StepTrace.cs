@@ -2,7 +2,7 @@ using Akka.Smr.Raft;
 
 namespace Akka.Smr.Simulation.World;
 
-/// <summary>Writes every step down, for whoever wants to understand a failure.</summary>
+/// <summary>Logs every step, for debugging a failure.</summary>
 internal sealed class StepTrace(TextWriter writer)
 {
     /// <summary>A replica has done a step.</summary>
