@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Akka.Smr.Tests;
 
-/// <summary>Prints the public surface of assemblies: a line a type and a line a member, in a fixed order.</summary>
+/// <summary>Prints the public API of an assembly in a fixed order, one line per type and per member.</summary>
 internal static class PublicApi
 {
     private const BindingFlags Declared =
@@ -35,7 +35,7 @@ internal static class PublicApi
 
     private static bool IsVisible(MethodBase method) => method.IsPublic || method.IsFamily || method.IsFamilyOrAssembly;
 
-    /// <summary>Accessors stand behind their properties; what every object and every record has says nothing.</summary>
+    /// <summary>Excludes accessors, which their properties represent, and members that every object or record has.</summary>
     private static bool IsNoise(MethodInfo method) =>
         (method.IsSpecialName && !method.Name.StartsWith("op_", StringComparison.Ordinal))
         || method.Name is "Equals" or "GetHashCode" or "ToString" or "GetType" or "PrintMembers" or "<Clone>$" or "Finalize" or "Deconstruct"

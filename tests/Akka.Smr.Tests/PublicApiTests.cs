@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Smr.Tests;
 
 /// <summary>
-/// What users can call stands in PublicApi.txt, and for the core, which travels in the same package, in PublicApi.Raft.txt. After a
-/// deliberate change, run with SMR_REWRITE=1 and review the difference: a line that goes or changes breaks somebody.
+/// Compares the public API with PublicApi.txt, and that of the Raft core, which ships in the same package, with PublicApi.Raft.txt. After a
+/// deliberate change, run with SMR_REWRITE=1 and review the diff. A removed or changed line is a breaking change.
 /// </summary>
 public class PublicApiTests
 {

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Backups;
 
-/// <summary>A state machine is filled from a backup that comes through the log.</summary>
+/// <summary>Tests restoring a state machine from a backup that is delivered through the log.</summary>
 public sealed class RestoringTests : MachineTest
 {
     private LogIndex _next;
@@ -112,7 +112,7 @@ public sealed class RestoringTests : MachineTest
 
     private List<string> LinesOf(Replica hotel) => ((Diary)hotel.Value(new GetDiary())!).Lines;
 
-    /// <summary>Founds a group that is to be restored, as one does that has seen the backup's head.</summary>
+    /// <summary>Bootstraps a group that waits for a restore, like a replica that has read the backup's header.</summary>
     private Replica AwaitBackup(Replica replica, long last)
     {
         var founding = new EntryId(new LogIndex(RestoreIndexGap.BeginningBehind(last)), new Term(1));
@@ -124,7 +124,7 @@ public sealed class RestoringTests : MachineTest
         return replica;
     }
 
-    /// <summary>Brings it in two parts, and the first of them twice.</summary>
+    /// <summary>Delivers the backup in two parts, with the first part duplicated.</summary>
     private EntriesApplied Restore(Replica replica, byte[] backup, long at)
     {
         var half = backup.Length / 2;
@@ -148,7 +148,7 @@ public sealed class RestoringTests : MachineTest
         return entry;
     }
 
-    /// <summary>A snapshot, all that the script has behind it, and what proves that they are whole.</summary>
+    /// <summary>Builds a backup: a snapshot, the script's entries after it, and a checksum.</summary>
     private byte[] Backup(EntryId snapshot, List<byte[]> pieces)
     {
         var header = new BackupHeader(MetaOf(snapshot, pieces.Sum(piece => piece.Length)), new LogIndex(Script.Last), Script.ClusterTime.Ticks, DateTime.UnixEpoch.Ticks);

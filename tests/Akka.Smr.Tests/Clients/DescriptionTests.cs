@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>What the state machine handles decides what a message is.</summary>
+/// <summary>Tests the group description, whose handled types determine whether a message is a command or a query.</summary>
 public sealed class DescriptionTests : ProxyTest
 {
     private readonly FakeReplica _n1;
@@ -76,7 +76,7 @@ public sealed class DescriptionTests : ProxyTest
         _n1.Describe(proxy);
         Assert.Equal(PayloadFormatVersion.Second, FormOfNext());
 
-        // Another replica may have started only now.
+        // Another replica may have only just started.
         _n1.Form = PayloadFormatVersion.First;
         _n1.Describe(proxy);
         Assert.Equal(PayloadFormatVersion.Second, FormOfNext());

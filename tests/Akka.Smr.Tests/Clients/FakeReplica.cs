@@ -9,10 +9,12 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>A replica that describes the group and opens sessions by itself; everything else is for the test to see and to answer.</summary>
+/// <summary>
+/// A replica that describes the group and opens sessions automatically. The test receives and answers all other messages.
+/// </summary>
 internal sealed class FakeReplica
 {
-    /// <summary>How long anything may take on a machine that does much else.</summary>
+    /// <summary>A timeout that is long enough for a heavily loaded machine.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
 
     private readonly TestProbe _probe;
@@ -31,22 +33,22 @@ internal sealed class FakeReplica
 
     public IActorRef Ref { get; }
 
-    /// <summary>How many sessions were opened here, each at an index of its own.</summary>
+    /// <summary>The number of sessions opened on this replica, each at a different index.</summary>
     public int Openings { get; private set; }
 
-    /// <summary>How often it has described the group.</summary>
+    /// <summary>The number of group descriptions sent.</summary>
     public int Descriptions { get; private set; }
 
-    /// <summary>Whether it answers what every replica is asked first.</summary>
+    /// <summary>True if the replica answers <see cref="DescribeGroup"/>.</summary>
     public bool DescribesGroup { get; set; } = true;
 
-    /// <summary>What openings of sessions are answered with.</summary>
+    /// <summary>The reply to requests that open a session.</summary>
     public ReplyKind OpeningAnswer { get; set; } = ReplyKind.Done;
 
-    /// <summary>Who wants to be told of leaders.</summary>
+    /// <summary>The actor that subscribed to leader notifications.</summary>
     public IActorRef? Follower { get; private set; }
 
-    /// <summary>Who has sent what <see cref="Next"/> gave last.</summary>
+    /// <summary>The sender of the last message returned by <see cref="Next"/>.</summary>
     public IActorRef Speaker => _proxy;
 
     public int MaxPayloadBytes { get; set; }
@@ -55,13 +57,13 @@ internal sealed class FakeReplica
 
     public string? Leader { get; set; }
 
-    /// <summary>What it says that all members read.</summary>
+    /// <summary>The payload format that the replica reports as supported by all members.</summary>
     public PayloadFormatVersion Form { get; set; } = PayloadFormatVersion.First;
 
-    /// <summary>The window of sessions on which it says that the group has agreed; zero for none.</summary>
+    /// <summary>The session window that the replica reports as agreed by the group, or zero for none.</summary>
     public int Window { get; set; }
 
-    /// <summary>What it says is wrong with it.</summary>
+    /// <summary>The fault that the replica reports.</summary>
     public string? Fault { get; set; }
 
     public IReadOnlyList<HandledType> Handled { get; set; } =
@@ -70,13 +72,13 @@ internal sealed class FakeReplica
         new(HandledType.NameOf(typeof(IChange)), IsQuery: false),
     ];
 
-    /// <summary>The next commands that came here.</summary>
+    /// <summary>Receives the next command batch.</summary>
     public IReadOnlyList<Request> Commands() => Assert.IsType<CommandBatch>(Next(Patience)).Requests;
 
-    /// <summary>The next queries that came here.</summary>
+    /// <summary>Receives the next query batch.</summary>
     public QueryBatch Queries() => Assert.IsType<QueryBatch>(Next(Patience));
 
-    /// <summary>Whatever comes next, of what a test is to see; null if nothing does within the time.</summary>
+    /// <summary>Receives the next message that is not answered automatically, or returns null on timeout.</summary>
     public object? Next(TimeSpan patience)
     {
         var message = _probe.ReceiveOne(patience);
@@ -85,14 +87,14 @@ internal sealed class FakeReplica
         return message;
     }
 
-    /// <summary>Describes the group to a proxy that has not asked.</summary>
+    /// <summary>Sends an unsolicited group description to a proxy.</summary>
     public void Describe(IActorRef proxy)
     {
         proxy.Tell(new GroupDescription("g", Handled, Addresses, Leader, MaxPayloadBytes) { Fault = Fault, Form = Form, WindowCommands = Window }, Ref);
         Descriptions++;
     }
 
-    /// <summary>Does the commands: the reply to adding a number is its double.</summary>
+    /// <summary>Completes the commands. The reply to an <see cref="Add"/> is twice its amount.</summary>
     public void Do(IReadOnlyList<Request> requests, long index = 1)
     {
         var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Done, At(index++), RefusalReason.None, Encode(new Total(2 * AmountOf(r))))).ToArray();
@@ -115,7 +117,7 @@ internal sealed class FakeReplica
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
     }
 
-    /// <summary>A member can't run them.</summary>
+    /// <summary>Replies that a member does not support the commands yet.</summary>
     public void ReplyPrematurely(IReadOnlyList<Request> requests, string text)
     {
         var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text)) { IsPremature = true }).ToArray();
@@ -137,14 +139,14 @@ internal sealed class FakeReplica
         return UserPayload.Decode(_system.Serialization, body) is Add add ? add.Amount : 0;
     }
 
-    /// <summary>Tells whoever spoke last.</summary>
+    /// <summary>Sends a message to the last sender.</summary>
     public void Tell(object message) => _proxy.Tell(message, Ref);
 
     private byte[] Encode(object message) => UserPayload.Encode(_system.Serialization, message);
 
     private static EntryId At(long index) => new(new LogIndex(index), new Term(3));
 
-    /// <summary>Answers what no test is about, whenever it comes.</summary>
+    /// <summary>Answers description and session-opening requests, and forwards other messages to the test.</summary>
     private sealed class Doorman(FakeReplica replica) : UntypedActor
     {
         protected override void OnReceive(object message)

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>What a proxy does when it is told who leads. No pause and no silence of these proxies ends within a test.</summary>
+/// <summary>Tests how a proxy handles leader notifications. Backoff delays and timeouts are too long to expire during a test.</summary>
 public sealed class LeaderNewsTests : ProxyTest
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>A node that leaves: its proxy takes nothing new, and answers what it has.</summary>
+/// <summary>Tests that the proxy of a leaving node rejects new requests and completes pending ones.</summary>
 public sealed class LeavingTests : ProxyTest
 {
     private readonly FakeReplica _n1;

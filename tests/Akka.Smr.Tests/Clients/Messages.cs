@@ -12,13 +12,13 @@ public sealed record Blob(byte[] Bytes) : IChange;
 
 public sealed record Stranger(int Number);
 
-/// <summary>Its serializer throws.</summary>
+/// <summary>A command that throws when it is serialized.</summary>
 public sealed class Unserializable : IChange
 {
     public int Value => throw new InvalidOperationException("not for the wire");
 }
 
-/// <summary>Nobody can read what its serializer writes.</summary>
+/// <summary>A command that can be serialized but not deserialized.</summary>
 public sealed class WriteOnly : IChange
 {
     public WriteOnly()

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>How a node finds a replica that tells it what is new.</summary>
+/// <summary>Tests how the long-poll client selects a replica.</summary>
 public sealed class NewsReaderTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly GroupSettings Settings = new() { Name = "g", RequestTimeout = TimeSpan.FromMinutes(1), RetryInterval = TimeSpan.FromMilliseconds(50) };

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>What a caller is told, by every answer that a replica can give; and that it is told once.</summary>
+/// <summary>Tests the outcome that a caller gets for each kind of replica reply, and that it gets exactly one.</summary>
 public sealed class OutcomeTests : ProxyTest
 {
     private readonly FakeReplica _n1;
@@ -60,7 +60,7 @@ public sealed class OutcomeTests : ProxyTest
         await Assert.ThrowsAsync<AskTimeoutException>(() => proxy.Ask<string?>(new Add(1), TimeSpan.FromMilliseconds(1)));
         _n1.Reply(_n1.Commands(), ReplyKind.Done);
 
-        // The same proxy, in the same session: it was not started anew.
+        // The proxy and its session are unchanged: the proxy was not restarted.
         proxy.Tell(new Add(2), TestActor);
         _n1.Do(_n1.Commands());
         ExpectMsg(new Total(4));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>The session of the proxy itself, and those that callers bring.</summary>
+/// <summary>Tests the proxy's own session and caller-supplied sessions.</summary>
 public sealed class OwnSessionTests : ProxyTest
 {
     private readonly FakeReplica _n1;
@@ -62,7 +62,7 @@ public sealed class OwnSessionTests : ProxyTest
         for (var i = 1; i <= 10; i++)
             proxy.Tell(new Add(i), TestActor);
 
-        // Twice, for what is told while the session opens may need two batches.
+        // Loop, because commands sent while the session opens may be split into two batches.
         var sent = new List<Request>();
         while (sent.Count < 4)
             sent.AddRange(_n1.Commands());
@@ -92,14 +92,14 @@ public sealed class OwnSessionTests : ProxyTest
         _n1.Do(_n1.Commands());
         ReceiveN(3);
 
-        // A caller's session follows at half of it.
+        // The low-water mark of a caller's session trails by half the window.
         proxy.Tell(new SmrCommand(new Add(1), "s", 9), TestActor);
         var command = _n1.Commands();
         Assert.Equal(8, FakeReplica.Read(command.Single()).LowWater);
         _n1.Do(command);
         ExpectMsg<Total>();
 
-        // It was narrowed meanwhile: what was certainly not run goes into another session.
+        // The window has shrunk. A command that was definitely not applied is retried in a new session.
         proxy.Tell(new Add(4), TestActor);
         _n1.Reply(_n1.Commands(), ReplyKind.OutsideWindow);
         var again = _n1.Commands();
@@ -179,7 +179,7 @@ public sealed class OwnSessionTests : ProxyTest
         while (_n1.AmountOf(request) == 1);
         var (late, command) = (FakeReplica.Read(copies.Single()), FakeReplica.Read(request));
 
-        // The group judges as it does: once it has heard of the second, a late copy of the first is stale.
+        // Check with the group's session table: after the second command, a late copy of the first is stale.
         var table = new SessionTable(new SessionOptions());
         table.Open(new LogIndex(1000), 0);
         Assert.Equal(SessionVerdict.Execute, table.Judge(command, new LogIndex(1001), 0, out _));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>A proxy among fake replicas. A test fails when an error is logged.</summary>
+/// <summary>Base class for tests of a proxy with fake replicas. A test fails if an error is logged.</summary>
 public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
 {
     protected static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
@@ -43,7 +43,7 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
         Assert.Null(error);
     }
 
-    /// <summary>Short times, so that a test that waits for one does not wait long; long ones where a test must not run into them.</summary>
+    /// <summary>The default settings. Timeouts that tests wait for are short, and timeouts that tests must not reach are long.</summary>
     internal static GroupSettings Group { get; } = new()
     {
         Name = "g",
@@ -54,14 +54,16 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
         Sessions = new SessionOptions { WindowCommands = 64 },
     };
 
-    /// <summary>As <see cref="Group"/>, for tests of what comes after silence.</summary>
+    /// <summary><see cref="Group"/> with short timeouts, for tests of unresponsive replicas.</summary>
     internal static GroupSettings Impatient { get; } = Group with
     {
         RequestTimeout = TimeSpan.FromSeconds(1.5),
         RetryInterval = TimeSpan.FromMilliseconds(100),
     };
 
-    /// <summary>As <see cref="Group"/>, for tests of what comes after a refusal: short pauses, and silence that no slow machine runs into.</summary>
+    /// <summary>
+    /// <see cref="Group"/> for tests of refusals: backoff delays are short, and the retry timeout is long enough for a slow machine.
+    /// </summary>
     internal static GroupSettings Attentive { get; } = Group with { RetryInterval = TimeSpan.FromSeconds(3) };
 
     internal FakeReplica Replica(string name)
@@ -71,10 +73,10 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
         return replica;
     }
 
-    /// <summary>A proxy that knows these replicas by a static list, and the addresses of all others.</summary>
+    /// <summary>Starts a proxy that has these replicas in its static member list and can resolve the addresses of all others.</summary>
     internal IActorRef Proxy(GroupSettings settings, params FakeReplica[] members) => ProxyBeside(null, settings, members);
 
-    /// <summary>A proxy on a node with a replica.</summary>
+    /// <summary>Starts a proxy on a node that has a replica.</summary>
     internal IActorRef ProxyBeside(FakeReplica? local, GroupSettings settings, params FakeReplica[] members)
     {
         var listed = settings with { Members = [.. members.Select(m => new MemberAddress(m.Address, m.Address))] };
@@ -83,7 +85,7 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
 
     internal SmrClient Client(IActorRef proxy) => new("g", proxy, Sys);
 
-    /// <summary>Waits for a task by a bound, for a test that would otherwise hang.</summary>
+    /// <summary>Waits for a task with a timeout, so that a failing test does not hang.</summary>
     internal static T Within<T>(Task<T> task)
     {
         Assert.True(task.Wait(FakeReplica.Patience), "No answer came.");

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>Queries go to this node's replica if it has one, may be sent again, and are never unknown.</summary>
+/// <summary>Tests that queries go to the local replica if there is one, may be retried, and never have an unknown outcome.</summary>
 public sealed class QueryTests : ProxyTest
 {
     private readonly FakeReplica _local;
@@ -98,7 +98,7 @@ public sealed class QueryTests : ProxyTest
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
         ExpectMsg(new Total(5));
 
-        // And is asked again when it has had time.
+        // The local replica is tried again after a delay.
         AwaitAssert(
             () =>
             {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>When a request is sent again, where, and what it is told when time is over.</summary>
+/// <summary>Tests when and where a request is retried, and its outcome on timeout.</summary>
 [Trait("Category", "Slow")]
 public sealed class RetryTests : ProxyTest
 {
@@ -31,7 +31,7 @@ public sealed class RetryTests : ProxyTest
         _n3.Do(again);
         ExpectMsg(new Total(6));
 
-        // Who has led is asked first from now on.
+        // The last known leader is tried first from now on.
         var proxy = LastSender;
         proxy.Tell(new Add(4), TestActor);
         _n3.Do(_n3.Commands());
@@ -171,7 +171,7 @@ public sealed class RetryTests : ProxyTest
     [Hazard(23)]
     public void A_late_refusal_takes_its_own_sending_back_and_with_the_last_one_the_doubt()
     {
-        // Time for one silence and, after it, for refusals that no slow machine lets come too late.
+        // Long enough for one retry timeout and then for the refusals, even on a slow machine.
         var settings = Group with { RequestTimeout = TimeSpan.FromSeconds(3), RetryInterval = TimeSpan.FromSeconds(1.5) };
         var result = Client(Proxy(settings, _n1, _n2)).Execute<Total>(new Add(3));
         var late = _n1.Commands();
@@ -203,7 +203,7 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.StorageStalled, SmrRejection.Unavailable)]
     public void Refusals_to_the_end_are_a_rejection(RefusalReason reason, SmrRejection rejection)
     {
-        // Time for three refusals on a slow machine, and no more than the pause after the third.
+        // Long enough for three refusals on a slow machine, but no longer than the backoff after the third.
         var result = Client(Proxy(Attentive with { RequestTimeout = Attentive.RetryInterval }, _n1, _n2)).Execute<Total>(new Add(3));
         RefuseUntilDone(result, reason, _n1, _n2);
 
@@ -251,12 +251,13 @@ public sealed class RetryTests : ProxyTest
             }
         }
 
-        // Three at once, then pauses that double from a few milliseconds up to a tenth of a second: without them it would be thousands.
+        // Three immediate attempts, then backoff delays that double from a few milliseconds to 100 ms. Without backoff there would be
+        // thousands.
         Assert.InRange(asked, 4, 60);
     }
 
-    // The third refusal asks for an hour of rest: the pause is as long as the proxy ever makes one, and unless it is impatient, too, that
-    // outlasts the request, whose time then does not end while it is out with a replica that is slow to refuse it.
+    // The third refusal asks for a retry after one hour, so the proxy uses its maximum backoff. Unless the proxy also has short timeouts,
+    // that delay outlasts the request. The request therefore does not time out while in flight to a replica that is slow to refuse it.
     private static void RefuseUntilDone(Task result, RefusalReason reason, params FakeReplica[] replicas)
     {
         var refusals = 0;

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>The proxy's parts by themselves.</summary>
+/// <summary>Unit tests of the proxy's components.</summary>
 public sealed class RulesTests
 {
     [Fact]
@@ -64,7 +64,7 @@ public sealed class RulesTests
         session.Settle(7, 1);
         Assert.Equal(3, session.LowWater);
 
-        // Round and round: places in the ring are used again, and none is left behind as settled.
+        // Wrap around several times: ring slots are reused, and none stays marked as settled.
         for (var i = 5; i <= 100; i++)
         {
             Assert.True(session.HasRoom);

@@ -8,8 +8,8 @@ using Akka.Smr.Raft.Sessions;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>
-/// A whole group as its proxies see it, behind one log and one session table: leadership wanders, batches are lost on their way
-/// there and answers on their way back, and refusals come for every reason. What it has really run is written down.
+/// Simulates a whole group with one log and one session table. Leadership moves, requests and replies are lost, and requests are refused
+/// for various reasons. The commands that were actually applied are recorded.
 /// </summary>
 internal sealed class UnrulyGroup(int seed, string[] addresses)
 {
@@ -20,13 +20,13 @@ internal sealed class UnrulyGroup(int seed, string[] addresses)
     private int _leader;
     private int _batches;
 
-    /// <summary>What was run, in order: once each, if sessions do their work.</summary>
+    /// <summary>The applied commands, in order. Each appears once if sessions deduplicate correctly.</summary>
     public List<int> Run { get; } = [];
 
-    /// <summary>From now on everything goes well.</summary>
+    /// <summary>When true, no more faults are injected.</summary>
     public bool IsCalm { get; set; }
 
-    /// <summary>What the replica at a place does with a batch; null for silence.</summary>
+    /// <summary>Handles a batch as the replica at the given index. Returns null for no reply.</summary>
     public ReplyBatch? Answer(int place, CommandBatch batch, Akka.Serialization.Serialization serialization)
     {
         lock (_lock)
@@ -65,7 +65,7 @@ internal sealed class UnrulyGroup(int seed, string[] addresses)
             _sessions.Record(command, reply);
         }
 
-        // A session may also vanish, as if it had expired.
+        // A session may also disappear, as if it had expired.
         if (!IsCalm && _random.Next(300) == 0)
             _sessions.Close(command.SessionId);
         var kind = verdict switch

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Clients;
 
-/// <summary>Many requests through a group in which everything goes wrong: each is answered once, and truly.</summary>
+/// <summary>Sends many requests through a group with injected faults, and checks that each gets exactly one correct outcome.</summary>
 [Trait("Category", "Slow")]
 public sealed class UnrulyGroupTests : ProxyTest
 {
@@ -54,7 +54,8 @@ public sealed class UnrulyGroupTests : ProxyTest
             Assert.True(result.Outcome == SmrOutcome.Unknown || result.IsDone == run.Contains(i), $"{i} was told {result}");
         }
 
-        // How many get through in their time is up to the machine: some batches' worth do on any, and without them all this says nothing.
+        // The number that succeed in time depends on the machine. A few batches succeed on any machine; without them the test proves
+        // nothing.
         var done = callers.Count(c => c.Result.IsDone);
         Assert.True(done > Requests / 30, $"{done} were done.");
     }

@@ -9,14 +9,14 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Configuration;
 
-/// <summary>What hocon/ holds is valid, alone and as its README combines it, and says what its comments say.</summary>
+/// <summary>Tests that the files in hocon/ are valid, alone and combined as in its README, and that they match their comments.</summary>
 public class DeploymentFileTests
 {
     private static readonly string Folder = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../hocon");
 
     public static TheoryData<string> Files => [.. Directory.GetFiles(Folder, "*.conf").Select(path => Path.GetFileName(path)!).Order(StringComparer.Ordinal)];
 
-    // All but those that need what is not here: a certificate, and Hyperion with the example's types.
+    // All combinations except those that need a certificate, or Hyperion with the example's types.
     public static TheoryData<string> Combinations =>
     [
         "one-machine",
@@ -45,7 +45,7 @@ public class DeploymentFileTests
     [MemberData(nameof(Combinations))]
     public async Task Every_combination_starts(string files)
     {
-        // Loopback and a port of the system's choosing, in place of the example's addresses; nobody must load the example's machine.
+        // Use loopback and an ephemeral port instead of the example's addresses, and do not load the example's state machine.
         var config = files.Split(' ').Select(file => Read($"{file}.conf")).Aggregate((over, under) => over.WithFallback(under));
         var system = ActorSystem.Create("bank", ConfigurationFactory.ParseString("""
             akka.loglevel = WARNING

@@ -5,13 +5,15 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Contracts;
 
-/// <summary>What the plugin relies on in Akka.NET's actors, and no document promises. A version that changes it fails here.</summary>
+/// <summary>
+/// Pins undocumented behavior of Akka.NET actors that the plugin relies on. These tests fail if a new version changes it.
+/// </summary>
 public class ActorTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.loglevel = WARNING
     apart { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 1 }
     """)
 {
-    /// <summary>So whoever makes an actor in the plugin names its dispatcher.</summary>
+    /// <summary>This is why the plugin sets the dispatcher of every actor that it creates.</summary>
     [Fact]
     public void A_child_does_not_run_where_its_parent_does()
     {
@@ -19,7 +21,7 @@ public class ActorTests() : Akka.TestKit.Xunit2.TestKit("""
         Assert.Equal(Dispatchers.DefaultDispatcherId, ExpectMsg<string>());
     }
 
-    /// <summary>So a group that is declared in HOCON, and does not run, may be a name that is written wrongly.</summary>
+    /// <summary>This is why a misspelled extension name can leave a group that is declared in HOCON unstarted.</summary>
     [Fact]
     public async Task An_extension_that_is_not_found_does_not_keep_a_system_from_starting()
     {

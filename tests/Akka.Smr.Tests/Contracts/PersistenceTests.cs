@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Contracts;
 
-/// <summary>What the plugin relies on in Akka.Persistence, and no document promises. A version that changes it fails here.</summary>
+/// <summary>
+/// Pins undocumented behavior of Akka.Persistence that the plugin relies on. These tests fail if a new version changes it.
+/// </summary>
 public class PersistenceTests() : Akka.TestKit.Xunit2.TestKit($$"""
     akka.loglevel = WARNING
     akka.persistence.journal.plugin = "{{FaultyJournal.PluginId}}"
@@ -15,7 +17,7 @@ public class PersistenceTests() : Akka.TestKit.Xunit2.TestKit($$"""
 {
     private const string Id = "contract";
 
-    /// <summary>So a record that is written while another one is on its way waits for it, and takes all that has come meanwhile.</summary>
+    /// <summary>This is why a record waits for the write in progress, and then includes everything that arrived in the meantime.</summary>
     [Fact]
     public void What_is_persisted_while_one_message_is_handled_is_one_write()
     {
@@ -28,7 +30,9 @@ public class PersistenceTests() : Akka.TestKit.Xunit2.TestKit($$"""
         Assert.Equal(3, ExpectMsg<JournalReached>(reached => reached.PersistenceId == Id && reached.SequenceNr > 0).SequenceNr);
     }
 
-    /// <summary>So the pieces of a snapshot are stored under numbers of their own, in any order, and found by them.</summary>
+    /// <summary>
+    /// This is why the pieces of a snapshot can be stored under their own sequence numbers, in any order, and loaded by number.
+    /// </summary>
     [Fact]
     public void A_snapshot_with_an_older_number_is_stored_and_hides_no_newer_one()
     {

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;
 
-/// <summary>How a replica stores its feed, fetches what it lacks, and serves readers.</summary>
+/// <summary>Tests how a replica stores its feed, fetches missing chunks and serves readers.</summary>
 public sealed class FeedActorTests : SnapshotTest
 {
     private const string Chunks = "-events";
@@ -33,7 +33,7 @@ public sealed class FeedActorTests : SnapshotTest
         AwaitCondition(() => Script.Calls.Any(call => call.Record is SnapshotPiece));
         Assert.False(Replica.HasMessages);
 
-        // They are served meanwhile.
+        // The events are served while the save is pending.
         Assert.Equal(1, Read(feed, 0).First);
         Script.Rule = _ => StoreFault.None;
         Script.Release();
@@ -53,7 +53,7 @@ public sealed class FeedActorTests : SnapshotTest
         Script.Rule = _ => StoreFault.None;
         do
         {
-            // A failure may still be on its way.
+            // An earlier failure may still be in flight.
             feed.Tell(new StoreChunks(Meta(10)));
         }
         while (Replica.ExpectMsg<ChunksStored>().Failure is not null);
@@ -86,7 +86,7 @@ public sealed class FeedActorTests : SnapshotTest
         Replica.ExpectMsg<EventsCounted>();
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3).Kind);
 
-        // One has nothing, one has other bytes, and one has them.
+        // One peer has no chunks, one has different bytes, and one has the right chunks.
         var (poor, liar, rich) = (CreateTestProbe(), CreateTestProbe(), Peer(other));
         feed.Tell(new OtherReplicas([poor.Ref, liar.Ref, rich.Ref]));
         poor.Reply(new EventsPage(poor.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
@@ -96,7 +96,7 @@ public sealed class FeedActorTests : SnapshotTest
         Assert.Equal(news.Closed.Count, Script.RowsOf($"n1-a1{Chunks}").Count);
         Assert.Equal(Enumerable.Range(1, 100), ReadAll(feed, 0));
 
-        // What has come since is there, too, after a restart; and nothing is asked for.
+        // Events published since then also survive a restart, and nothing is fetched.
         Store(feed, Publish(news.State, 50));
         StopAndWait(feed);
         feed = Open();
@@ -189,7 +189,7 @@ public sealed class FeedActorTests : SnapshotTest
         Assert.Equal(Enumerable.Range((3 * EventsInChunk) + 1, 100 - (3 * EventsInChunk)), ReadAll(feed, ReadEvents.FromFirstLeft));
     }
 
-    /// <summary>Another replica, which has such a feed.</summary>
+    /// <summary>Creates a peer replica that serves the given feed.</summary>
     private TestProbe Peer(IActorRef feed)
     {
         var peer = CreateTestProbe();
@@ -206,7 +206,7 @@ public sealed class FeedActorTests : SnapshotTest
     private IActorRef Open(int member = 1) =>
         Sys.ActorOf(Foster.Props(FeedActor.Props(Settings with { NodeName = $"n{member}" }, Member(member)), Replica.Ref));
 
-    /// <summary>Tells news, and waits until they are stored.</summary>
+    /// <summary>Sends a feed update and waits until it is stored.</summary>
     private void Store(IActorRef feed, FeedUpdated news)
     {
         feed.Tell(news);
@@ -223,7 +223,7 @@ public sealed class FeedActorTests : SnapshotTest
     private void Ask(IActorRef feed, long after, TimeSpan wait, bool isFollowing = true) =>
         feed.Tell(new ServeEvents(new ReadEvents(++_questions, after, wait), _reader.Ref, isFollowing));
 
-    /// <summary>The sequences of all that is left, which must be what was published under them.</summary>
+    /// <summary>Reads the sequence numbers of all remaining events, and checks that each event matches its number.</summary>
     private List<int> ReadAll(IActorRef feed, long after)
     {
         var read = new List<int>();
@@ -240,7 +240,7 @@ public sealed class FeedActorTests : SnapshotTest
         return read;
     }
 
-    /// <summary>Events whose time is their sequence, so large that a few of them fill a chunk.</summary>
+    /// <summary>Publishes events whose timestamp equals their sequence number. They are large enough that a few fill a chunk.</summary>
     private static FeedUpdated Publish(FeedState state, int count, byte fill = 0)
     {
         var closed = new List<FilledChunk>();

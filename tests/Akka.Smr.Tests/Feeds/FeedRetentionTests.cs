@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;
 
-/// <summary>What a leader lets go of: chunks of ten events, one of which is closed each hour.</summary>
+/// <summary>Tests which events the leader trims. Each chunk has ten events, and one chunk is closed per hour.</summary>
 public sealed class FeedRetentionTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

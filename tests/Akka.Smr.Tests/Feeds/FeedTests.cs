@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;
 
-/// <summary>What a state machine publishes, as one replica has it.</summary>
+/// <summary>Tests the events that a state machine publishes, on a single replica.</summary>
 public sealed class FeedTests : MachineTest
 {
     [Fact]
@@ -33,7 +33,7 @@ public sealed class FeedTests : MachineTest
         Print(paper, new Print("a"));
         Assert.Null(NewsOf(paper, Script.Command(new Print("never", 3, Fails: how))));
 
-        // After a rollback the first command was run again, and has published nothing anew.
+        // The rollback replayed the first command without publishing its event again.
         Assert.Equal([(1, "a", 1), (2, "b", 1)], EventsOf(Print(paper, new Print("b"))));
         Assert.Equal(2, paper.Value(new CountPrinted()));
     }

@@ -2,14 +2,14 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Tests.Feeds;
 
-/// <summary>Publishes articles: so many, of so many characters, and then fails if that is wanted.</summary>
+/// <summary>Publishes the given number of articles of the given length, then optionally fails.</summary>
 public sealed record Print(string Headline, int Articles = 1, int Length = 0, string? Fails = null);
 
 public sealed record CountPrinted;
 
 public sealed record Article(string Headline, int Number, string Text);
 
-/// <summary>A state machine that tells others what happens.</summary>
+/// <summary>A state machine that publishes events.</summary>
 public sealed class Newspaper : StateMachineActor
 {
     private int _printed;

@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Waiting for an actor's end from outside.</summary>
+/// <summary>Waits for an actor's termination from outside the actor system.</summary>
 internal static class ActorEnd
 {
-    /// <summary>Completes with true when a local actor has ended.</summary>
+    /// <summary>Completes with true when a local actor has terminated.</summary>
     public static async Task<bool> WatchAsync(this IActorRef actor, TimeSpan patience)
     {
         var system = ((IInternalActorRef)actor).Provider.Settings.System;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Whoever asks a group gets what the handler returned, as the type that it is.</summary>
+/// <summary>Tests that a caller receives the handler's return value with its original type.</summary>
 public sealed class AnswerTests() : Akka.TestKit.Xunit2.TestKit(Storage)
 {
     private const string Storage = """
@@ -24,7 +24,7 @@ public sealed class AnswerTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     {
         var shop = Smr.Get(Sys).Start("shop", Props.Create<Shop>());
 
-        // More than once: the group's members may have said meanwhile that they all read a newer form.
+        // Repeat, because the group may switch to a newer payload format in the meantime.
         for (var i = 0; i < 3; i++)
         {
             Assert.Equal(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), await shop.Ask<Guid>("guid", Patience));

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Chance is one source a system, and under a seed the same for ever.</summary>
+/// <summary>Tests the per-system random source, whose sequence for a given seed must never change.</summary>
 public class ChanceTests
 {
     [Fact]

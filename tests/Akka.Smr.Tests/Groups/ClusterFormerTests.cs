@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>If no cluster forms, the nodes of a group form one through its leader, and never a second one.</summary>
+/// <summary>Tests that, if no cluster forms, the nodes of a group form one through its leader and never form a second one.</summary>
 public class ClusterFormerTests : ClusterNodes
 {
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
@@ -70,7 +70,7 @@ public class ClusterFormerTests : ClusterNodes
         }
     }
 
-    /// <summary>Stands for a replica.</summary>
+    /// <summary>A stub replica that reports a fixed status.</summary>
     private sealed class Teller(GroupStatus status) : UntypedActor
     {
         protected override void OnReceive(object message)
@@ -80,7 +80,7 @@ public class ClusterFormerTests : ClusterNodes
         }
     }
 
-    /// <summary>Waits until so many members are up.</summary>
+    /// <summary>Waits until the given number of members are up.</summary>
     private sealed class UpCount(int wanted, TaskCompletionSource reached) : UntypedActor
     {
         private readonly HashSet<Address> _up = [];

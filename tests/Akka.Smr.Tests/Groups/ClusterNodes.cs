@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Several actor systems with the cluster provider, on loopback, that have joined nothing.</summary>
+/// <summary>Base class for tests with several cluster-enabled actor systems on loopback that have not joined a cluster.</summary>
 public abstract class ClusterNodes : IAsyncLifetime
 {
     protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -43,7 +43,7 @@ public abstract class ClusterNodes : IAsyncLifetime
 
     protected static string AddressOf(ActorSystem system) => ClusterOf(system).SelfAddress.ToString();
 
-    /// <summary>Completes when the node has come up in a cluster.</summary>
+    /// <summary>Completes when the node is Up in a cluster.</summary>
     protected static Task UpOf(ActorSystem system)
     {
         var up = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

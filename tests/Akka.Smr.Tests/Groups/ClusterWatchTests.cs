@@ -7,10 +7,13 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>The oldest so many nodes with the role found a group without a list, and what happens to nodes later changes nothing.</summary>
+/// <summary>
+/// Tests that, without a member list, the oldest nodes with the role bootstrap the group, and later cluster changes do not alter that
+/// choice.
+/// </summary>
 public class ClusterWatchTests : ClusterNodes
 {
-    // Where local messages are serialized, Akka.NET's cluster events arrive with copies of the members that have lost their age.
+    // With serialize-messages on, Akka.NET's cluster events contain copies of the members that have lost their age.
     private const string Unserialized = "akka.actor.serialize-messages = off\n";
 
     [Fact]
@@ -36,7 +39,7 @@ public class ClusterWatchTests : ClusterNodes
         Assert.Equal([AddressOf(first), AddressOf(second)], expected.Members.Select(member => member.Address));
         Assert.Equal($"127.0.0.1:{cluster.SelfAddress.Port}", expected.Members[0].Name);
 
-        // A third one is younger, and one that is downed is still whom the group was founded with: both are no news.
+        // Neither a younger third node nor a downed node changes the bootstrap members.
         var third = StartNode(role);
         ClusterOf(third).Join(cluster.SelfAddress);
         await UpOf(third);
@@ -75,11 +78,13 @@ public class ClusterWatchTests : ClusterNodes
         var addresses = expected.Select(AddressOf).ToHashSet();
         while (!addresses.SetEquals((await told.Next<ClusterNodesKnown>()).Up.Select(address => address.ToString())))
         {
-            // It is told at every event, also at those that change nothing.
+            // The message is sent for every cluster event, including those that change nothing.
         }
     }
 
-    /// <summary>Nobody is expected anew meanwhile.</summary>
+    /// <summary>
+    /// Waits until the proxy knows the given number of nodes, and checks that the expected members are not announced again.
+    /// </summary>
     private static async Task<IReadOnlyList<string>> AllThatTheProxyHearsOf(Heard told, int nodes)
     {
         while (true)
@@ -97,7 +102,7 @@ public class ClusterWatchTests : ClusterNodes
 
         public void Add(object message) => _messages.Writer.TryWrite(message);
 
-        /// <summary>The next message of this type; others before it are forgotten.</summary>
+        /// <summary>Returns the next message of this type and discards earlier messages.</summary>
         public async Task<T> Next<T>()
         {
             while (true)
@@ -107,7 +112,7 @@ public class ClusterWatchTests : ClusterNodes
             }
         }
 
-        /// <summary>Whether nothing of this type waits; what waits is forgotten.</summary>
+        /// <summary>Discards all queued messages and returns true if none had this type.</summary>
         public bool HasNo<T>()
         {
             var hasNone = true;

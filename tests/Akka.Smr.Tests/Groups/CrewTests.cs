@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Threads that pass turns. Where a watch never ends, it can't hide that somebody was not woken.</summary>
+/// <summary>
+/// Tests worker pools that hand work to each other without waking a thread. An endless watch interval ensures that polling cannot hide a
+/// missed wake-up.
+/// </summary>
 public sealed class CrewTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -70,7 +73,7 @@ public sealed class CrewTests : IDisposable
         Assert.True(SpinWait.SpinUntil(() => !crew.IsWatched, Patience));
     }
 
-    /// <summary>With the short watch, wakes meet the ends of watches.</summary>
+    /// <summary>With the short interval, wake-ups race with the end of a watch.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(int.MaxValue)]
@@ -107,7 +110,7 @@ public sealed class CrewTests : IDisposable
         return done.Task;
     }
 
-    /// <summary>One that has had work, and keeps watch if that lasts.</summary>
+    /// <summary>Creates a pool that has already run work. With an endless interval, waits until one of its threads is watching.</summary>
     private BlockingWorkerPool Hire(string id, TimeSpan? watch, int threads = 1)
     {
         var crew = new BlockingWorkerPool(id, threads, watch, new EventStream(debug: false));

@@ -11,17 +11,19 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Erasing on real journals and snapshot stores. When it is done, and what a crash does to it, is tested with regions.</summary>
+/// <summary>
+/// Tests erasing on real journals and snapshot stores. The region tests cover when erasing happens and how it survives a crash.
+/// </summary>
 public sealed class EraserTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Names a PostgreSQL server by a connection string, where there is one to test with.</summary>
+    /// <summary>The connection string of a PostgreSQL test server, if one is available.</summary>
     private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-eraser-");
 
-    // The server's tables may hold other runs.
+    // The server's tables may contain data from other test runs.
     private readonly string _node = $"n{Guid.NewGuid():N}";
 
     public static TheoryData<string> Stores => ["log", "sqlite", .. Postgres is null ? Array.Empty<string>() : ["postgres"]];
@@ -60,7 +62,7 @@ public sealed class EraserTests : IDisposable
         {
             Assert.Equal(11, await Smr.Get(system).Start("stays", Props.Create<Writer>()).Ask<int>("more", Patience));
 
-            // It is not damaged, and is not founded a second time.
+            // The erased group is not reported as corrupt and does not bootstrap again.
             Smr.Get(system).Start("gone", Props.Create<Writer>());
             using var patience = new CancellationTokenSource(Patience);
             GroupStatus status;

@@ -5,7 +5,7 @@ using static Akka.Smr.Tests.Groups.StartTests;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>No actor of the plugin runs on .NET's thread pool, which the application may block.</summary>
+/// <summary>Tests that no actor of the plugin runs on the .NET thread pool, which the application may block.</summary>
 public class GroupThreadsTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.loglevel = WARNING
     akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = fail }

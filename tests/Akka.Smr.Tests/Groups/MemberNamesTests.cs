@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>A member's number is a pure function of its name, written to disk and wire.</summary>
+/// <summary>Tests that a member id, which is stored and sent, is a pure function of the member's name.</summary>
 public class MemberNamesTests
 {
     [Fact]

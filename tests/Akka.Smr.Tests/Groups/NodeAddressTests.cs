@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>However people write a node's address, it is the one that the node goes by.</summary>
+/// <summary>Tests that different spellings of a node's address are normalized to the one that the node uses.</summary>
 public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "LocalHost", port = 0 }

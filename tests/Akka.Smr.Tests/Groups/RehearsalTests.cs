@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>Nothing depends on a rehearsal, so nothing else would show that it ends half-way.</summary>
+/// <summary>Nothing depends on the JIT warm-up, so only this test would notice if it stopped early.</summary>
 public sealed class RehearsalTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>With <c>serialize-creators</c>, Akka.NET tries to serialize what actors are made of: the plugin's never leave their node.</summary>
+/// <summary>With <c>serialize-creators</c>, Akka.NET tries to serialize Props. The plugin's Props never leave their node.</summary>
 public sealed class SerializedCreatorTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.loglevel = WARNING
     akka.actor { serialize-creators = on, serialize-messages = on }

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>The threads that replicas run on.</summary>
+/// <summary>Tests the dispatcher that replicas run on.</summary>
 public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -93,7 +93,7 @@ public sealed class SleepingThreadsTests : Akka.TestKit.Xunit2.TestKit
         var (replicas, remoting) = (system.Dispatchers.Lookup(SmrDispatchers.Replicas), system.Dispatchers.Lookup("akka.remote.default-remote-dispatcher"));
         using var patience = new CancellationTokenSource(Patience);
 
-        // Not before one of its threads keeps watch.
+        // Handoff starts only after one of the pool's threads is watching.
         while (!await IsPassed().WaitAsync(patience.Token))
             patience.Token.ThrowIfCancellationRequested();
 

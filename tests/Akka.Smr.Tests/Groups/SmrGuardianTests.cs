@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>A node that leaves: its replicas hand over first, for so long and no longer, and its actors stop before the system does.</summary>
+/// <summary>
+/// Tests node shutdown: replicas first hand over leadership within a timeout, and the actors stop before the system does.
+/// </summary>
 public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, actor.serialize-messages = on }")
 {
     [Fact]
@@ -100,7 +102,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     private void Start(IActorRef guardian, string name, TestProbe? replica, TestProbe? proxy = null) =>
         guardian.Tell(new GroupStarted(new GroupSettings { Name = name }, replica?.Ref, proxy?.Ref ?? Sys.ActorOf(Props.Create(() => new IdleProxy()))));
 
-    /// <summary>A proxy for whom nobody waits.</summary>
+    /// <summary>A proxy without pending requests.</summary>
     private sealed class IdleProxy : UntypedActor
     {
         protected override void OnReceive(object message)

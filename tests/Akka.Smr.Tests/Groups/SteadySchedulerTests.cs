@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>The timers of replicas and proxies.</summary>
+/// <summary>Tests the scheduler that replicas and proxies use.</summary>
 public sealed class SteadySchedulerTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel = WARNING")
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

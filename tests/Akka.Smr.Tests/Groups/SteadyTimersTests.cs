@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>The timers of one actor.</summary>
+/// <summary>Tests the per-actor timers.</summary>
 public sealed class SteadyTimersTests() : Akka.TestKit.Xunit2.TestKit(
     $"akka {{ loglevel = WARNING, scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\" }}")
 {
@@ -50,7 +50,7 @@ public sealed class SteadyTimersTests() : Akka.TestKit.Xunit2.TestKit(
         Assert.False(timers.IsTimerActive("another"));
     });
 
-    /// <summary>Runs a script in an actor, which can make time pass, and expects what the actor then receives.</summary>
+    /// <summary>Runs a script inside an actor and expects the messages that the actor then receives. The script can advance time.</summary>
     private async Task Expect(Action<ActorTimers, Action<TimeSpan>> script, params string[] messages)
     {
         var owner = Sys.ActorOf(Props.Create(() => new Owner(TestActor)));

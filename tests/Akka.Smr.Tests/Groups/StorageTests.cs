@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
 
-/// <summary>A group beside an application that persists, too: neither feels the other, and nothing depends on who came first.</summary>
+/// <summary>
+/// Tests a group in an application that also uses Akka.Persistence. Neither affects the other, regardless of start order.
+/// </summary>
 public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
 {
     private const string Common = """

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>What released versions have stored: it is read whole, and gone on with.</summary>
+/// <summary>Tests that data stored by released versions is read completely and can be appended to.</summary>
 public sealed class FormatTests : JournalTest
 {
     public FormatTests()

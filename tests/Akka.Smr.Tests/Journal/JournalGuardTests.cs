@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>What is refused at start.</summary>
+/// <summary>Tests the storage configurations that are refused at startup.</summary>
 public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
 {
     private const string Good = """

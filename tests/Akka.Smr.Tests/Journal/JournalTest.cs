@@ -14,9 +14,9 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>
-/// A test that stands in a replica's place. It fails at its end if anything logged an error that no filter expected.
-/// Local messages are not serialized here: those of the journal's actors never leave the process, and Akka.NET's journals are not made
-/// for it: they lose the failures that they tell themselves of, and one of them dies. The events go through their serializer all the same.
+/// Base class for tests that drive the journal in place of a replica. A test fails if an unexpected error is logged. Local messages are not
+/// serialized here: the journal actors' messages never leave the process, and Akka.NET's journals do not support the setting (they lose the
+/// failures that they send to themselves, and one of them crashes). Events still go through their serializer.
 /// </summary>
 public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
 {
@@ -68,10 +68,10 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
 
     private protected static StorageRecord Record(long number, params Entry[] entries) => new(number, null, null, null, entries);
 
-    /// <summary>The first record of a founded group.</summary>
+    /// <summary>The first record of a bootstrapped group.</summary>
     private protected static StorageRecord First() => new(1, Hard(1), Snapshot(0), null, default);
 
-    /// <summary>Another life of the journal, under a parent that passes on what it says.</summary>
+    /// <summary>Starts a new incarnation of the journal, under a parent that forwards its messages to the test.</summary>
     private protected IActorRef Begin()
     {
         var life = ++_lives;
@@ -90,7 +90,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         return (journal, recovered);
     }
 
-    /// <summary>Tells a journal to write, or to trim, where the replica tells it.</summary>
+    /// <summary>Sends a write or trim request to the same actor as a replica would.</summary>
     private protected void Tell(IActorRef journal, ILocalMessage order) => _recorders[journal].Tell(order);
 
     private protected void Write(IActorRef journal, StorageRecord record)
@@ -99,7 +99,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(record.Number, ExpectMsg<RecordWritten>(TimeSpan.FromSeconds(10)).Number);
     }
 
-    /// <summary>What was told so far has reached the actor that writes.</summary>
+    /// <summary>Waits until all messages sent so far have reached the writing actor.</summary>
     private protected void AwaitArrival(IActorRef journal)
     {
         var probe = CreateTestProbe();
@@ -114,7 +114,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         ExpectTerminated(journal);
     }
 
-    /// <summary>The journal has ended by itself.</summary>
+    /// <summary>Expects the journal to stop by itself.</summary>
     private protected void ExpectEnd(IActorRef journal)
     {
         Watch(journal);
@@ -134,7 +134,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         return probe;
     }
 
-    /// <summary>Whether an error is part of what the test does, so that its being logged is in order.</summary>
+    /// <summary>Returns true if the test expects this error to be logged.</summary>
     protected virtual bool IsExpected(Error error) => false;
 
     protected override void AfterAll()

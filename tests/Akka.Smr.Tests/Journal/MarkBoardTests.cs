@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>The high-water marks of groups that share a storage.</summary>
+/// <summary>Tests the high-water marks of groups that share a storage.</summary>
 public sealed class MarkBoardTests : JournalTest
 {
     private readonly TestProbe _store;

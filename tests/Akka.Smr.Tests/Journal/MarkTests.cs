@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>The high-water mark, and a snapshot store that does not keep it.</summary>
+/// <summary>Tests the high-water mark with a snapshot store that loses it or fails.</summary>
 public sealed class MarkTests : JournalTest
 {
     [Fact]
@@ -69,7 +69,7 @@ public sealed class MarkTests : JournalTest
         var (journal, _) = BeginRecovered();
         Order(new StoreFaults { HangSaves = true });
 
-        // The first mark is due at once, or after a rest: either way it never comes.
+        // The first mark is saved immediately or after a delay. In both cases the save never completes.
         Write(journal, First());
 
         Assert.Contains("has not answered", ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);

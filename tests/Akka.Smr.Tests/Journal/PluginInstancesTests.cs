@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>A group's own instances of its plugins: what they are called, and what is refused before anything is written.</summary>
+/// <summary>Tests a group's own plugin instances: their ids, and the configurations that are refused before anything is written.</summary>
 public sealed class PluginInstancesTests
 {
     private const string Storage = """

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>A journal is read a portion at a time, however long it is, and wherever it begins.</summary>
+/// <summary>Tests that a journal is replayed in bounded batches, whatever its length and first record.</summary>
 public sealed class PortionTests : JournalTest
 {
     private const int Portion = 4;
@@ -36,7 +36,7 @@ public sealed class PortionTests : JournalTest
         Tell(journal, new TrimJournal(new Raft.Log.LogIndex(first)));
         AwaitArrival(journal);
 
-        // What may go is declared in a record before it goes.
+        // A record declares the range to be deleted before the deletion happens.
         Write(journal, Record(first + 1, EntryAt(first + 1)));
         AwaitCondition(() => Ask(new CountReplays()).Stored == 2 + 1, TimeSpan.FromSeconds(10));
         End(journal);

@@ -7,7 +7,9 @@ using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>Random records as the core writes them, beside the state that they stand for, and the trimming as the journal does it.</summary>
+/// <summary>
+/// Generates random records like those of the core, tracks the state that they represent, and trims them like the journal.
+/// </summary>
 internal sealed class RecordHistory(int seed)
 {
     private static readonly GroupId Group = new(new Guid("11111111-2222-3333-4444-555555555555"), 1);
@@ -23,13 +25,13 @@ internal sealed class RecordHistory(int seed)
 
     public static Identity Self { get; } = new(new MemberId(1), new StorageId(2));
 
-    /// <summary>What has not been deleted.</summary>
+    /// <summary>The records that have not been deleted.</summary>
     public IReadOnlyList<StoredRecord> Kept => _kept;
 
-    /// <summary>What the last record says may be missing: everything below this number.</summary>
+    /// <summary>The last record declares that records below this number may be missing.</summary>
     public long Declared { get; private set; } = 1;
 
-    /// <summary>What all records together say.</summary>
+    /// <summary>Returns the state that results from replaying all records.</summary>
     public RecoveredState Expected()
     {
         var state = RecoveredState.Blank();
@@ -47,7 +49,9 @@ internal sealed class RecordHistory(int seed)
         }
     }
 
-    /// <summary>The next record: the founding, or entries, a truncation, a snapshot of one's own, an installed one, or any mix.</summary>
+    /// <summary>
+    /// Writes the next record: the bootstrap record, or any mix of entries, a truncation, and a local or installed snapshot.
+    /// </summary>
     public void WriteRecord()
     {
         var number = _all.Count + 1;
@@ -64,7 +68,7 @@ internal sealed class RecordHistory(int seed)
             _term++;
         if (_random.Next(12) == 0 && number > 1)
         {
-            // Installed: it replaces the log, wherever that ends.
+            // An installed snapshot replaces the log, wherever the log ends.
             snapshot = At(_last + _random.NextInt64(1, 5), _term);
             truncateFrom = snapshot.Id.Index.Next;
             _last = snapshot.Id.Index.Value;
@@ -83,7 +87,9 @@ internal sealed class RecordHistory(int seed)
         Write(new StorageRecord(number, hard, snapshot, truncateFrom, entries));
     }
 
-    /// <summary>As the journal: what is covered is declared by a later record, and only then deleted, a few at a time.</summary>
+    /// <summary>
+    /// Trims like the journal: a later record declares the covered records, which are only then deleted, a few at a time.
+    /// </summary>
     public void TrimSometimes()
     {
         if (_random.Next(2) == 0 && _snapshot is { } snapshot)

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>What a disk says when its replica comes back.</summary>
+/// <summary>Tests what is recovered from storage when a replica restarts.</summary>
 public sealed class RecoveryTests : JournalTest
 {
     [Fact]

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>Deleting what a snapshot covers.</summary>
+/// <summary>Tests the deletion of records that a snapshot covers.</summary>
 public sealed class TrimmingTests : JournalTest
 {
     public TrimmingTests() => Settings = Settings with { TrimRecords = 3 };
@@ -25,7 +25,7 @@ public sealed class TrimmingTests : JournalTest
         Assert.Equal(("write", 12), Next(probe));
         Assert.Equal(("delete", 3), Next(probe));
 
-        // While it is being deleted nothing is written; then the write comes before the next step.
+        // Nothing is written during a deletion. The waiting write then runs before the next deletion step.
         Tell(journal, new WriteRecord(Group, Record(13, EntryAt(11))));
         AwaitArrival(journal);
         Order(JournalFaults.None);
@@ -112,7 +112,7 @@ public sealed class TrimmingTests : JournalTest
         Assert.Equal(20, ExpectMsg<JournalGrown>().Records);
         End(journal);
 
-        // And said again by the next life.
+        // The next incarnation reports it again.
         BeginRecovered();
         Assert.Equal(20, ExpectMsg<JournalGrown>().Records);
     }
@@ -123,7 +123,7 @@ public sealed class TrimmingTests : JournalTest
         return (reached.What, reached.SequenceNr);
     }
 
-    /// <summary>Records 1 to 10 hold the founding and entries 1 to 9; record 11 points to a snapshot of them all.</summary>
+    /// <summary>Records 1 to 10 hold the bootstrap and entries 1 to 9. Record 11 points to a snapshot that covers them all.</summary>
     private (IActorRef Journal, TestProbe Probe) BeginWithTenRecordsAndASnapshot()
     {
         var (journal, _) = BeginRecovered();

@@ -8,7 +8,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Liveness;
 
-/// <summary>What replicas that sleep are told of their leaders. The vigil of this node speaks to itself, as two would.</summary>
+/// <summary>
+/// Tests the notifications that quiesced replicas get about their leaders. The node's liveness actor probes itself in place of a second
+/// node.
+/// </summary>
 public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly SmrSettings Quick = new() { PulseInterval = TimeSpan.FromMilliseconds(10), PulseTimeout = TimeSpan.FromMilliseconds(30) };
@@ -30,7 +33,7 @@ public sealed class VigilTests : Akka.TestKit.Xunit2.TestKit
         vigil.Tell(new WatchQuiescedLeader("bank", 7, Own), TestActor);
         vigil.Tell(new WatchQuiescedLeader("shop", 3, Own), TestActor);
 
-        // It never led that one; the other one it does.
+        // The node leads "bank" but has never led "shop".
         Assert.Equal(3, ExpectMsg<LeaderIsGone>().Term);
         vigil.Tell(new UnwatchQuiescedLeader("shop"), TestActor);
         vigil.Tell(new LeadsNoMore("bank"), TestActor);

@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Observability;
 
-/// <summary>What a group of one tells the meter "Akka.Smr", the activity source "Akka.Smr" and the event stream while it serves.</summary>
+/// <summary>
+/// Tests what a single-member group publishes to the meter "Akka.Smr", the activity source "Akka.Smr" and the event stream.
+/// </summary>
 public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.loglevel = WARNING
     akka.actor.serialize-messages = on
@@ -34,7 +36,7 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
         Assert.Equal(1, meter.Sum("smr.requests", "smr.outcome=done", "smr.kind=query"));
         Assert.Equal(1, meter.Sum("smr.requests", "smr.outcome=rejected", "smr.reason=NotHandled"));
         Assert.Equal(3, meter.Count("smr.request.duration"));
-        // What is asked before the group of one has its leader is asked again.
+        // Requests sent before the group has a leader are retried.
         Assert.InRange(meter.Sum("smr.batches"), 2, double.MaxValue);
         Assert.InRange(meter.Sum("smr.journal.writes"), 3, 100);
         Assert.InRange(meter.Sum("smr.journal.bytes"), 10, 10_000);
@@ -157,7 +159,7 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
         }
     }
 
-    /// <summary>Hears the meter, as far as one group is concerned: other tests measure beside this one.</summary>
+    /// <summary>Records the measurements of one group only, because other tests use the meter concurrently.</summary>
     private sealed class Listening : IDisposable
     {
         private readonly MeterListener _listener = new();

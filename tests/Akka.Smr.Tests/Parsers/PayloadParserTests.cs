@@ -22,7 +22,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
         Gen.Select(Gen.DateTime, Gen.Bool, static (time, isUtc) =>
             new DateTime(time.Ticks, isUtc ? DateTimeKind.Utc : DateTimeKind.Unspecified));
 
-    // Byte arrays have a serializer that accepts any input, so every failure is the payload format's own.
+    // The byte array serializer accepts any input, so every failure comes from the payload format.
     private static readonly Gen<object> Messages = Gen.OneOf<object>(
         Bytes.Select(static object (bytes) => bytes),
         Gen.Select(Gen.Enum<FeedAction>(), Text, Natural, static object (action, name, sequence) => new FeedCommand(action, name, sequence)),
@@ -74,7 +74,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
         Times.Select(static time => Encoding.UTF8.GetBytes(LocalTime.Write(time))), static bytes =>
             LocalTime.Read(Encoding.UTF8.GetString(bytes)));
 
-    /// <summary>Damage may select another serializer, whose exceptions pass through.</summary>
+    /// <summary>Corruption may select another serializer, whose exceptions pass through.</summary>
     private static bool IsFromSerializer(Exception failure) =>
         failure.StackTrace!.Contains("Serialization.Deserialize", StringComparison.Ordinal)
         || failure.StackTrace.Contains("UserJson.Read", StringComparison.Ordinal);

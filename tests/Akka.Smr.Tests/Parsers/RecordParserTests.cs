@@ -15,7 +15,7 @@ using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
 namespace Akka.Smr.Tests.Parsers;
 
 /// <summary>
-/// Property tests of protobuf fields, journal records and their stored form. <see cref="SmrSerializerTests"/> has the messages.
+/// Property tests of protobuf fields, journal records and their storage envelope. <see cref="SmrSerializerTests"/> covers the messages.
 /// </summary>
 public sealed class RecordParserTests
 {

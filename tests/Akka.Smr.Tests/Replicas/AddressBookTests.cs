@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Where a member is: there where it last spoke, until a newer configuration says something else.</summary>
+/// <summary>Tests that a member's address is the one that it last sent from, until a newer configuration gives a different one.</summary>
 public sealed class AddressBookTests : Akka.TestKit.Xunit2.TestKit
 {
     private const string Here = "akka.tcp://s@here:1";

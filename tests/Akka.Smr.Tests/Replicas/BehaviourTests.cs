@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>In every state every request is answered, and what is refused is certainly without effect.</summary>
+/// <summary>Tests that a replica answers every request in every state, and that a refused request has no effect.</summary>
 [Hazard(9)]
 [Hazard(22)]
 public sealed class BehaviourTests() : PeeredTest(Unserialized)
@@ -52,7 +52,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         RefusesEverything(replica, "Resting");
         Assert.Contains("disk on fire", resting.Fault, StringComparison.Ordinal);
 
-        // What was known when it went out is known still; only who leads is not.
+        // The status keeps its values from before the fault, except for the leader.
         Assert.Equal((before.Term, before.AppliedIndex, null), (resting.Term, resting.AppliedIndex, resting.Leader));
         Assert.Equal((2, 2, 1), (resting.CommitIndex, resting.AppliedIndex, resting.FirstLogIndex));
         Assert.Equal(("n1", "voter"), (Assert.Single(resting.Members).Name, resting.Members[0].Kind));
@@ -112,7 +112,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         var refused = ReplyTo(Send(replica, new Pay(2)));
         Assert.Equal((ReplyKind.Refused, RefusalReason.NotLeader), (refused.Kind, refused.Reason));
 
-        // The new leader's entry takes the place of what had been appended.
+        // The new leader's entry replaces the appended one.
         N2.Append(3, new EntryId(new LogIndex(1), new Term(2)), 1, new Entry(new EntryId(new LogIndex(2), new Term(3)), EntryKind.Noop, 2, 0, default));
         Assert.Equal(ReplyKind.Unknown, ReplyTo(appended).Kind);
     }
@@ -132,7 +132,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         Assert.Equal("Leader", Status(replica).Role);
     }
 
-    /// <summary>Questions of lower rank than would change a role, from a member that does not lead.</summary>
+    /// <summary>Sends messages that cannot change the replica's role, from a member that is not the leader.</summary>
     private void SayEverything(long term)
     {
         foreach (var body in new Message[]

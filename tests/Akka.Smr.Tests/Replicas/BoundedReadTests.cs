@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Reads with a bound: a replica that is new enough answers by itself, and one that is not makes sure that it will be.</summary>
+/// <summary>Tests reads with a bound. A replica that is fresh enough answers locally, and any other catches up first.</summary>
 public sealed class BoundedReadTests : PeeredTest
 {
     private static readonly ReadBound Recent = ReadBound.NoOlderThan(TimeSpan.FromHours(1));
@@ -35,7 +35,7 @@ public sealed class BoundedReadTests : PeeredTest
         var replica = BeginFollower();
         var (one, two) = (Ask(replica, ReadBound.AtLeast(1)), Ask(replica, ReadBound.AtLeast(2)));
 
-        // The leader is asked, so that it says at once what is committed.
+        // The replica asks the leader, in order to learn the commit index immediately.
         var question = N2.ExpectBody<ReadIndexRequest>();
         N2.Say(1, new ReadIndexResponse(question.Incarnation, question.Context, true, new LogIndex(5)));
         N2.Append(1, EntryId.Zero, 1, CommandEntry(1, 1, Paid(3)), CommandEntry(2, 1, Paid(4)));
@@ -91,7 +91,7 @@ public sealed class BoundedReadTests : PeeredTest
         Commit(3, 4);
         Until(replica, status => status.AppliedIndex == 2);
 
-        // Whoever leads speaks to it all the time. That proves nothing: it may have been deposed.
+        // Heartbeats do not prove freshness, because the leader may have been deposed.
         N2.Beat(1, round: 2, commit: 2);
         N2.Beat(1, round: 3, commit: 2);
         var reading = Ask(replica, Recent);
@@ -100,7 +100,7 @@ public sealed class BoundedReadTests : PeeredTest
         N2.Say(1, new ReadIndexResponse(question.Incarnation, question.Context, true, new LogIndex(2)));
         Assert.Equal(new Total(7), Value<Total>(ReplyTo(reading)));
 
-        // From then on it needs nobody, as long as the time lasts.
+        // From now on the replica answers locally, until the age bound is exceeded.
         Assert.Equal(new Total(7), Value<Total>(ReplyTo(Ask(replica, Recent, isForNow: true))));
         Assert.Equal(ReplyKind.TooOld, ReplyTo(Ask(replica, ReadBound.NoOlderThan(TimeSpan.FromTicks(1)), isForNow: true)).Kind);
     }
@@ -126,7 +126,7 @@ public sealed class BoundedReadTests : PeeredTest
         return probe;
     }
 
-    /// <summary>The leader has committed payments from the beginning of the log.</summary>
+    /// <summary>Replicates and commits payments from the start of the log.</summary>
     private void Commit(params long[] amounts) =>
         N2.Append(1, EntryId.Zero, amounts.Length, [.. amounts.Select((amount, i) => CommandEntry(i + 1, 1, Paid(amount)))]);
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Digests are compared at equal indexes only, and the odd one out is named.</summary>
+/// <summary>Tests that digests are compared only at equal indexes, and that the diverging member is reported.</summary>
 [Hazard(59)]
 public class DigestBookTests
 {

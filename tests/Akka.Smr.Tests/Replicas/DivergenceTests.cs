@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Members tell each other digests at agreed indexes; whoever differs is named everywhere, and serves nobody any more.</summary>
+/// <summary>Tests the exchange of digests at agreed indexes. A diverged member is reported on every node and stops serving.</summary>
 [Hazard(59)]
 public sealed class DivergenceTests : PeeredTest
 {

@@ -2,13 +2,13 @@ using System.Diagnostics.Metrics;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Listens to the meter "Akka.Smr", and counts what the replicas of one node drop, by reason.</summary>
+/// <summary>Listens to the meter "Akka.Smr" and counts the messages that one node's replicas drop, by reason.</summary>
 internal sealed class DropCounter : IDisposable
 {
     private readonly MeterListener _listener = new();
     private readonly Dictionary<string, long> _dropped = [];
 
-    /// <param name="node">Of which one; tests run side by side, and the meter is the process's.</param>
+    /// <param name="node">The node to count for. The meter is process-wide, and tests run in parallel.</param>
     public DropCounter(string node)
     {
         _listener.InstrumentPublished = (instrument, listener) =>

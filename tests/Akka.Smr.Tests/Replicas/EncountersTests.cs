@@ -4,7 +4,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>When nodes outside a group are asked about it: at once, then seldom, and never more of them than can be kept in mind.</summary>
+/// <summary>
+/// Tests the schedule for probing non-members for a duplicate group: immediately at first, then with backoff, and for a bounded number of
+/// nodes.
+/// </summary>
 public class EncountersTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

@@ -8,10 +8,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>What a caller hears from a whole replica when it repeats a command whose reply its session remembers no more.</summary>
+/// <summary>Tests, on a real replica, the result of retrying a command whose reply was evicted from its session.</summary>
 public sealed class ForgottenReplyTests : ReplicaTest
 {
-    // Room for one reply of a thousand letters.
+    // Room for one reply of a thousand characters.
     private GroupSettings Forgetful => Alone with { Sessions = new SessionOptions { MaxReplyBytes = 2000 } };
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed class ForgottenReplyTests : ReplicaTest
         Assert.Equal(1000, Execute<Paper>(replica, new Print(1000), 3).Value!.Text.Length);
         CheckRepetitions(replica);
 
-        // From the journal alone, and from a snapshot.
+        // Recover first from the journal alone, then from a snapshot.
         End(replica);
         replica = BeginAlone(Forgetful);
         CheckRepetitions(replica);

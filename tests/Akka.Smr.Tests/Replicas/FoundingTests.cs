@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>How a replica on an empty disk becomes a member, and when it does not.</summary>
+/// <summary>Tests when a replica with empty storage becomes a member.</summary>
 public sealed class FoundingTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);
@@ -29,7 +29,7 @@ public sealed class FoundingTests : PeeredTest
         Assert.Equal([Founding.NodeName, "n2", "n3"], members.Select(member => member.Name).Order());
         Assert.All(members, member => Assert.Equal("voter", member.Kind));
 
-        // Nobody is told before the founding is durable, so peers introduce themselves again and again, as they do in earnest.
+        // The bootstrap is not announced until it is durable, so the peers repeat their hello, as real peers do.
         foreach (var peer in Peers)
         {
             AwaitAssert(() =>
@@ -109,13 +109,13 @@ public sealed class FoundingTests : PeeredTest
             peer.Skip<BootstrapHello>();
         }
 
-        // The group believes in the disk that was lost, and asks it for a vote.
+        // The group still knows the lost storage id, and addresses a vote request to it.
         N3.Replica = introduction.Self.Identity with { Storage = new StorageId(77) };
         N3.Say(3, new RequestVote(new EntryId(new LogIndex(9), new Term(2)), Force: true));
         Assert.Equal((ReplicaFault.NotAMember, false), (N3.ExpectSilence().FaultKind, Status(replica).IsHealthy));
         N3.Replica = introduction.Self.Identity;
 
-        // As the leader does that has added it: its configuration comes with its log.
+        // Act as the leader that has added the replica: the configuration arrives with the log.
         N2.Say(3, new AppendEntries(7, EntryId.Zero, LogIndex.Zero, default));
         N2.ExpectBody<AppendResponse>();
         var configuration = FoundingWith(introduction.Self).Configuration;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>How old a state is at most: as old as the question whose answer it includes.</summary>
+/// <summary>Tests the staleness bound: a state is no older than the last read index request whose result it includes.</summary>
 [Hazard(73)]
 public sealed class FreshnessTests
 {

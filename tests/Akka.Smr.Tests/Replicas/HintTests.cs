@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>What the loss of a connection leads to: a question whether to lead, when it was the leader's, and nothing else.</summary>
+/// <summary>Tests that losing the connection to the leader starts a pre-vote, and that losing any other connection has no effect.</summary>
 public sealed class HintTests : PeeredTest
 {
     private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(60);
@@ -40,7 +40,7 @@ public sealed class HintTests : PeeredTest
     [Hazard(53)]
     public void The_last_of_several_losses_counts()
     {
-        // There is no other look before the test's patience ends.
+        // With this heartbeat interval, no other check runs before the test times out.
         var settings = Settings with { FaultHintJitter = Jitter, Raft = Settings.Raft with { HeartbeatInterval = TimeSpan.FromSeconds(25) } };
         BeginFollower(settings);
 
@@ -89,7 +89,7 @@ public sealed class HintTests : PeeredTest
         N2.Say(2, new RequestVoteResponse(true));
         Until(replica, status => status.Role == "Leader");
 
-        // The hint comes while it leads.
+        // The hint fires while the replica is the leader.
         CreateTestProbe().ExpectNoMsg(2 * Jitter);
         N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
         Until(replica, status => status is { Role: "Follower", Term: 3 });
@@ -99,7 +99,7 @@ public sealed class HintTests : PeeredTest
         N3.FishBody<PreVote>(asked => asked.Last.Index.Value == 1);
     }
 
-    /// <summary>Who believes its leader alive says no.</summary>
+    /// <summary>Requests a pre-vote. A replica that considers its leader alive refuses it.</summary>
     private bool WouldVoteForAnother()
     {
         N3.Skip<PreVote>();

@@ -11,14 +11,14 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>What makes no sense is dropped and counted, or refused; nothing of it is applied, and nobody crashes.</summary>
+/// <summary>Tests that invalid messages are dropped and counted, or refused. None is applied, and no actor crashes.</summary>
 [Hazard(58)]
 public sealed class HostileTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);
     private static readonly Identity Stranger = new(new MemberId(12345), new StorageId(1));
 
-    // A name that no replica of the tests beside these has: meters are the process's.
+    // Meters are process-wide, so the node name must differ from those of tests that run in parallel.
     private const string Node = "hostile";
 
     private readonly DropCounter _dropped = new(Node);

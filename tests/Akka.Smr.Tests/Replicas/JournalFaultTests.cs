@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Journals that fail, reject, hang and are damaged, as the replica above them sees it.</summary>
+/// <summary>Tests how a replica handles a journal that fails, rejects writes, hangs or is corrupt.</summary>
 [Trait("Category", "Slow")]
 public sealed class JournalFaultTests() : PeeredTest(Unserialized)
 {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A journal that does not answer is noticed, told once, and given up in the end.</summary>
+/// <summary>Tests that a stalled journal write is reported once and eventually treated as failed.</summary>
 public class JournalWatchTests
 {
     private readonly JournalStallDetector _watch = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Proxies are told who leads: the one of the node always, others once after they were sent away.</summary>
+/// <summary>Tests leader notifications. The local proxy gets all of them, and any other proxy gets one after a refusal.</summary>
 public sealed class LeaderNewsTests : PeeredTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

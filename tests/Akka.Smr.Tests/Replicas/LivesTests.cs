@@ -8,7 +8,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Whatever dies, a new life begins from what is on disk, never beside the old one, and nobody of the old one is forgotten.</summary>
+/// <summary>
+/// Tests replica restarts. After any failure, a new incarnation recovers from storage and never overlaps the old one. All requests pending
+/// in the old one are answered.
+/// </summary>
 public sealed class LivesTests() : ReplicaTest(Unserialized)
 {
     [Theory]
@@ -88,7 +91,7 @@ public sealed class LivesTests() : ReplicaTest(Unserialized)
         var admitted = Send(replica, new Pay(1));
         writes.ExpectMsg<JournalReached>();
 
-        // As an error in the code would.
+        // Causes an exception, as a bug would.
         replica.Tell(new ReplicaSignals.StillAdding(null!, null!, ActorRefs.Nobody, default));
 
         Assert.Equal(ReplyKind.Unknown, ReplyTo(admitted).Kind);

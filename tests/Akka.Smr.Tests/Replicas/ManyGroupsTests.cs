@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Many groups on a node of which only one may recover at a time.</summary>
+/// <summary>Tests many groups on a node that allows only one recovery at a time.</summary>
 public sealed class ManyGroupsTests() : ReplicaTest("akka.persistence.max-concurrent-recoveries = 1")
 {
     [Fact]

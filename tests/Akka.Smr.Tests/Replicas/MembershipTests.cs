@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Who is no member says so, for as long as it is none, and whoever was removed is told.</summary>
+/// <summary>Tests that a replica reports a fault for as long as it is not a member, and that a removed member is notified.</summary>
 public sealed class MembershipTests : PeeredTest
 {
     [Theory]
@@ -29,7 +29,7 @@ public sealed class MembershipTests : PeeredTest
         N2.ExpectBody<HeartbeatResponse>();
         if (isBeingAdded)
         {
-            // What was before it was added is read first, and says nothing against it.
+            // The replica first reads configurations from before it was added, which do not count as a removal.
             N2.Append(3, EntryId.Zero, 1, ConfigurationAt(1, 3, N2.Member, N3.Member));
             N2.ExpectBody<AppendResponse>();
             Until(replica, status => status.CommitIndex == 1);
@@ -97,7 +97,7 @@ public sealed class MembershipTests : PeeredTest
         N2.Tell(Removed(2));
         ExpectRemoved();
 
-        // The same again is no news, and the way to the present leads over what was before.
+        // A repeated notification is ignored, and catching up passes through configurations from before the removal.
         N2.Tell(Removed(2));
         N2.Skip<AppendResponse>();
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, self));

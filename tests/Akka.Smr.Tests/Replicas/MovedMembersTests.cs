@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Members that are not where the log says.</summary>
+/// <summary>Tests members whose address differs from the one in the log.</summary>
 public sealed class MovedMembersTests : PeeredTest
 {
     private const string Nowhere = "akka.tcp://n2@127.0.0.1:1";
@@ -21,7 +21,7 @@ public sealed class MovedMembersTests : PeeredTest
     [InlineData("")]
     public void A_member_is_found_where_the_list_has_it_and_the_log_learns_it_once(string name)
     {
-        // The log knows it by its name, and at an old address; the list has the new one, with a name or without.
+        // The log has the member's name and old address. The static list has the new address, with or without a name.
         var line = name.Length > 0 ? new MemberAddress(name, N2.Place) : MemberList.Parse(N2.Place, "members");
         var replica = BeginLeaderOfMoved(Settings with { Members = [Settings.Members[0], line, Settings.Members[2]] });
 
@@ -31,7 +31,7 @@ public sealed class MovedMembersTests : PeeredTest
         Assert.Equal((N2.Place, "n2"), (MemberNames.AddressOf(configuration.Find(N2.Member.Identity)!), MemberNames.NameOf(configuration.Find(N2.Member.Identity)!)));
         Assert.Equal((3, false), (configuration.Members.Length, configuration.IsJoint));
 
-        // It is not written again while there would have been time for it, a correction being due after ten heartbeats.
+        // The configuration is not written again, although a correction is due after ten heartbeats.
         N2.Acknowledge(2, corrected);
         for (var i = 0; i < 15; i++)
             N2.FishBody<Heartbeat>(_ => true);
@@ -79,7 +79,7 @@ public sealed class MovedMembersTests : PeeredTest
         N3.Beat(1, round: 1);
         N3.ExpectBody<HeartbeatResponse>();
 
-        // It asks for the vote of a member whom it has never heard.
+        // The replica requests a vote from a member that it has never received a message from.
         N3.Say(1, new TimeoutNow());
         N2.ExpectBody<RequestVote>();
         N2.Say(2, new RequestVoteResponse(true));

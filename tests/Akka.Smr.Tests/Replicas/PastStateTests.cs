@@ -10,7 +10,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Queries on past states: a copy of the state machine answers them, as far back as snapshots and log reach.</summary>
+/// <summary>
+/// Tests historical queries. A temporary copy of the state machine answers them, as far back as the snapshots and the log reach.
+/// </summary>
 public sealed class PastStateTests : ReplicaTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -42,7 +44,7 @@ public sealed class PastStateTests : ReplicaTest
 
         Assert.Equal(new Total(3), Value<Total>(Ask(replica, new StateAt(between))));
 
-        // Where nothing has followed yet, the leader must have said so.
+        // If no entry follows that time yet, the leader must first confirm that there is none.
         var now = Sys.Scheduler.Now;
         Assert.Equal(ReplyKind.TooOld, Ask(replica, new StateAt(now)).Kind);
         AwaitAssert(() => Assert.Equal(new Total(7), Value<Total>(Ask(replica, new StateAt(now)))), Patience);

@@ -11,7 +11,7 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A member that the test plays: at its own address, in its own actor system, there where its replica would be.</summary>
+/// <summary>A group member that the test plays. It has its own actor system and address, and an actor at the path of its replica.</summary>
 internal sealed class Peer : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -39,7 +39,7 @@ internal sealed class Peer : IDisposable
 
     public Member Member { get; }
 
-    /// <summary>Whom it speaks to.</summary>
+    /// <summary>The identity of the replica under test.</summary>
     public Identity Replica { get; set; }
 
     public void Meet(Address replica, GroupId group)
@@ -48,7 +48,7 @@ internal sealed class Peer : IDisposable
         _group = group;
     }
 
-    /// <summary>Speaks to a replica that has taken another one's place: remoting holds on to whom a path once meant.</summary>
+    /// <summary>Targets a restarted replica by its ref, because remoting caches the actor that a path resolved to.</summary>
     public void MeetInPlace(IActorRef replica) => _replica = replica;
 
     public void Tell(object message) => _replica.Tell(message, _door);
@@ -56,43 +56,43 @@ internal sealed class Peer : IDisposable
     public void Say(long term, Message body, Identity? from = null, GroupId? group = null) =>
         Tell(new Envelope(group ?? _group, from ?? Member.Identity, Replica, new Term(term), body));
 
-    /// <summary>A heartbeat of a leader that knows nothing of the replica's log.</summary>
+    /// <summary>Sends a heartbeat as a leader that knows nothing about the replica's log.</summary>
     public void Beat(long term, long round, long commit = 0) => Say(term, new Heartbeat(7, round, new LogIndex(commit), 0));
 
     public void Append(long term, EntryId previous, long commit, params Entry[] entries) =>
         Say(term, new AppendEntries(7, previous, new LogIndex(commit), entries));
 
-    /// <summary>Everything that the leader has sent in an append is on this member's disk.</summary>
+    /// <summary>Acknowledges all entries of an append as durable on this member.</summary>
     public void Acknowledge(long term, AppendEntries append) =>
         Say(term, new AppendResponse(append.Session, true, append.Entries.Span[^1].Index, EntryId.Zero));
 
-    /// <summary>The next message, which must be of this type; what is skipped does not count.</summary>
+    /// <summary>Expects the next message that is not skipped to have this type.</summary>
     public T Expect<T>() => Assert.IsType<T>(Next());
 
-    /// <summary>The next message, which must be an envelope with a body of this type.</summary>
+    /// <summary>Expects the next message to be an envelope with a body of this type.</summary>
     public T ExpectBody<T>()
         where T : Message => Assert.IsType<T>(Expect<Envelope>().Body);
 
-    /// <summary>The first body of this type that fits; what comes before it is forgotten.</summary>
+    /// <summary>Returns the first matching body of this type and discards earlier messages.</summary>
     public T FishBody<T>(Predicate<T> fits)
         where T : Message =>
         (T)((Envelope)Probe.FishForMessage(message => message is Envelope { Body: T body } && fits(body), Patience)).Body;
 
-    /// <summary>The replica has said nothing since: its status, asked for now, is the next message that comes from it.</summary>
+    /// <summary>Asserts that the replica has sent nothing else: the reply to a status request must be its next message.</summary>
     public GroupStatus ExpectSilence()
     {
         Tell(GetStatus.Instance);
         return Expect<StatusReport>().Status;
     }
 
-    /// <summary>The replica has heard everything that this member has said so far.</summary>
+    /// <summary>Waits until the replica has processed everything that this member has sent.</summary>
     public void ExpectAnswer()
     {
         Tell(GetStatus.Instance);
         Probe.FishForMessage(message => message is StatusReport, Patience);
     }
 
-    /// <summary>Messages or bodies of this type are not looked at from now on.</summary>
+    /// <summary>Ignores messages or bodies of this type from now on.</summary>
     public void Skip<T>() => _skipped.Add(typeof(T));
 
     private object Next()

@@ -8,7 +8,9 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A replica called n1 between two members, n2 and n3, whose parts the test plays. No timer of Raft fires while it does.</summary>
+/// <summary>
+/// Base class for tests of a replica n1 with two peers, n2 and n3, that the test plays. No election timeout fires during a test.
+/// </summary>
 public abstract class PeeredTest : ReplicaTest
 {
     private protected static readonly GroupId GroupId = new(new Guid("11111111-2222-3333-4444-555555555555"), 0);
@@ -38,7 +40,7 @@ public abstract class PeeredTest : ReplicaTest
         },
     };
 
-    /// <summary>The replica bears a name by which it is the founder.</summary>
+    /// <summary>Settings with a node name that makes the replica the bootstrap initiator.</summary>
     private protected GroupSettings Founding
     {
         get
@@ -54,7 +56,7 @@ public abstract class PeeredTest : ReplicaTest
         return SnapshotMeta.Founding(group ?? GroupId, configuration);
     }
 
-    /// <summary>The replica starts, and n2 tells it that the group is founded. It follows nobody yet.</summary>
+    /// <summary>Starts the replica and completes its bootstrap from n2. The replica has no leader yet.</summary>
     private protected IActorRef BeginFounded(GroupSettings? settings = null)
     {
         var replica = Begin(settings ?? Settings);
@@ -70,7 +72,7 @@ public abstract class PeeredTest : ReplicaTest
         return replica;
     }
 
-    /// <summary>The replica follows n2 in term 1.</summary>
+    /// <summary>Starts the replica as a follower of n2 in term 1.</summary>
     private protected IActorRef BeginFollower(GroupSettings? settings = null)
     {
         var replica = BeginFounded(settings);
@@ -79,7 +81,10 @@ public abstract class PeeredTest : ReplicaTest
         return replica;
     }
 
-    /// <summary>The replica leads term 2, by the will of n2 and its vote; nothing is acknowledged to it yet. The first append to n2 is returned.</summary>
+    /// <summary>
+    /// Starts the replica as the leader of term 2, through a leadership transfer from n2 and its vote. Nothing is acknowledged yet. Also
+    /// returns the first append to n2.
+    /// </summary>
     private protected (IActorRef Replica, AppendEntries First) BeginLeader(GroupSettings? settings = null)
     {
         var replica = BeginFollower(settings);
@@ -92,7 +97,7 @@ public abstract class PeeredTest : ReplicaTest
         return (replica, first);
     }
 
-    /// <summary>As <see cref="BeginLeader"/>, and the first entry of its term is committed.</summary>
+    /// <summary>Like <see cref="BeginLeader"/>, but also commits the first entry of the term.</summary>
     private protected (IActorRef Replica, long Session) BeginReadyLeader(GroupSettings? settings = null)
     {
         var (replica, first) = BeginLeader(settings);

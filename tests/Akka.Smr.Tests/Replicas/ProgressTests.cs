@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Who wants to know what is new is told when there is something, and not before.</summary>
+/// <summary>Tests long polls on the applied index, which complete only when the index advances or the wait expires.</summary>
 public sealed class ProgressTests : PeeredTest
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A linearizable read is served when it is confirmed and applied; a local one at once.</summary>
+/// <summary>Tests that a linearizable read is served once its read index is confirmed and applied, and a local read immediately.</summary>
 public sealed class ReadTests : PeeredTest
 {
     [Fact]
@@ -67,7 +67,7 @@ public sealed class ReadTests : PeeredTest
         var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
         N2.Say(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
 
-        // Nobody answers any round from here on.
+        // No heartbeat round is answered from here on.
         AwaitAssert(() => Assert.Equal(new Total(0), Value<Total>(ReplyTo(Ask(replica, ReadConsistency.Lease)))), TimeSpan.FromSeconds(20));
         Assert.False(Ask(replica).HasMessages);
     }

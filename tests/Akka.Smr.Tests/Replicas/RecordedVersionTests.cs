@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A replica that starts with another version of its state machine in its log does not yet say what its group handles.</summary>
+/// <summary>Tests that a replica whose log contains a pending state machine version change does not report its handled types yet.</summary>
 public sealed class RecordedVersionTests : PeeredTest
 {
     [Fact]
@@ -27,7 +27,7 @@ public sealed class RecordedVersionTests : PeeredTest
         Until(replica, status => status is { Role: "Follower", LastLogIndex: 2 });
         Assert.Empty(Described(replica).Handled);
 
-        // It was never committed, and a later leader has something else in its place.
+        // The version entry was never committed, and a later leader overwrites it.
         N2.Append(2, new EntryId(new LogIndex(1), new Term(1)), 2, Command(2, 2));
         Until(replica, status => status.AppliedIndex == 2);
         Assert.NotEmpty(Described(replica).Handled);

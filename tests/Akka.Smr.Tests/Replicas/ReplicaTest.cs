@@ -16,14 +16,14 @@ using Xunit.Sdk;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>
-/// A replica with all that is below it, on a journal and a snapshot store that do as they are told. A test fails at its end if an
-/// error was logged that it did not expect, or one was expected and none logged.
+/// Base class for tests of a replica and its child actors, on a journal and a snapshot store with fault injection. A test fails if an
+/// unexpected error is logged or an expected one is not.
 /// </summary>
 public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 {
     private protected const string Name = "bank";
 
-    // For tests whose journals fail: under serialize-messages Akka.NET's journals lose the failures that they tell themselves of.
+    // For tests whose journals fail: with serialize-messages on, Akka.NET's journals lose the failures that they send to themselves.
     private protected const string Unserialized = "akka.actor.serialize-messages = off";
 
     private const string Defaults = """
@@ -56,7 +56,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         Sys.EventStream.Subscribe(_events.Ref, typeof(SmrEvent));
     }
 
-    /// <summary>A group of one, quick to elect and to try again.</summary>
+    /// <summary>Settings of a single-member group with short election and retry timeouts.</summary>
     private protected GroupSettings Alone => new()
     {
         Name = Name,
@@ -93,18 +93,18 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         return ((ExtendedActorSystem)Sys).SystemActorOf(ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
     }
 
-    /// <summary>The replica ends, as its process would.</summary>
+    /// <summary>Stops the replica, as if its process had ended.</summary>
     private protected void End(IActorRef replica)
     {
         Watch(replica);
         Sys.Stop(replica);
         ExpectTerminated(replica, Patience);
 
-        // The name is free when its parent has heard of it too.
+        // The actor name is free only after the parent has also processed the termination.
         AwaitCondition(() => !Resolve(replica.Path).Equals(replica), Patience);
     }
 
-    /// <summary>A group of one that leads.</summary>
+    /// <summary>Starts a single-member group and waits until it has a leader.</summary>
     private protected IActorRef BeginAlone(GroupSettings? settings = null)
     {
         var replica = Begin(settings ?? Alone);
@@ -114,7 +114,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     private protected void UntilServing(IActorRef replica) => Until(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
 
-    /// <summary>Waits until the replica says of itself what is waited for.</summary>
+    /// <summary>Waits until the replica's status satisfies the condition.</summary>
     private protected GroupStatus Until(IActorRef replica, Predicate<GroupStatus> condition)
     {
         GroupStatus? last = null;
@@ -131,10 +131,10 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     private protected GroupStatus Status(IActorRef replica) => Ask<StatusReport>(replica, GetStatus.Instance).Status;
 
-    /// <summary>The replica's child of that name; one that answers nobody if there is none.</summary>
+    /// <summary>Returns the replica's child of that name, or a ref that never replies if there is none.</summary>
     private protected IActorRef Child(IActorRef replica, string name) => Resolve(replica.Path / name);
 
-    /// <summary>Asks as somebody whom nobody else tells anything.</summary>
+    /// <summary>Sends a request from a new probe, which receives no other messages, and waits for the reply.</summary>
     private protected T Ask<T>(IActorRef replica, object question)
     {
         var probe = CreateTestProbe();
@@ -147,7 +147,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     private protected Request Query(object query) => new(++_requests, default, UserPayload.Encode(Sys.Serialization, query));
 
-    /// <summary>Sends one request, and says whom the answer comes to.</summary>
+    /// <summary>Sends one command and returns the probe that receives the reply.</summary>
     private protected TestProbe Send(IActorRef replica, object command)
     {
         var probe = CreateTestProbe();
@@ -168,22 +168,22 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         return Assert.IsType<T>(UserPayload.Decode(Sys.Serialization, reply.Payload));
     }
 
-    /// <summary>Waits for an event of a kind; those before it are forgotten.</summary>
+    /// <summary>Waits for an event of this type and discards earlier events.</summary>
     private protected T Event<T>(Predicate<T>? isIt = null)
         where T : SmrEvent =>
         (T)_events.FishForMessage(message => message is T seen && (isIt is null || isIt(seen)), Patience);
 
-    /// <summary>An error with these words will be logged.</summary>
+    /// <summary>Expects an error containing this text to be logged.</summary>
     private protected void ExpectError(string words) => _expected.Add(words);
 
-    /// <summary>An error with these words may be logged, or not.</summary>
+    /// <summary>Allows an error containing this text to be logged.</summary>
     private protected void AllowError(string words) => _allowed.Add(words);
 
     private protected void Order(JournalFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
 
     private protected void Order(StoreFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
 
-    /// <summary>Is told of every write from now on.</summary>
+    /// <summary>Returns a probe that is notified of every write from now on.</summary>
     private protected TestProbe Observe()
     {
         var probe = CreateTestProbe();
@@ -192,7 +192,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         return probe;
     }
 
-    /// <summary>From now on writes reach the journal, and are not done.</summary>
+    /// <summary>Makes subsequent writes hang after they reach the journal.</summary>
     private protected TestProbe HangWrites()
     {
         var writes = Observe();
@@ -204,7 +204,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     protected override void AfterAll()
     {
-        // What was logged may still be on its way.
+        // Log events may still be in flight.
         var logged = new List<string>();
         while (_errors.HasMessages || !_expected.TrueForAll(words => logged.Exists(error => error.Contains(words))))
         {

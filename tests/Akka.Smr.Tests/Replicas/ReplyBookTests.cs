@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A proxy's answers of one turn go together, in batches that fit a frame.</summary>
+/// <summary>Tests that the replies to one proxy from one mailbox run are batched, and that each batch fits in a frame.</summary>
 public sealed class ReplyBookTests : Akka.TestKit.Xunit2.TestKit
 {
     [Fact]

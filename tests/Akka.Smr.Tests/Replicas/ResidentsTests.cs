@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A group is founded once in a storage, whatever its members are called later.</summary>
+/// <summary>Tests that a group bootstraps at most once in a storage, even if its members are renamed.</summary>
 public sealed class ResidentsTests : PeeredTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -29,7 +29,7 @@ public sealed class ResidentsTests : PeeredTest
         Assert.Contains("set akka.smr.node-name", status.Fault, StringComparison.Ordinal);
         End(replica);
 
-        // A second start under the wrong name finds what the first one has written, and is refused as well.
+        // A second start under the wrong name finds the data of the first, and is also refused.
         replica = Begin(Renamed);
         Until(replica, status => status.FaultKind == ReplicaFault.NotAMember);
         End(replica);
@@ -125,7 +125,7 @@ public sealed class ResidentsTests : PeeredTest
         Assert.Null(StorageOwnerEntry.Read(new object()));
     }
 
-    /// <summary>The replica ends once its name is in the register, which it does not wait for.</summary>
+    /// <summary>Stops the replica after its name is in the registry. The replica itself does not wait for that write.</summary>
     private void EndAsResident(IActorRef replica)
     {
         AwaitAssert(() => Assert.Equal(["n1"], Find("n1")), Patience);

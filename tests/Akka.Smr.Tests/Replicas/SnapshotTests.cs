@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Snapshots of a replica's own: when they are taken, who is told, and that the replica begins from them.</summary>
+/// <summary>Tests a replica's local snapshots: when they are taken, how they are reported, and recovery from them.</summary>
 public sealed class SnapshotTests : ReplicaTest
 {
     [Fact]

@@ -9,7 +9,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Durable before spoken: what a replica says waits for the record that it depends on, and nothing else waits.</summary>
+/// <summary>
+/// Tests that an outgoing message waits until the record that it depends on is durable, and that other messages do not wait.
+/// </summary>
 public sealed class SpeechTests : PeeredTest
 {
     [Fact]

@@ -16,26 +16,26 @@ internal sealed record Fail;
 
 internal sealed record Dawdle;
 
-/// <summary>What a test lets a <see cref="Till"/> do on its replica alone.</summary>
+/// <summary>Faults that a test injects into the <see cref="Till"/> of one replica.</summary>
 internal sealed class TillFault
 {
-    /// <summary>What this replica's till adds to its replies, and the others' do not.</summary>
+    /// <summary>An amount that only this replica adds to its replies.</summary>
     public long Drift { get; set; }
 
-    /// <summary>Whether <see cref="Fail"/> finds no memory here.</summary>
+    /// <summary>If true, <see cref="Fail"/> runs out of memory on this replica.</summary>
     public bool IsOutOfMemory { get; set; }
 
-    /// <summary>How many more tills can't be made here.</summary>
+    /// <summary>The number of further times that the constructor throws.</summary>
     public int FailingStarts { get; set; }
 
-    /// <summary>What <see cref="Dawdle"/> waits for.</summary>
+    /// <summary>The event that <see cref="Dawdle"/> waits for.</summary>
     public ManualResetEventSlim Gate { get; } = new();
 
-    /// <summary>Set when a till waits there.</summary>
+    /// <summary>Set when the state machine is waiting for <see cref="Gate"/>.</summary>
     public ManualResetEventSlim Waiting { get; } = new();
 }
 
-/// <summary>A state machine that adds up.</summary>
+/// <summary>A state machine that sums payments.</summary>
 internal sealed class Till : StateMachineActor
 {
     private long _total;

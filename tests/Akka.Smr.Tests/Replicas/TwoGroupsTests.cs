@@ -9,15 +9,15 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>
-/// Two groups that were founded under one name by islands of a cluster stop loudly when they meet. The replica is n1, a member of a
-/// group that the cluster founded with n2; n3 is a node of the cluster and no member.
+/// Tests that two groups bootstrapped under one name in separate cluster partitions stop with an error when they meet. The replica is n1
+/// and has bootstrapped a group with n2 through the cluster. n3 is a cluster node but not a member.
 /// </summary>
 [Hazard(34)]
 public sealed class TwoGroupsTests : PeeredTest
 {
     private static readonly GroupId OtherGroup = new(new Guid("99999999-2222-3333-4444-555555555555"), 0);
 
-    // As often as n3 is asked, for the tests' sake.
+    // The interval is short so that n3 is probed often during a test.
     private GroupSettings ByCluster => Settings with
     {
         Members = [],
@@ -146,7 +146,7 @@ public sealed class TwoGroupsTests : PeeredTest
     private static Raft.Log.Entry Configuration(Raft.Membership.Configuration configuration) =>
         new(new Raft.Log.EntryId(new Raft.Log.LogIndex(1), new Raft.Log.Term(1)), Raft.Log.EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(configuration));
 
-    /// <summary>The replica is a member, and follows n2. Whoever is up besides is n3, or whom the test names.</summary>
+    /// <summary>Starts the replica as a member that follows n2. The other Up nodes are the given peers, or n2 and n3 by default.</summary>
     private IActorRef BeginMember(params Peer[] up)
     {
         var replica = Begin(ByCluster);
@@ -160,7 +160,7 @@ public sealed class TwoGroupsTests : PeeredTest
         return replica;
     }
 
-    /// <summary>The cluster's word comes, and nothing is said to the replica before it has found its disk empty.</summary>
+    /// <summary>Sends the cluster state to the replica. The peers send nothing until the replica has found its storage empty.</summary>
     private void Meet(IActorRef replica, params Peer[] up)
     {
         var others = (up.Length > 0 ? up : [N2, N3]).Select(peer => Address.Parse(peer.Place));

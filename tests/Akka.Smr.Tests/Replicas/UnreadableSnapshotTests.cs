@@ -11,7 +11,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Nothing replaces the log before it was read back: a state that can't be keeps its log, and the replica says so and goes on.</summary>
+/// <summary>
+/// Tests that a snapshot replaces the log only after it has been read back. If it is unreadable, the replica keeps the log, reports the
+/// fault and continues.
+/// </summary>
 [Hazard(63)]
 public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Config)
 {
@@ -77,7 +80,7 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
         return replica;
     }
 
-    /// <summary>Can be saved as long as it is empty.</summary>
+    /// <summary>A state machine whose snapshot is readable only while its state is empty.</summary>
     private sealed class Keeper : StateMachineActor
     {
         private long _sum;
@@ -90,7 +93,7 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
         }
     }
 
-    /// <summary>Its own code takes back nothing but an empty state.</summary>
+    /// <summary>A state machine whose restore handler throws unless the state is empty.</summary>
     private sealed class Stubborn : StateMachineActor
     {
         private long _sum;

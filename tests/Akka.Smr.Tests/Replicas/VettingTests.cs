@@ -10,7 +10,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A command enters a leader's log when it can run it, and nobody else who can say so objects.</summary>
+/// <summary>
+/// Tests command admission. The leader appends a command only if it can run the command and no member that supports the check objects.
+/// </summary>
 [Hazard(65)]
 [Trait("Category", "Slow")]
 public sealed class VettingTests : PeeredTest
@@ -47,7 +49,7 @@ public sealed class VettingTests : PeeredTest
         Assert.StartsWith("n3 can't run it: Pay is not handled here.", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
         Assert.Equal(1, Status(replica).LastLogIndex);
 
-        // Who objects is asked again, since its node may be of another version by now.
+        // A member that objected is asked again, because its node may have been upgraded since.
         var again = default(CheckCommandSupport);
         AwaitCondition(() => Execute(replica, new Pay(1)).IsPremature && (again = AskedSince(N3)) is not null, TimeSpan.FromSeconds(20));
         Answer(again!, N3);
@@ -193,7 +195,9 @@ public sealed class VettingTests : PeeredTest
         return Assert.Single(Ask<ReplyBatch>(replica, new CommandBatch([new Request(sequence, EntryKind.SessionCommand, command.Encode())])).Replies);
     }
 
-    /// <summary>A leader whose members have answered a heartbeat, each with the version of entries that it reads; zero for not at all.</summary>
+    /// <summary>
+    /// Starts a leader whose peers have answered a heartbeat with the given entry versions. Zero means that the peer does not answer.
+    /// </summary>
     private (IActorRef Replica, long Session) BeginLeaderOver(int n2, int n3)
     {
         var (replica, session) = BeginReadyLeader();
@@ -212,7 +216,7 @@ public sealed class VettingTests : PeeredTest
 
     private static CheckCommandSupport Question(Peer peer) => (CheckCommandSupport)peer.Probe.FishForMessage(message => message is CheckCommandSupport, TimeSpan.FromSeconds(20));
 
-    /// <summary>A question that has come already, or null.</summary>
+    /// <summary>Returns a support check that has already arrived, or null.</summary>
     private static CheckCommandSupport? AskedSince(Peer peer)
     {
         while (peer.Probe.HasMessages)
@@ -227,6 +231,6 @@ public sealed class VettingTests : PeeredTest
     private static void Answer(CheckCommandSupport question, Peer peer, string objection = "") =>
         peer.Tell(new CommandSupportResponse(question.Group, peer.Member.Identity, question.Number, objection));
 
-    /// <summary>The first append to n2 that ends at an index.</summary>
+    /// <summary>Returns the first append to n2 that ends at the given index.</summary>
     private AppendEntries Appended(long last) => N2.FishBody<AppendEntries>(append => !append.Entries.IsEmpty && append.Entries.Span[^1].Index.Value == last);
 }

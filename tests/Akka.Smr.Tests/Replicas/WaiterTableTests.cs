@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Nobody is answered twice, or with another command's outcome.</summary>
+/// <summary>Tests that no waiter is answered twice or with another command's outcome.</summary>
 public class WaiterTableTests
 {
     private readonly WaiterTable _table = new();

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>Real replicas in actor systems of their own: what it takes more than one of them to show.</summary>
+/// <summary>Tests that need several real replicas, each in its own actor system.</summary>
 public sealed class WorldTests : ReplicaTest
 {
     private readonly List<ActorSystem> _systems = [];
@@ -81,7 +81,7 @@ public sealed class WorldTests : ReplicaTest
         Until(second, seen => seen is { IsHealthy: true, SnapshotIndex: >= 6 });
         Assert.Equal(new Total(5), Value<Total>(Confirmed(second)));
 
-        // What it was sent can only be of another snapshot, which the leader has in place of the damaged one.
+        // The new member can only have received a new snapshot, which the leader took to replace the corrupt one.
         End(first);
         first = Begin(Compacting);
         Until(first, seen => seen is { IsHealthy: true, AppliedIndex: >= 6 });
@@ -91,7 +91,8 @@ public sealed class WorldTests : ReplicaTest
     [Hazard(75)]
     public void A_witness_counts_and_has_no_state_and_stays_one_after_a_restart()
     {
-        // Remoting drops much of what comes for an actor that has taken another one's place: so the leader must not give way, and go on speaking.
+        // Remoting drops many messages for an actor that has been recreated under the same path, so the leader must not step down and must
+        // keep sending.
         var settings = Compacting with { Raft = Compacting.Raft with { ElectionTimeoutMin = TimeSpan.FromSeconds(20), ElectionTimeoutMax = TimeSpan.FromSeconds(21) } };
         var first = BeginAlone(settings);
         var system = NewSystem("second");
@@ -101,7 +102,7 @@ public sealed class WorldTests : ReplicaTest
         Assert.True(added.Succeeded, added.Error);
         Assert.Equal(["voter", "witness"], Status(first).Members.Select(member => member.Kind).Order());
 
-        // A quorum is two: without the witness nothing is committed.
+        // The quorum is two, so nothing is committed without the witness.
         Assert.Equal(new Total(5), Value<Total>(Execute(first, new Pay(5))));
         Assert.Equal(ReplyKind.Refused, Read(witness, new GetTotal(), ReadConsistency.Local).Kind);
         Assert.Equal(ReplyKind.Refused, Read(witness, new GetTotal()).Kind);
@@ -112,7 +113,7 @@ public sealed class WorldTests : ReplicaTest
         witness = BeginOn(system, settings with { NodeName = "n2" });
         Until(witness, seen => seen is { IsHealthy: true, Role: "Follower" });
 
-        // Of the commands that it had meanwhile the leader may not know what became: this one may be repeated.
+        // Commands sent in the meantime may have an unknown outcome. This one is safe to retry.
         AwaitCondition(() => Execute(Leader([first]), new Pay(0)).Kind == ReplyKind.Done, TimeSpan.FromSeconds(60));
         Assert.Equal(new Total(5), Value<Total>(Confirmed(first)));
         Assert.Equal(ReplyKind.Refused, Read(witness, new GetTotal(), ReadConsistency.Local).Kind);
@@ -125,7 +126,7 @@ public sealed class WorldTests : ReplicaTest
             system.Terminate().Wait(TimeSpan.FromSeconds(20));
     }
 
-    /// <summary>Nothing stays in the log that a snapshot covers.</summary>
+    /// <summary>Settings that remove every entry covered by a snapshot from the log.</summary>
     private GroupSettings Compacting => Alone with
     {
         RequestTimeout = TimeSpan.FromSeconds(40),
@@ -141,7 +142,7 @@ public sealed class WorldTests : ReplicaTest
             Members = [.. systems.Select((system, i) => new MemberAddress($"n{i + 1}", AddressOf(system)))],
             IntroductionInterval = TimeSpan.FromMilliseconds(50),
 
-            // Long enough that a slow machine does not cost a leader its place, and with it the outcome of a command.
+            // Long enough that a slow machine does not depose the leader and make a command's outcome unknown.
             Raft = Alone.Raft with { HeartbeatInterval = TimeSpan.FromMilliseconds(50), ElectionTimeoutMin = TimeSpan.FromSeconds(4), ElectionTimeoutMax = TimeSpan.FromSeconds(5) },
         };
         return [.. systems.Select((system, i) => BeginOn(system, settings with { NodeName = $"n{i + 1}" }))];
@@ -156,7 +157,7 @@ public sealed class WorldTests : ReplicaTest
         return leader!;
     }
 
-    /// <summary>Has the leader do a command; where it leads no more and refuses, the next one.</summary>
+    /// <summary>Runs a command on the leader, and retries on the next leader after a refusal.</summary>
     private Reply Done(List<IActorRef> replicas, object command)
     {
         var reply = default(Reply);
@@ -165,7 +166,7 @@ public sealed class WorldTests : ReplicaTest
         return reply;
     }
 
-    /// <summary>A linearizable read, asked again while nobody leads.</summary>
+    /// <summary>Runs a linearizable read, and retries while there is no leader.</summary>
     private Reply Confirmed(IActorRef replica)
     {
         var reply = default(Reply);

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Scheduling;
 
-/// <summary>What a state machine wants to happen later, as one replica keeps it: no leader, no clock but that of the log.</summary>
+/// <summary>Tests a state machine's timers and effects on a single replica, without a leader and with only the log's clock.</summary>
 public sealed class AgendaTests : MachineTest
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -152,7 +152,7 @@ public sealed class AgendaTests : MachineTest
         other.Apply(entry);
         Assert.Equal(one.Digest().Chain, other.Digest().Chain);
 
-        // The same reply to the same entry, and another timer.
+        // The same entry produces the same reply but a different timer.
         var (third, fourth) = (Start(Props.Create(() => new Moody(1))), Start(Props.Create(() => new Moody(2))));
         entry = new LogScript(Sys).Command(new Leave("a"));
         Assert.Equal(third.Reply(entry), fourth.Reply(entry));
@@ -189,7 +189,7 @@ public sealed class AgendaTests : MachineTest
 
     private Replica Open() => Start(Props.Create<Hotel>());
 
-    /// <summary>Has a hotel do things one after the other: commands, times that pass, and calls with their answers.</summary>
+    /// <summary>Applies steps in order: commands, time advances, and effect results.</summary>
     private void Do(Replica hotel, params object[] steps)
     {
         foreach (var step in steps)
@@ -204,7 +204,7 @@ public sealed class AgendaTests : MachineTest
         }
     }
 
-    /// <summary>Time passes, and a leader says so.</summary>
+    /// <summary>Advances the cluster time and writes the entry with which a leader announces it.</summary>
     private Entry Pass(TimeSpan time = default)
     {
         Script.ClusterTime += time;

@@ -10,10 +10,10 @@ public sealed record Leave(string Room);
 
 public sealed record LeaveAll;
 
-/// <summary>A command that does as <see cref="Book"/> and <see cref="Leave"/> do, and then throws or refuses.</summary>
+/// <summary>A command that changes timers like <see cref="Book"/> and <see cref="Leave"/>, and then throws or fails.</summary>
 public sealed record Regret(string Room, bool Throws);
 
-/// <summary>Books only what is free, as the timers say.</summary>
+/// <summary>Books a room only if it has no active timer.</summary>
 public sealed record BookIfFree(string Room, TimeSpan For);
 
 public sealed record Expire(string Room);
@@ -22,7 +22,7 @@ public sealed record Charge(string Room, int Amount);
 
 public sealed record Charged(string Room, int Amount);
 
-/// <summary>Has the handler do something that it may not do, or that fails.</summary>
+/// <summary>Makes the handler do something that is not allowed or that fails.</summary>
 public sealed record Misuse(string How);
 
 public sealed record GetDiary;
@@ -31,7 +31,9 @@ public sealed record IsBooked(string Room);
 
 public sealed record Diary(List<string> Lines);
 
-/// <summary>Rooms are booked for a time, by timers, and paid for outside. It keeps a diary of all that has happened.</summary>
+/// <summary>
+/// A state machine that expires bookings with timers and charges for them with effects. It records everything that happens in a diary.
+/// </summary>
 public sealed class Hotel : StateMachineActor
 {
     private readonly List<string> _diary = [];

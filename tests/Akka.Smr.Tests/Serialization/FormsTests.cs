@@ -9,8 +9,9 @@ using Xunit;
 namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>
-/// Forms.txt holds what this version and earlier ones write: a manifest and its bytes on each line. A line stays, since nodes of those
-/// versions send it and disks hold it. Another sample, or another field in one, adds a line: run with SMR_REWRITE=1, which only adds.
+/// Forms.txt holds what this version and earlier ones write, with one manifest and its bytes per line. Lines are never removed, because
+/// nodes of those versions send these bytes and their storage contains them. A new sample, or a new field in a sample, needs a new line:
+/// run with SMR_REWRITE=1, which only appends.
 /// </summary>
 [Hazard(60)]
 public sealed class FormsTests : Akka.TestKit.Xunit2.TestKit

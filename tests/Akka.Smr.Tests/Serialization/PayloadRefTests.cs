@@ -7,7 +7,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>A ref of an actor gives the same bytes on the actor's own node as on all others, whatever has become of it (Akka.NET's issue 3204).</summary>
+/// <summary>
+/// Tests that an actor ref serializes to the same bytes on its own node as on all others, even after the actor has stopped (Akka.NET issue
+/// 3204).
+/// </summary>
 [Hazard(66)]
 public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
 {
@@ -40,7 +43,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
                 var there = Again(other, sent, form);
                 Assert.Equal(Convert.ToHexString(here), Convert.ToHexString(there));
 
-                // And what is read out of that again, as after a restart.
+                // A second round trip, as after a restart, gives the same bytes.
                 Assert.Equal(here, Again(Sys, there, form));
             }
         }

@@ -21,10 +21,12 @@ public sealed record Order(Guid Id, Place At, IReadOnlyList<Line> Lines, object?
 
 public sealed record Loaded(string Name, IEnumerable<int> Numbers, IReadOnlyDictionary<Place, Line> ByPlace, IDictionary<string, object?> Extras);
 
-/// <summary>What people write who know no serializer: members that only the constructor sets, or that have a value before they are given one.</summary>
+/// <summary>
+/// A class written without regard to serializers. Some members are set only by the constructor, and others have initial values.
+/// </summary>
 public sealed class Cart
 {
-#pragma warning disable CA1051 // People do.
+#pragma warning disable CA1051 // User code has public fields.
     public readonly int Limit;
 #pragma warning restore CA1051
 
@@ -48,12 +50,12 @@ public sealed class Cart
     public int Count => throw new InvalidOperationException("What is computed is nobody's to write.");
 }
 
-/// <summary>Objects of all kinds that users send, keep and get back.</summary>
+/// <summary>Samples of the kinds of objects that users send, store and receive.</summary>
 public static class PayloadSamples
 {
     private static readonly DateTime Noon = new DateTime(2024, 5, 1, 12, 0, 0).AddTicks(7);
 
-    /// <summary>Their equality is that of their values.</summary>
+    /// <summary>Samples that are compared by value.</summary>
     public static IReadOnlyList<object> Values { get; } =
     [
         "text", "", "2024-05-01T12:00:00Z", "$type", "ümläut \u2028 \0", 'x', true, false,
@@ -67,7 +69,7 @@ public static class PayloadSamples
         new KeyValuePair<Place, int>(new Place(1, "x"), 2), new Address("akka.tcp", "bank", "10.0.0.1", 4051),
     ];
 
-    /// <summary>Their equality is that of their items, and of their order where they have one.</summary>
+    /// <summary>Samples that are compared by their items, and by order if they have one.</summary>
     public static IReadOnlyList<object> Collections { get; } =
     [
         new byte[] { 1, 2 }, new[] { 1, 2 }, new object?[] { 1, 2L, "x", null, Guid.Empty, new Place(1, "x"), new[] { 1m } }, new int?[] { 1, null }, new[,] { { 1, 2 }, { 3, 4 } },

@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>Times mean the same on every member. The time zone is the whole process's, so these tests run alone.</summary>
+/// <summary>
+/// Tests that time values mean the same on every member. The time zone is process-wide, so these tests do not run in parallel.
+/// </summary>
 [Hazard(66)]
 [CollectionDefinition(nameof(PayloadTimeTests), DisableParallelization = true)]
 [Collection(nameof(PayloadTimeTests))]

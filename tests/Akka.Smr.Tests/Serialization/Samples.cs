@@ -11,7 +11,7 @@ using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>At least one message of every type that is ever written, with every field set in one of them and none in another.</summary>
+/// <summary>Samples of every message type that is serialized. Each field is set in one sample and unset in another.</summary>
 internal static class Samples
 {
     private static readonly GroupId Group = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), 3);
@@ -58,7 +58,7 @@ internal static class Samples
         new TimeoutNow(),
     ];
 
-    /// <summary>Of the forms that are written most, ones that a person can read.</summary>
+    /// <summary>Small, human-readable samples of the most frequent messages.</summary>
     public static CommandBatch SmallCommands { get; } = new([new Request(1, EntryKind.SessionCommand, new byte[] { 1 })]);
 
     public static ReplyBatch SmallReplies { get; } = new([new Reply(1, ReplyKind.Done, At, RefusalReason.None, new byte[] { 1, 2 })], "x", null, TimeSpan.FromMilliseconds(1));
@@ -176,7 +176,7 @@ internal static class Samples
         new SnapshotManifest(Snapshot, [new PieceSummary(64 << 10, ulong.MaxValue), new PieceSummary(1, 0)]),
         new SnapshotList([new KnownSnapshot(new SnapshotName(Ann.Storage, At.Index), 5)]),
 
-        // Of what is mostly absent, what is there and empty; and texts and numbers of every length.
+        // Optional fields that are present but empty, and strings and numbers of various lengths.
         new GroupDescription("", [default(HandledType) with { TypeName = "" }], [""], "", int.MaxValue) { Fault = "" },
         new DescribeGroup(""),
         new LeaderKnown("größe", long.MaxValue, "n", ""),

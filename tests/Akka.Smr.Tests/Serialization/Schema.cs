@@ -7,7 +7,7 @@ using Google.Protobuf.Reflection;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>Reads bytes by what was generated from the plugin's schemas.</summary>
+/// <summary>Parses bytes with the code generated from the plugin's protobuf schemas.</summary>
 internal static class Schema
 {
     public static IMessage Parse(object message, byte[] bytes)
@@ -23,7 +23,7 @@ internal static class Schema
         return parsed is Proto.Sealed seal ? Rebuild(message, seal) : parsed;
     }
 
-    /// <summary>A sealed body is checked too: what comes back holds it as the schema writes it.</summary>
+    /// <summary>Also checks a checksummed body, by parsing it and writing it back according to the schema.</summary>
     private static Proto.Sealed Rebuild(object message, Proto.Sealed seal)
     {
         var name = message is JournalRecord ? nameof(Proto.StorageRecord) : message.GetType().Name;

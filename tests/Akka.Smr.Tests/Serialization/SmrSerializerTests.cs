@@ -14,7 +14,7 @@ using Message = Akka.Smr.Raft.Messages.Message;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>What the plugin's serializer promises.</summary>
+/// <summary>Tests the guarantees of the plugin's serializer.</summary>
 public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly SmrSerializer _serializer;
@@ -78,7 +78,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [Hazard(60)]
     public void Fields_of_a_newer_version_are_passed_over()
     {
-        // Of every wire type, with numbers that nobody uses.
+        // One field of every wire type, with unused field numbers.
         byte[] newer = [0xF8, 0x3F, 0x96, 0x01, 0xF9, 0x3F, 1, 2, 3, 4, 5, 6, 7, 8, 0xFA, 0x3F, 3, 9, 9, 9, 0xFD, 0x3F, 1, 2, 3, 4];
         foreach (var message in Samples.All.Where(message => message is not ChecksummedPayload))
         {
@@ -108,7 +108,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [Hazard(58)]
     public void A_length_that_nothing_stands_behind_allocates_nothing()
     {
-        // Field 1, a batch's request, of two gigabytes.
+        // Field 1 (a request of a batch) with a declared length of two gigabytes.
         byte[] bytes = [0x0A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07];
         Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, "C1"));
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -120,7 +120,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [Hazard(58)]
     public void Numbers_out_of_range_are_refused()
     {
-        // A term of -1, a kind of reply that is none, a kind of entry beyond a byte.
+        // A term of -1, an undefined reply kind, and an entry kind that exceeds a byte.
         Refuses("E1", [0x20, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01, 0xA2, 0x01, 0x00]);
         Refuses("R1", [0x0A, 0x02, 0x10, 0x0E]);
         Refuses("C1", [0x0A, 0x03, 0x10, 0x80, 0x02]);
@@ -128,10 +128,10 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Theory]
-    [InlineData("FW1", "0801")] // A number where a name belongs.
+    [InlineData("FW1", "0801")] // A number in place of a name.
     [InlineData("FT1", "12020801")] // The same, inside a group.
-    [InlineData("FW1", "0A01FF")] // A name that is no text.
-    [InlineData("AC1", "088180808010")] // A step that is one, once it is cut to 32 bits.
+    [InlineData("FW1", "0A01FF")] // A name that is not valid UTF-8.
+    [InlineData("AC1", "088180808010")] // A step that is valid only if truncated to 32 bits.
     [Hazard(58)]
     public void What_a_mild_parser_takes_for_something_else_is_refused(string manifest, string bytes) => Refuses(manifest, Convert.FromHexString(bytes));
 
@@ -165,7 +165,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     private void Refuses(string manifest, byte[] bytes) => Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, manifest));
 
-    /// <summary>Damage that is accepted yields a message with new values, which must round-trip like any other.</summary>
+    /// <summary>Corrupt bytes that are accepted yield a message with new values, which must round-trip like any other.</summary>
     private void ReadHostile(byte[] bytes, string manifest)
     {
         if (!ParserCheck.Read(bytes, input => ReadWhole(input, manifest), static failure => failure is SerializationException))
@@ -178,7 +178,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     private void ReadWhole(byte[] bytes, string manifest)
     {
-        // What is sealed is read by the journal.
+        // Checksummed payloads are decoded later, by the journal.
         switch (_serializer.FromBinary(bytes, manifest))
         {
             case JournalRecord record:

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>All that an object holds, as a text: two are alike if their texts are.</summary>
+/// <summary>Renders the full contents of an object as text, so that objects can be compared structurally.</summary>
 internal static class Structure
 {
     private static readonly MethodInfo ToArrayOfMemory = typeof(Structure).GetMethod(nameof(MemoryItems), BindingFlags.NonPublic | BindingFlags.Static)!;
@@ -37,7 +37,7 @@ internal static class Structure
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ReadOnlyMemory<>))
             return Of(ToArrayOfMemory.MakeGenericMethod(type.GenericTypeArguments).Invoke(null, [value]));
 
-        // Fields, and not properties: some of those are computed.
+        // Use fields rather than properties, because some properties are computed.
         var fields = new List<FieldInfo>();
         for (var level = type; level is not null; level = level.BaseType)
             fields.AddRange(level.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly));

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Settings;
 
-/// <summary>The lines of the static list of members.</summary>
+/// <summary>Tests the entries of the static member list.</summary>
 public sealed class MemberListTests
 {
     [Theory]

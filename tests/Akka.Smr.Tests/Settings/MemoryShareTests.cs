@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Settings;
 
-/// <summary>What is kept of the log is bounded by the memory that there is.</summary>
+/// <summary>Tests that the default log limits depend on the available memory.</summary>
 public class MemoryShareTests
 {
     private const long MiB = 1 << 20;

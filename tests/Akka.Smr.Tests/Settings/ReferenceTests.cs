@@ -8,13 +8,15 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Settings;
 
-/// <summary>reference.conf and the settings' types say the same: every key is read, every property has a key, and the defaults agree.</summary>
+/// <summary>
+/// Tests that reference.conf and the settings types agree: every key is read, every property has a key, and the defaults are equal.
+/// </summary>
 public partial class ReferenceTests
 {
-    // What no key of a group's section gives: the section's name, the node's own key, and what is computed when the group starts.
+    // Properties without a key in the group's section: the section's name, the node-level key, and values computed when the group starts.
     private static readonly string[] WithoutKey = ["Name", "NodeName", "Raft.Seed", "Raft.MaxCommandBytes"];
 
-    // By default there is no lease, and its drift says nothing.
+    // By default there is no lease, so the drift setting has no effect.
     private static readonly Config WithLease = "akka.smr.group.lease.duration = 900 ms";
 
     public static TheoryData<string> GroupKeys => [.. AllGroupKeys()];
@@ -64,7 +66,7 @@ public partial class ReferenceTests
         {
             if (!KeyLine().IsMatch(lines[i]))
                 continue;
-            // Keys that belong together may share the comment above the first of them.
+            // Related keys may share the comment above the first of them.
             var above = i - 1;
             while (KeyLine().IsMatch(lines[above]))
                 above--;
@@ -98,7 +100,7 @@ public partial class ReferenceTests
         }
     }
 
-    // A value of the same form that is not the default.
+    // Returns a value of the same type that differs from the default.
     private static string Another(string value, string key) => value switch
     {
         "on" => "off",
@@ -114,7 +116,7 @@ public partial class ReferenceTests
         _ => throw new InvalidOperationException($"{key} = {value} is of no known form."),
     };
 
-    // The terms of a lease are one property: there are both, or no lease.
+    // Both lease keys map to one property: a lease has both values or does not exist.
     private static string PropertyOf(string key) => key.StartsWith("lease.", StringComparison.Ordinal)
         ? nameof(GroupSettings.Lease)
         : string.Join('.', key.Split('.').Select(part => string.Concat(part.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]))));

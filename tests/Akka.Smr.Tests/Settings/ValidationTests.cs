@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Settings;
 
-/// <summary>Nonsense is refused at start, with the key's name and what would be right; what lies at a bound is accepted.</summary>
+/// <summary>
+/// Tests that an invalid setting is refused at startup with its key and the valid values, and that boundary values are accepted.
+/// </summary>
 public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
 {
     private const string Basis = """
@@ -20,7 +22,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         akka.smr.group.allow-volatile-journal = on
         """;
 
-    // A key, a value that is wrong, a value that is right.
+    // A key, an invalid value and a valid value.
     public static TheoryData<string, string, string> Ranges => new()
     {
         { "bootstrap-expect", "8", "0" },
@@ -91,7 +93,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "rollback-log-bytes", "1 KiB", "64 KiB" },
     };
 
-    // A key of bytes, the largest value that fits a frame of 128,000, and what it would be otherwise.
+    // A size key and its largest value that fits in a frame of 128,000 bytes.
     public static TheoryData<string, int> Frames => new()
     {
         { "max-batch-bytes", 128_000 - 4096 - (1024 * 24) },

@@ -4,12 +4,12 @@ using Akka.Persistence.Snapshot;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>
-/// A snapshot store that has nothing in memory but where things are in its file, so that a test of memory does not measure the store.
-/// Nothing is flushed, and nothing outlives the actor.
+/// A snapshot store that keeps only file offsets in memory, so that memory tests do not measure the store. It never flushes, and its data
+/// is deleted when the actor stops.
 /// </summary>
 public sealed class FileSnapshotStore : SnapshotStore
 {
-    /// <summary>Makes it a system's snapshot store.</summary>
+    /// <summary>HOCON that makes this the system's snapshot store.</summary>
     public const string Config = """
         akka.persistence.snapshot-store {
           plugin = akka.persistence.snapshot-store.file

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>The frames of a snapshot, cut into pieces and found in them again.</summary>
+/// <summary>Tests splitting snapshot frames into pieces and reassembling them.</summary>
 public sealed class FrameTests
 {
     private const int PieceBytes = 100;

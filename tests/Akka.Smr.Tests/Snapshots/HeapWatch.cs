@@ -3,20 +3,20 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>
-/// What the process holds more than when the watch began. It looks when it is told to, after a full collection, so that what counts
-/// is what somebody still refers to: no matter how much garbage there was, how fast the machine is, or when it is collected.
+/// Measures heap growth since construction. Each sample follows a full collection and counts only live objects, so the result does not
+/// depend on the amount of garbage, the machine's speed or GC timing.
 /// </summary>
 internal sealed class HeapWatch
 {
     private readonly long _before = Live();
 
-    /// <summary>How often it has looked.</summary>
+    /// <summary>The number of samples taken.</summary>
     public int Looks { get; private set; }
 
-    /// <summary>The most that it has seen, in bytes.</summary>
+    /// <summary>The largest growth observed, in bytes.</summary>
     public long Peak { get; private set; }
 
-    /// <summary>Looks now.</summary>
+    /// <summary>Takes a sample.</summary>
     public void Look()
     {
         Looks++;
@@ -30,10 +30,10 @@ internal sealed class HeapWatch
     }
 }
 
-/// <summary>Tests that watch the heap run one at a time, when all others have ended.</summary>
+/// <summary>Tests that measure the heap run one at a time, after all other tests.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class HeapCollection
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The name of the collection.</summary>
     public const string Name = "Heap";
 }

@@ -4,19 +4,19 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>
-/// A state machine whose state is of any size and takes no memory: a number of parts, each of which is made when it is asked for,
-/// and compared with what it should be when it is brought back.
+/// A state machine with an arbitrarily large state that uses no memory. It generates each snapshot part on demand and verifies each part on
+/// restore.
 /// </summary>
 internal sealed class Reel : StateMachineActor
 {
-    /// <summary>The size of a part, so that its borders are not those of pieces.</summary>
+    /// <summary>The size of a part, chosen so that part boundaries differ from piece boundaries.</summary>
     public const int PartBytes = 50_000;
 
-    /// <param name="parts">How many parts it will have.</param>
-    /// <param name="onPart">Told whenever a part was made or brought back.</param>
+    /// <param name="parts">The number of parts that the state has after the first command.</param>
+    /// <param name="onPart">Called after each part is generated or restored.</param>
     public Reel(int parts, Action<int> onPart)
     {
-        // Before anything has happened the state is empty, as a state in memory would be.
+        // The state is initially empty, like an in-memory state.
         var count = 0;
         Command<string>(_ => count = parts);
         Query<byte[]>(_ => $"{count} parts");

@@ -6,8 +6,8 @@ using Akka.Smr.Storage.Snapshots;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>
-/// The wire between two stores: chunks go one way, acknowledgements the other, each of them lost, doubled or overtaken by the next as
-/// chance has it. It counts the bytes on their way, as their sender must see them.
+/// Simulates the network between two snapshot stores. Chunks and acknowledgements are randomly lost, duplicated or reordered. Also counts
+/// the bytes in flight as the sender sees them.
 /// </summary>
 internal sealed class Relay(IActorRef sender, IActorRef receiver, int seed, int troublePercent, RelayCounts counts) : UntypedActor
 {
@@ -68,13 +68,13 @@ internal sealed class Relay(IActorRef sender, IActorRef receiver, int seed, int 
     }
 }
 
-/// <summary>What a <see cref="Relay"/> has seen; to be read when it has come to rest.</summary>
+/// <summary>Statistics of a <see cref="Relay"/>. Read them only when it is idle.</summary>
 internal sealed class RelayCounts
 {
     public int Chunks { get; set; }
 
     public long MostBytesUnderWay { get; set; }
 
-    /// <summary>Told of every chunk that comes by, and of how many there were.</summary>
+    /// <summary>Called for every chunk, with the number of chunks so far.</summary>
     public Action<SnapshotChunk, int>? OnChunk { get; init; }
 }

@@ -4,10 +4,13 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot store in memory that does what a test orders: it fails, hangs, comes late, loses, and gives back other bytes. Tests see what is stored, and not its bytes.</summary>
+/// <summary>
+/// An in-memory snapshot store that a test can make fail, hang, respond late, lose data or return different bytes. Tests see the stored
+/// objects rather than their bytes.
+/// </summary>
 public sealed class ScriptedSnapshotStore : SnapshotStore
 {
-    /// <summary>Makes it a system's snapshot store.</summary>
+    /// <summary>HOCON that makes this the system's snapshot store.</summary>
     public const string Config = """
         akka.persistence.snapshot-store {
           plugin = akka.persistence.snapshot-store.scripted

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>What is not needed any more.</summary>
+/// <summary>Tests the deletion of obsolete snapshots.</summary>
 public sealed class SnapshotDeleterTests : SnapshotTest
 {
     [Fact]
@@ -41,7 +41,7 @@ public sealed class SnapshotDeleterTests : SnapshotTest
         AwaitAssert(() => Assert.Contains("missing", ReadInVain(store, old), StringComparison.Ordinal));
         Assert.NotEmpty(Script.RowsOf("-snap-a1-9"));
 
-        // The attempt that fails may not have heard of it yet, and another is not begun beside it.
+        // The failing attempt may still be running, and no second attempt starts concurrently.
         Script.Rule = _ => StoreFault.None;
         AwaitAssert(() =>
         {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot that a released version has stored is read, replaced and deleted like any other.</summary>
+/// <summary>Tests that a snapshot stored by a released version is read, replaced and deleted like any other.</summary>
 public sealed class SnapshotFormatTests : SnapshotTest
 {
     [Fact]

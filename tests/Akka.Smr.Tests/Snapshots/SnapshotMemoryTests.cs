@@ -13,8 +13,8 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>
-/// What a large state costs in memory beside itself, from the leader's state machine over both stores and the wire into the
-/// follower's: the whole way, at every point of which some pieces of it are under way.
+/// Tests the memory overhead of moving a large state from the leader's state machine, through both stores and the network, into the
+/// follower's. Only a few pieces are in flight at each stage.
 /// </summary>
 [Collection(HeapCollection.Name)]
 [Trait("Category", "Slow")]
@@ -26,7 +26,7 @@ public sealed class SnapshotMemoryTests : SnapshotTest
     private const int PartsBetweenLooks = 100;
     private const int ChunksBetweenLooks = 75;
 
-    // Windows, pieces and copies of them together; the state has six times as much.
+    // The limit for windows, pieces and their copies together. The state is six times as large.
     private const long MostBeside = 8 << 20;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

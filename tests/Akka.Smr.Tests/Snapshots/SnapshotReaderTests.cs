@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>What is read back, and what is not.</summary>
+/// <summary>Tests reading snapshots from the store, including read failures.</summary>
 public sealed class SnapshotReaderTests : SnapshotTest
 {
     private const string Nine = "-snap-a1-9";

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot that comes from a peer.</summary>
+/// <summary>Tests receiving a snapshot from a peer.</summary>
 public sealed class SnapshotReceiverTests : SnapshotTest
 {
     private const string Nine = "-snap-a2-9";
@@ -153,7 +153,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
         SendRest(store, 0);
         AwaitCondition(() => failures > 0);
 
-        // Begun anew, it takes the first chunk; until then it is silent.
+        // After restarting the transfer, the receiver accepts the first chunk. Until then it does not reply.
         AwaitAssert(() =>
         {
             Send(store, 0);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot on its way into the state.</summary>
+/// <summary>Tests restoring a state machine from a snapshot.</summary>
 [Hazard(38)]
 public sealed class SnapshotRestorerTests : MachineTest
 {
@@ -29,7 +29,7 @@ public sealed class SnapshotRestorerTests : MachineTest
         Assert.Equal(first.Digest(), second.Digest());
         Assert.NotNull(second.Digest().State);
 
-        // Sessions came along: what was run before is not run again.
+        // Sessions were restored too, so earlier commands are not run again.
         Entry[] more = [Script.InSession("s", 1, new Add("s", 5)), Script.InSession("s", 2, new Break("s")), Script.InSession("s", 3, new Add("s", 5))];
         var here = first.Apply(more);
         var there = second.Apply(more);

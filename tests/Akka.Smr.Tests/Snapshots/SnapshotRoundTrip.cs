@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>What holds on every snapshot store.</summary>
+/// <summary>Tests that every snapshot store must pass.</summary>
 public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
 {
     [Theory]
@@ -49,13 +49,13 @@ public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
     }
 }
 
-/// <summary>In memory.</summary>
+/// <summary>Runs the tests on Akka's in-memory store.</summary>
 public sealed class MemoryRoundTripTests() : SnapshotRoundTrip("akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem");
 
-/// <summary>In the store that faults are ordered from, none being ordered.</summary>
+/// <summary>Runs the tests on the scripted store, without faults.</summary>
 public sealed class FaultlessRoundTripTests() : SnapshotRoundTrip(ScriptedSnapshotStore.Config);
 
-/// <summary>In SQLite.</summary>
+/// <summary>Runs the tests on SQLite.</summary>
 public sealed class SqliteRoundTripTests : SnapshotRoundTrip
 {
     private readonly string _folder;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot of one's own on its way into the store.</summary>
+/// <summary>Tests saving a local snapshot to the store.</summary>
 public sealed class SnapshotSaverTests : SnapshotTest
 {
     private const string Nine = "-snap-a1-9";
@@ -23,7 +23,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
         Assert.IsType<SnapshotManifest>(saves[^1].Record);
         Assert.Equal(saves.Select(save => save.Number).Order(), saves.Select(save => save.Number));
 
-        // Beside it there is the sweep at the start, and deletion of the list's former numbers.
+        // The cleanup at startup, or the deletion of older snapshot lists, may run concurrently.
         Assert.InRange(Script.MostUnderWay, 1, 2);
     }
 
@@ -185,7 +185,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
         Assert.Equal(Bytes(300), Read(store, kept));
     }
 
-    /// <summary>Hands over piece after piece until the machine is told that it is in vain, or has nothing more.</summary>
+    /// <summary>Appends pieces until the store reports a failure or all pieces are sent.</summary>
     private void AppendUntilTold(IActorRef store, byte[] bytes)
     {
         for (var offset = 0; offset < bytes.Length; offset += PieceBytes)

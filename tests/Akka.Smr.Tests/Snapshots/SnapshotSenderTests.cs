@@ -12,12 +12,12 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot on its way to a peer.</summary>
+/// <summary>Tests sending a snapshot to a peer.</summary>
 public sealed class SnapshotSenderTests : SnapshotTest
 {
     private readonly TestProbe _peer;
 
-    /// <summary>Nothing is sent again while a test, however slow, looks at what is sent.</summary>
+    /// <summary>Settings with a retry interval so long that nothing is resent, however slowly a test runs.</summary>
     private static readonly GroupSettings NothingAgain = Settings with { SnapshotRetryInterval = TimeSpan.FromMinutes(1) };
 
     public SnapshotSenderTests() => _peer = CreateTestProbe("peer");
@@ -31,7 +31,7 @@ public sealed class SnapshotSenderTests : SnapshotTest
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         Assert.Equal([0L, 100, 200, 300], Offsets(4));
 
-        // Nothing else comes before the same ones again.
+        // Nothing else is sent before the same chunks are resent.
         Assert.Equal([0L, 100, 200, 300], Offsets(4));
         Acknowledge(store, stored.Transfer, 300);
         Assert.Equal([400L, 500, 600], FishFrom(400, 3));
@@ -46,7 +46,7 @@ public sealed class SnapshotSenderTests : SnapshotTest
         for (var offset = 0; offset < 250; offset += 100)
         {
             var chunk = _peer.ExpectMsg<SnapshotChunk>();
-            Assert.Equal(store, _peer.LastSender); // Answers come to the replica, and only there are they heard.
+            Assert.Equal(store, _peer.LastSender); // Acknowledgements go to the replica, which is the only actor that handles them.
             Assert.Equal((Group, Member(1), Member(2), stored.Transfer, (long)offset), (chunk.Group, chunk.From, chunk.To, chunk.Transfer, chunk.Offset));
             Assert.Equal(Bytes(250)[offset..Math.Min(offset + 100, 250)], chunk.Bytes.ToArray());
         }
@@ -140,7 +140,7 @@ public sealed class SnapshotSenderTests : SnapshotTest
 
     private List<long> Offsets(int count) => [.. Enumerable.Range(0, count).Select(_ => _peer.ExpectMsg<SnapshotChunk>().Offset)];
 
-    /// <summary>The next offsets from some position on; what is sent again meanwhile does not count.</summary>
+    /// <summary>Returns the next offsets from the given one on, ignoring resent chunks.</summary>
     private List<long> FishFrom(long offset, int count) =>
         [.. Enumerable.Range(0, count).Select(i => _peer.FishForMessage<SnapshotChunk>(chunk => chunk.Offset == offset + (i * 100L)).Offset)];
 }

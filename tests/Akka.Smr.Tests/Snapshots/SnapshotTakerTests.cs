@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A snapshot that is made of the state.</summary>
+/// <summary>Tests taking a snapshot of a state machine.</summary>
 [Hazard(38)]
 public sealed class SnapshotTakerTests : MachineTest
 {
@@ -94,7 +94,7 @@ public sealed class SnapshotTakerTests : MachineTest
         Assert.Equal(new Sum(42), second.Reply(Script.Command(new Add("a", 1))));
     }
 
-    /// <summary>Can be saved at its beginning, and then only if it is steady.</summary>
+    /// <summary>A state machine that can save its initial state, but later states only if it was created as steady.</summary>
     private sealed class Unsteady : StateMachineActor
     {
         private long _sum;

@@ -13,7 +13,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>A test of snapshot stores; fails when an error was logged.</summary>
+/// <summary>Base class for tests that use a snapshot store. A test fails if an error is logged.</summary>
 public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
 {
     private protected const int PieceBytes = 100;
@@ -61,7 +61,10 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         Raft = new RaftOptions { SnapshotTransferTimeout = TimeSpan.FromSeconds(20) },
     };
 
-    /// <summary>For what never answers. Elsewhere a slow machine must not be taken for a store that hangs.</summary>
+    /// <summary>
+    /// Settings with a short timeout, for tests of a store that never answers. Other tests use a long one, so that a slow machine is not
+    /// mistaken for a hanging store.
+    /// </summary>
     private protected static GroupSettings Impatient { get; } = Settings with { JournalWriteTimeout = TimeSpan.FromMilliseconds(300) };
 
     private protected static Identity Member(long number) => new(new MemberId(number), new StorageId(0xA0 + number));
@@ -98,7 +101,7 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         ExpectTerminated(store);
     }
 
-    /// <summary>Has a snapshot taken, handed over in pieces of some size, and returns its meta as it was stored.</summary>
+    /// <summary>Saves a snapshot in pieces of the given size and returns its stored metadata.</summary>
     private protected SnapshotMeta Take(IActorRef store, SnapshotMeta meta, byte[] bytes, int pieceBytes = PieceBytes, TestProbe? replica = null)
     {
         store.Tell(new BeginSnapshot(meta), Machine.Ref);
@@ -121,7 +124,7 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         while (offset < bytes.Length);
     }
 
-    /// <summary>Reads a whole snapshot back.</summary>
+    /// <summary>Reads a whole snapshot.</summary>
     private protected byte[] Read(IActorRef store, SnapshotMeta meta)
     {
         var pieces = ImmutableArray.CreateBuilder<byte>();
@@ -136,7 +139,7 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         }
     }
 
-    /// <summary>Reads what is damaged, and gives the sentence that says what is.</summary>
+    /// <summary>Expects a read to fail and returns the reason.</summary>
     private protected string ReadInVain(IActorRef store, SnapshotMeta meta, int piece = 0, bool isDamage = true)
     {
         Machine.Send(store, new ReadSnapshot(meta, piece));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>Snapshots from one store to another.</summary>
+/// <summary>Tests snapshot transfers between two stores.</summary>
 [Trait("Category", "Slow")]
 public sealed class SnapshotTransferTests : SnapshotTest
 {
@@ -47,7 +47,7 @@ public sealed class SnapshotTransferTests : SnapshotTest
         var follower = Store(2, replica: _follower);
         var stored = Take(first, Meta(9), Bytes(3333));
 
-        // The second leader has it from the first.
+        // The second leader receives the snapshot from the first.
         var third = CreateTestProbe();
         var second = Store(3, Settings with { SnapshotChunkBytes = 170 }, third);
         Transfer(first, second, stored, Relay(first, second, 1, 0, new RelayCounts()), to: 3, staged: third);
@@ -126,7 +126,7 @@ public sealed class SnapshotTransferTests : SnapshotTest
         Assert.Equal(Length / PieceSize, counts.Chunks);
         Assert.InRange(counts.MostBytesUnderWay, PieceSize, 8L * PieceSize);
 
-        // One read at the leader and one write at the follower; at the start their sweeps beside.
+        // One read on the leader and one write on the follower, plus their cleanups at startup.
         Assert.InRange(Script.MostUnderWay, 1, 4);
         Assert.Equal(SnapshotDigest.Of(bytes), SnapshotDigest.Of(Read(follower, stored)));
     }

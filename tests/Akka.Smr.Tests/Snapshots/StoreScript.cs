@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Tests.Snapshots;
 
-/// <summary>What a snapshot store is asked to do.</summary>
+/// <summary>The kind of a snapshot store operation.</summary>
 internal enum StoreAct
 {
     Load,
@@ -13,34 +13,36 @@ internal enum StoreAct
     DeleteUpTo,
 }
 
-/// <summary>One thing that was asked of the store; <paramref name="Number"/> is the highest that is meant.</summary>
+/// <summary>One call to the store. <paramref name="Number"/> is the highest sequence number that it covers.</summary>
 internal sealed record StoreCall(StoreAct Act, string PersistenceId, long Number, object? Record);
 
-/// <summary>What goes wrong.</summary>
+/// <summary>A fault to inject into a call.</summary>
 internal enum StoreFault
 {
     None,
 
-    /// <summary>It is told that it failed, and did.</summary>
+    /// <summary>The call fails and has no effect.</summary>
     Fails,
 
-    /// <summary>What is stored there can't be read any more.</summary>
+    /// <summary>The stored row cannot be deserialized.</summary>
     Garbles,
 
-    /// <summary>It finds its own file damaged.</summary>
+    /// <summary>The store finds its own file corrupt.</summary>
     FindsDamage,
 
-    /// <summary>There is no answer, and nothing is done.</summary>
+    /// <summary>The call never completes and has no effect.</summary>
     Hangs,
 
-    /// <summary>There is no answer until the calls that are held are let go; then it is done.</summary>
+    /// <summary>The call is blocked until <see cref="StoreScript.Release"/>, and then runs.</summary>
     Held,
 
-    /// <summary>It is told that it was done, and was not.</summary>
+    /// <summary>The call reports success but has no effect.</summary>
     Loses,
 }
 
-/// <summary>What a test orders of the <see cref="ScriptedSnapshotStore"/> of an actor system, and what it sees there.</summary>
+/// <summary>
+/// Lets a test inject faults into an actor system's <see cref="ScriptedSnapshotStore"/> and inspect its calls and contents.
+/// </summary>
 internal sealed class StoreScript : IExtension
 {
     private readonly Lock _gate = new();
@@ -50,7 +52,7 @@ internal sealed class StoreScript : IExtension
     private Func<StoreCall, StoreFault> _rule = static _ => StoreFault.None;
     private int _underWay;
 
-    /// <summary>Decides about every call; asked on the store's thread.</summary>
+    /// <summary>Chooses the fault for each call. Runs on the store's thread.</summary>
     public Func<StoreCall, StoreFault> Rule
     {
         set => Locked(() => _rule = value);
@@ -59,20 +61,20 @@ internal sealed class StoreScript : IExtension
     /// <summary>All calls so far.</summary>
     public IReadOnlyList<StoreCall> Calls => Locked(() => (IReadOnlyList<StoreCall>)[.. _calls]);
 
-    /// <summary>The most saves and loads that were ever under way together.</summary>
+    /// <summary>The maximum number of calls that were in progress at the same time.</summary>
     public int MostUnderWay { get; private set; }
 
-    /// <summary>What is stored, by id and number.</summary>
+    /// <summary>The stored rows, ordered by persistence id and sequence number.</summary>
     public IReadOnlyList<SelectedSnapshot> Rows => Locked(() => (IReadOnlyList<SelectedSnapshot>)[.. _rows.Values]);
 
-    /// <summary>The script of a system.</summary>
+    /// <summary>Returns the script of an actor system.</summary>
     public static StoreScript Of(ActorSystem system) => system.WithExtension<StoreScript, Provider>();
 
-    /// <summary>What is stored under ids that end so.</summary>
+    /// <summary>Returns the rows whose persistence id has this suffix.</summary>
     public IReadOnlyList<SelectedSnapshot> RowsOf(string idEnd) =>
         [.. Rows.Where(row => row.Metadata.PersistenceId.EndsWith(idEnd, StringComparison.Ordinal))];
 
-    /// <summary>Changes what is stored, behind everybody's back.</summary>
+    /// <summary>Replaces a stored row directly, or removes it if the record is null.</summary>
     public void Replace(SelectedSnapshot row, object? record) => Locked(() =>
     {
         var key = (row.Metadata.PersistenceId, row.Metadata.SequenceNr);
@@ -82,7 +84,7 @@ internal sealed class StoreScript : IExtension
             _rows[key] = new SelectedSnapshot(row.Metadata, record);
     });
 
-    /// <summary>Lets go of the calls that are held.</summary>
+    /// <summary>Releases the held calls.</summary>
     public void Release()
     {
         var held = Locked(() =>
@@ -101,7 +103,7 @@ internal sealed class StoreScript : IExtension
         if (released is not null)
             await released.Task.ConfigureAwait(false);
 
-        // The caller must not see its call done before it has ended: so are real stores.
+        // Complete asynchronously, like a real store.
         await Task.Yield();
         return Locked(() =>
         {

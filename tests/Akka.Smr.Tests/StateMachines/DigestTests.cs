@@ -86,7 +86,7 @@ public sealed class DigestTests : MachineTest
         restored.Restore(at, first.Capture(at));
         Assert.Equal(first.Digest(), restored.Digest());
 
-        // They go on alike, and have the same to forget.
+        // Both replicas continue identically and evict the same replies.
         Entry[] more = [Script.InSession("s3", 10, new Add("a", 1), lowWater: 8), Script.InSession("s1", 1, new Add("a", 1)), Script.OpenSession()];
         first.Apply(more);
         restored.Apply(more);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>However a replica has come to an index, it is the same there.</summary>
+/// <summary>Tests that the state at an index does not depend on how a replica reached it.</summary>
 [Hazard(38)]
 [Hazard(55)]
 public sealed class EquivalenceTests : MachineTest
@@ -47,7 +47,7 @@ public sealed class EquivalenceTests : MachineTest
 
     private Replica Restart(Replica replica, Stored stored)
     {
-        // Either a new one, or the same one thrown back.
+        // Use either a new replica or the same one restored to the snapshot.
         var restarted = Script.Last % 2 == 0 ? StartLedger() : replica;
         restarted.Restore(stored.At, stored.Pieces);
         var missing = Script.All.Skip((int)stored.At.Index.Value).ToArray();
@@ -76,7 +76,7 @@ public sealed class EquivalenceTests : MachineTest
         };
     }
 
-    /// <summary>A store that holds the last snapshot.</summary>
+    /// <summary>A store that holds the latest snapshot.</summary>
     private sealed class Stored(EquivalenceTests test)
     {
         public EntryId At { get; private set; }

@@ -24,7 +24,7 @@ internal sealed record Sum(long Value);
 
 internal sealed record Account(string Key, long Value);
 
-/// <summary>What a test can see of a machine's work.</summary>
+/// <summary>Counters that let a test observe a state machine.</summary>
 internal sealed class Spy
 {
     public int Commands { get; set; }
@@ -35,11 +35,11 @@ internal sealed class Spy
 
     public int PartsTaken { get; set; }
 
-    /// <summary>What <see cref="Misuse"/> does.</summary>
+    /// <summary>The handler of <see cref="Misuse"/>.</summary>
     public Func<string, object?> Act { get; set; } = _ => null;
 }
 
-/// <summary>Sums by key, changed in place, and saved in parts.</summary>
+/// <summary>A mutable state machine that keeps sums by key and saves its snapshot in parts.</summary>
 internal sealed class Ledger : StateMachineActor
 {
     private readonly Spy _spy;

@@ -7,7 +7,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>Writes the entries that a group would commit, one after the other.</summary>
+/// <summary>Builds the sequence of entries that a group would commit.</summary>
 internal sealed class LogScript(ActorSystem system)
 {
     private static readonly DateTime Founded = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
@@ -17,7 +17,7 @@ internal sealed class LogScript(ActorSystem system)
 
     public long Term { get; set; } = 1;
 
-    /// <summary>Everything written so far.</summary>
+    /// <summary>All entries written so far.</summary>
     public IReadOnlyList<Entry> All => _entries;
 
     public long Last => _entries.Count;

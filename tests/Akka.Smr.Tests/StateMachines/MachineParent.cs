@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>Stands where the replica would: the machine's parent, which passes on whatever it hears to a probe.</summary>
+/// <summary>Replaces the replica as the state machine's parent, and forwards all messages to a probe.</summary>
 internal sealed class MachineParent : UntypedActor
 {
     private readonly IActorRef _probe;

@@ -15,7 +15,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>The base of tests that play the replica and the snapshot store of a state machine. An error in the log fails the test.</summary>
+/// <summary>
+/// Base class for tests that play the replica and the snapshot store of a state machine. A test fails if an error is logged.
+/// </summary>
 public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 {
     private readonly TestProbe _errors;
@@ -40,7 +42,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 
     protected void ExpectErrorLogged() => _errors.ExpectMsg<Error>();
 
-    /// <summary>A machine that has started.</summary>
+    /// <summary>Creates and starts a state machine.</summary>
     internal Replica Start(Props machine)
     {
         var replica = Create(machine);
@@ -55,7 +57,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
         return Start(Props.Create(() => new Ledger(spy)));
     }
 
-    /// <summary>A machine that has not heard anything yet.</summary>
+    /// <summary>Creates a state machine without starting it.</summary>
     internal Replica Create(Props machine)
     {
         var probe = CreateTestProbe();
@@ -63,7 +65,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
         return new Replica(this, probe, probe.ExpectMsg<MachineParent.Created>().Machine);
     }
 
-    /// <summary>Has a ledger run so many commands.</summary>
+    /// <summary>Applies the given number of commands to a ledger.</summary>
     internal void Run(Replica replica, int commands)
     {
         for (var i = 0; i < commands; i++)
@@ -79,7 +81,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
     internal static SnapshotMeta MetaOf(EntryId id, long length = 0) =>
         new(new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 0), id, Raft.Membership.Configuration.Create([]), LogIndex.Zero, 0, default, length, 0);
 
-    /// <summary>A machine, and the probe that stands for its replica.</summary>
+    /// <summary>A state machine and the probe that plays its replica.</summary>
     internal sealed class Replica(MachineTest test, TestProbe probe, IActorRef machine)
     {
         public TestProbe Probe => probe;
@@ -88,7 +90,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 
         public void Tell(object message) => machine.Tell(message, probe.Ref);
 
-        /// <summary>Applies entries, and gives their outcomes.</summary>
+        /// <summary>Applies entries and returns their outcomes.</summary>
         public Outcome[] Apply(params Entry[] entries)
         {
             Tell(new ApplyEntries(entries, WantReplies: true));
@@ -97,7 +99,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
             return applied.Outcomes.ToArray();
         }
 
-        /// <summary>Applies one entry, and gives its reply, which must be one.</summary>
+        /// <summary>Applies one entry, asserts that it succeeded, and returns its reply.</summary>
         public object? Reply(Entry entry)
         {
             var outcome = Assert.Single(Apply(entry));
@@ -128,7 +130,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 
         public MachineFailed ExpectFailed() => probe.ExpectMsg<MachineFailed>();
 
-        /// <summary>Takes a snapshot of the present state to its end.</summary>
+        /// <summary>Takes a complete snapshot of the current state.</summary>
         public List<byte[]> Capture(EntryId at, Action<int>? between = null)
         {
             var pieces = new List<byte[]>();
@@ -142,7 +144,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
             return pieces;
         }
 
-        /// <summary>Restores a snapshot to its end.</summary>
+        /// <summary>Restores a complete snapshot.</summary>
         public void Restore(EntryId at, IReadOnlyList<byte[]> pieces, Action<int>? between = null)
         {
             Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), probe.Ref));
@@ -150,7 +152,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
             Assert.Equal(new EntriesApplied(at.Index, default, default), probe.ExpectMsg<EntriesApplied>());
         }
 
-        /// <summary>Hands out the pieces that the machine asks for.</summary>
+        /// <summary>Supplies the snapshot pieces that the state machine requests.</summary>
         public void Serve(EntryId at, IReadOnlyList<byte[]> pieces, Action<int>? between = null)
         {
             for (var i = 0; i < pieces.Count; i++)

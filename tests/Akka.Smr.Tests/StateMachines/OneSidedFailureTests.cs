@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-#pragma warning disable CA2201 // What only the runtime throws is thrown here in its stead.
+#pragma warning disable CA2201 // These tests throw exception types that are reserved for the runtime.
 
 [Hazard(55)]
 public sealed class OneSidedFailureTests() : MachineTest("""
@@ -77,10 +77,10 @@ public sealed class OneSidedFailureTests() : MachineTest("""
 
 internal sealed record Poison(string How);
 
-/// <summary>Fails to read what it wrote, in the way that stands in it.</summary>
+/// <summary>A serializer that fails on deserialization, with the exception that the payload names.</summary>
 internal sealed class PoisonSerializer(ExtendedActorSystem system) : Serializer(system)
 {
-    /// <summary>How many more times there is no memory for what needs it for a moment.</summary>
+    /// <summary>The number of further times that the payload "a moment" throws <see cref="OutOfMemoryException"/>.</summary>
     public static int Moments { get; set; }
 
     public override int Identifier => 7777;

@@ -138,7 +138,7 @@ public sealed class RollbackTests : MachineTest
         replica.Apply(Script.Command(new Add("a", 1)));
         var before = _spy.Commands;
 
-        // What comes while the snapshot is read waits, in order.
+        // Messages that arrive while the snapshot is read are queued in order.
         replica.Tell(new ApplyEntries(new[] { Script.Command(new Break("b")), Script.Command(new Add("b", 3)) }, WantReplies: true));
         replica.Tell(new ApplyEntries(new[] { Script.Command(new Add("b", 4)) }, WantReplies: true));
         replica.Tell(new RunQueries(new[] { new PendingQuery(1, Encode(new Get("b"))) }));

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-#pragma warning disable CS0618 // The compiler warns of what is tried here, which is its part of the sealing.
+#pragma warning disable CS0618 // These tests deliberately call members that are marked obsolete to prevent their use.
 
 [Hazard(59)]
 public sealed class SealedTests : MachineTest

@@ -87,7 +87,7 @@ public sealed class SessionTests : MachineTest
     [Hazard(40)]
     public void A_command_whose_reply_is_forgotten_is_not_run_again_and_told_how_it_ended()
     {
-        // Room for two of these replies and not for three.
+        // Room for two of these replies, but not for three.
         Settings = Settings with { Sessions = Settings.Sessions with { MaxReplyBytes = 500 } };
         var replica = StartLedger(_spy);
         replica.Apply(Script.InSession("s", 1, new Add("a", 1)), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));

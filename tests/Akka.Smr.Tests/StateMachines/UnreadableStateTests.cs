@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>States that can be written, and not read again by their serializer.</summary>
+/// <summary>Tests states that their serializer can write but not read back.</summary>
 [Hazard(63)]
 public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config)
 {
@@ -123,12 +123,12 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
         Assert.Equal([ReplyKind.Done, ReplyKind.Failed, ReplyKind.Failed], outcomes.Select(outcome => outcome.Kind));
         Assert.Equal(new Sum(3), second.Reply(Script.Command(new Add("", 2))));
 
-        // The log is all that there is: no snapshot may take its place.
+        // The log is the only source of the state, so no snapshot may replace it.
         second.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), second.Probe.Ref));
         Assert.Contains("nothing replaces the log", second.Probe.ExpectMsg<AbandonSnapshot>().Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>What the store would find in a snapshot as of an entry.</summary>
+    /// <summary>Applies an entry, takes a snapshot, and returns the error that the store would get when reading it back, if any.</summary>
     private static string? TroubleOf(Replica replica, Raft.Log.Entry entry)
     {
         replica.Apply(entry);
@@ -154,7 +154,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
     public sealed record ById(ImmutableDictionary<int, Order> All);
 
-    /// <summary>Can be saved as long as it is empty.</summary>
+    /// <summary>A state machine whose snapshot is readable only while its state is empty.</summary>
     private sealed class Keeper : StateMachineActor
     {
         private long _sum;
@@ -168,7 +168,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
         }
     }
 
-    /// <summary>Its own code takes back nothing but an empty state.</summary>
+    /// <summary>A state machine whose restore handler throws unless the state is empty.</summary>
     private sealed class Stubborn : StateMachineActor
     {
         private long _sum;

@@ -8,7 +8,10 @@ using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;
 
-/// <summary>A command that every member has said it can run is run, or the replica stops; any other is treated as it always was.</summary>
+/// <summary>
+/// Tests that a vetted command, which every member has confirmed it can run, either runs or stops the replica. Unvetted commands keep their
+/// original behavior.
+/// </summary>
 [Hazard(65)]
 public sealed class VettedTests() : MachineTest("""
     akka.actor {
@@ -116,7 +119,7 @@ public sealed class VettedTests() : MachineTest("""
         return replica.Probe.ExpectMsg<QueriesRun>().Outcomes.Span[0];
     }
 
-    /// <summary>As Akka's own JSON serializer has always had its bytes stored.</summary>
+    /// <summary>Builds a payload in the format in which the output of Akka's JSON serializer has always been stored.</summary>
     private static byte[] Json(string text) => [1, 1, 0, 0, 0, 0, 0, .. Encoding.UTF8.GetBytes(text)];
 
     private Entry Vetted(object command) => Script.Write(EntryKind.VettedCommand, Encode(command));

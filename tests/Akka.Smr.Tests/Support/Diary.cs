@@ -3,13 +3,13 @@ using Akka.Persistence;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>A persistent actor of the application's own, which keeps what it is told, and says so before and after.</summary>
+/// <summary>An application's own persistent actor. It persists every message and notifies a reader before and after the write.</summary>
 internal sealed class Diary(string id, IActorRef reader) : UntypedPersistentActor
 {
-    /// <summary>Told by it when it has recovered.</summary>
+    /// <summary>Sent when recovery has completed.</summary>
     public const string IsOpen = "open";
 
-    /// <summary>Told by it when a write was sent to the journal.</summary>
+    /// <summary>Sent when a write has been passed to the journal.</summary>
     public const string IsWriting = "writing";
 
     public override string PersistenceId => id;

@@ -5,25 +5,25 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>What a test orders a <see cref="FaultyJournal"/> to do from now on. It is answered by itself once it is in force.</summary>
+/// <summary>Sets the faults of a <see cref="FaultyJournal"/>. The journal echoes this message once the faults are active.</summary>
 internal sealed record JournalFaults
 {
-    /// <summary>A journal that works.</summary>
+    /// <summary>No faults.</summary>
     public static JournalFaults None { get; } = new();
 
     /// <summary>Writes fail.</summary>
     public bool FailWrites { get; init; }
 
-    /// <summary>Writes that fail are stored nevertheless: the outcome of a failed write is unknown.</summary>
+    /// <summary>Failed writes are stored anyway, because the outcome of a failed write is unknown.</summary>
     public bool StoreFailedWrites { get; init; }
 
     /// <summary>Writes are rejected, without a failure.</summary>
     public bool RejectWrites { get; init; }
 
-    /// <summary>Writes are kept; they go on, in their order, once this is off again.</summary>
+    /// <summary>Writes are held, and continue in order when this is turned off.</summary>
     public bool HangWrites { get; init; }
 
-    /// <summary>Deletions are kept, likewise.</summary>
+    /// <summary>Deletions are held, and continue in order when this is turned off.</summary>
     public bool HangDeletions { get; init; }
 
     /// <summary>Deletions fail.</summary>
@@ -32,28 +32,30 @@ internal sealed record JournalFaults
     /// <summary>Recoveries fail.</summary>
     public bool FailReplays { get; init; }
 
-    /// <summary>Recoveries are kept; they go on once this is off again.</summary>
+    /// <summary>Recoveries are held, and continue when this is turned off.</summary>
     public bool HangReplays { get; init; }
 
-    /// <summary>Whatever is in the journal is forgotten now.</summary>
+    /// <summary>Deletes all events immediately.</summary>
     public bool Wipe { get; init; }
 
-    /// <summary>The last event of every persistence id that has several is forgotten now.</summary>
+    /// <summary>Immediately deletes the last event of every persistence id that has more than one.</summary>
     public bool LoseLast { get; init; }
 }
 
-/// <summary>Asks a <see cref="FaultyJournal"/> to tell of every write and every deletion that reaches it.</summary>
+/// <summary>Asks a <see cref="FaultyJournal"/> to report every write and deletion that it receives.</summary>
 internal sealed record ObserveJournal(IActorRef Observer);
 
-/// <summary>An operation has reached the journal, up to this sequence number.</summary>
+/// <summary>Reports an operation that has reached the journal, with its highest sequence number.</summary>
 internal sealed record JournalReached(string What, string PersistenceId, long SequenceNr);
 
-/// <summary>Asked of a <see cref="FaultyJournal"/>, and answered: the most events that it ever gave back at once, and how many there are.</summary>
+/// <summary>
+/// Request to, and reply from, a <see cref="FaultyJournal"/>: the largest number of events in one replay, and the number stored.
+/// </summary>
 internal sealed record CountReplays(int Most = 0, int Stored = 0);
 
 /// <summary>
-/// A journal in memory that fails, rejects, hangs and loses as it is told. Like a database it takes no sequence number twice, and holds
-/// events as the bytes that their serializer made.
+/// An in-memory journal that can be made to fail, reject, hang or lose events. Like a database, it refuses duplicate sequence numbers and
+/// passes events through their serializer.
 /// </summary>
 internal sealed class FaultyJournal : AsyncWriteJournal
 {

@@ -7,10 +7,10 @@ using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>What a test orders a <see cref="FaultySnapshotStore"/> to do from now on. It is answered by itself once it is in force.</summary>
+/// <summary>Sets the faults of a <see cref="FaultySnapshotStore"/>. The store echoes this message once the faults are active.</summary>
 internal sealed record StoreFaults
 {
-    /// <summary>A store that works.</summary>
+    /// <summary>No faults.</summary>
     public static StoreFaults None { get; } = new();
 
     /// <summary>Saving fails.</summary>
@@ -19,29 +19,29 @@ internal sealed record StoreFaults
     /// <summary>Loading fails.</summary>
     public bool FailLoads { get; init; }
 
-    /// <summary>Loading is never answered.</summary>
+    /// <summary>Loads never complete.</summary>
     public bool HangLoads { get; init; }
 
-    /// <summary>Saving is kept, and goes on once this is off again.</summary>
+    /// <summary>Saves are held, and continue when this is turned off.</summary>
     public bool HangSaves { get; init; }
 
-    /// <summary>The same for the manifests of snapshots alone.</summary>
+    /// <summary>Like <see cref="HangSaves"/>, but only for snapshot manifests.</summary>
     public bool HangManifests { get; init; }
 
-    /// <summary>Whatever is in the store is forgotten now.</summary>
+    /// <summary>Deletes everything in the store immediately.</summary>
     public bool Wipe { get; init; }
 
-    /// <summary>The pieces of snapshots are forgotten now, and only their manifests stay.</summary>
+    /// <summary>Immediately deletes the pieces of all snapshots and keeps their manifests.</summary>
     public bool LosePieces { get; init; }
 
-    /// <summary>The manifests of snapshots are forgotten now, as if none had been finished.</summary>
+    /// <summary>Immediately deletes the manifests of all snapshots, as if none had been finished.</summary>
     public bool LoseManifests { get; init; }
 }
 
-/// <summary>Published when a <see cref="FaultySnapshotStore"/> keeps what it was to save.</summary>
+/// <summary>Published when a <see cref="FaultySnapshotStore"/> holds a save.</summary>
 internal sealed record SaveKept(SnapshotMetadata Metadata);
 
-/// <summary>A snapshot store in memory that fails, hangs and forgets as it is told.</summary>
+/// <summary>An in-memory snapshot store that can be made to fail, hang or lose data.</summary>
 internal sealed class FaultySnapshotStore : SnapshotStore
 {
     public const string Config = """
@@ -77,7 +77,7 @@ internal sealed class FaultySnapshotStore : SnapshotStore
         return true;
     }
 
-    /// <summary>Others keep bytes of their own there too.</summary>
+    /// <summary>Checks the type of a stored value. Other components store bytes in their own formats here too.</summary>
     private static bool Is<T>(object stored)
     {
         try
@@ -125,7 +125,7 @@ internal sealed class FaultySnapshotStore : SnapshotStore
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        // As Akka's own store in memory has it.
+        // Matches the behavior of Akka's in-memory store.
         if (criteria.MaxSequenceNr <= 0)
             criteria = new SnapshotSelectionCriteria(long.MaxValue);
         lock (_snapshots)

@@ -4,8 +4,8 @@ using Akka.Persistence;
 namespace Akka.Smr.Tests.Support;
 
 /// <summary>
-/// What stood on the disk of member n1 of group "store" when a released version had written it: the stored format 1, under the
-/// serializer with the number 4100. The journal was cut behind a snapshot at entry 6.
+/// The storage of member n1 of group "store" as written by a released version: stored format 1, with serializer id 4100. The journal was
+/// trimmed after a snapshot at entry 6.
 /// </summary>
 internal static class FormatOne
 {
@@ -32,7 +32,7 @@ internal static class FormatOne
             "AADiktoFAAAAAAF1q8hrXN8IUpIPXGzHa+YAAAAAUAkR1IGvuestxDI="),
     ];
 
-    /// <summary>What was in the snapshot store.</summary>
+    /// <summary>The contents of the snapshot store.</summary>
     private static readonly (string Id, long SequenceNr, string Manifest, string Bytes)[] Snapshots =
     [
         ("smr-store-n1-853e9ef3858ca313-snaps", 21969539780, "SL1",
@@ -55,11 +55,11 @@ internal static class FormatOne
             "CgsJE6OMhfOePoUQDBG348u94Q6k4A=="),
     ];
 
-    /// <summary>The journal's events, as a journal gives them back.</summary>
+    /// <summary>Returns the journal's events as a journal would replay them.</summary>
     public static IEnumerable<Persistent> EventsIn(ActorSystem system) =>
         Events.Select(e => new Persistent(Read(system, e.Bytes, e.Manifest), e.SequenceNr, e.Id, writerGuid: "former"));
 
-    /// <summary>What was in the snapshot store, as a store gives it back.</summary>
+    /// <summary>Returns the snapshots as a store would load them.</summary>
     public static IEnumerable<SelectedSnapshot> SnapshotsIn(ActorSystem system) =>
         Snapshots.Select(s => new SelectedSnapshot(new SnapshotMetadata(s.Id, s.SequenceNr, DateTime.UnixEpoch), Read(system, s.Bytes, s.Manifest)));
 

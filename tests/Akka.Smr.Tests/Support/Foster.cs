@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>A parent by proxy: what its child tells its parent goes to a probe, what anybody else tells it goes to the child.</summary>
+/// <summary>A stand-in parent that forwards its child's messages to a probe, and all other messages to the child.</summary>
 internal sealed class Foster(Props child, IActorRef probe) : UntypedActor
 {
     private readonly IActorRef _child = Context.ActorOf(child, "child");

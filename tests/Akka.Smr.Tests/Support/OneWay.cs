@@ -4,13 +4,13 @@ using Akka.Serialization;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>A state that comes back as long as it is empty, and can always be written.</summary>
+/// <summary>A state that can always be serialized, but can be deserialized only if it is empty.</summary>
 internal sealed record OneWay(bool IsEmpty);
 
-/// <summary>Writes what it does not read.</summary>
+/// <summary>A serializer that cannot read back a non-empty <see cref="OneWay"/>.</summary>
 public sealed class OneWaySerializer(ExtendedActorSystem system) : Serializer(system)
 {
-    /// <summary>Binds it.</summary>
+    /// <summary>HOCON that binds the serializer.</summary>
     public const string Config = """
         akka.actor {
           serializers.one-way = "Akka.Smr.Tests.Support.OneWaySerializer, Akka.Smr.Tests"

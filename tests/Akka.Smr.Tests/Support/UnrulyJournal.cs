@@ -4,7 +4,7 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Smr.Tests.Support;
 
-/// <summary>A journal in memory that never answers the writes of some persistence ids, and fails those of others.</summary>
+/// <summary>An in-memory journal whose writes hang for some persistence ids and fail for others.</summary>
 internal sealed class UnrulyJournal : MemoryJournal
 {
     public const string Config = """
@@ -18,10 +18,10 @@ internal sealed class UnrulyJournal : MemoryJournal
         }
         """;
 
-    /// <summary>The write of an id with this in it hangs for ever.</summary>
+    /// <summary>Writes hang forever if the persistence id contains this text.</summary>
     public const string Hangs = "hangs";
 
-    /// <summary>The write of an id with this in it fails.</summary>
+    /// <summary>Writes fail if the persistence id contains this text.</summary>
     public const string Fails = "fails";
 
     protected override Task<IImmutableList<Exception?>?> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)

@@ -5,10 +5,10 @@ namespace Akka.Smr.Tests.Versions;
 
 public sealed record Pay(int Amount);
 
-/// <summary>A command that only the first version knows.</summary>
+/// <summary>A command that only version 1 handles.</summary>
 public sealed record PayTwice(int Amount);
 
-/// <summary>A command that came with the second version.</summary>
+/// <summary>A command that was added in version 2.</summary>
 public sealed record PayIn(string Currency, int Amount);
 
 public sealed record Spoil(int Amount);
@@ -19,12 +19,12 @@ public sealed record IsOpen;
 
 public sealed record SumOf(int Amount);
 
-/// <summary>A state that each version has its own way to save.</summary>
+/// <summary>The snapshot of version 1. Each version has its own snapshot type.</summary>
 public sealed record Purse1(int Sum);
 
 public sealed record Purse2(SortedDictionary<string, int> Sums);
 
-/// <summary>The first version: one sum. It has no attribute, as state machines had none before there were versions.</summary>
+/// <summary>Version 1 keeps a single sum. It has no version attribute, like state machines written before versioning existed.</summary>
 public sealed class FirstPurse : StateMachineActor
 {
     private int _sum;
@@ -48,7 +48,7 @@ public sealed class FirstPurse : StateMachineActor
     }
 }
 
-/// <summary>The second: a sum for each currency, and every payment costs one.</summary>
+/// <summary>Version 2 keeps a sum per currency and charges a fee of one per payment.</summary>
 [StateMachineVersion(2)]
 public sealed class SecondPurse : StateMachineActor
 {
@@ -75,7 +75,9 @@ public sealed class SecondPurse : StateMachineActor
     }
 }
 
-/// <summary>The third keeps the state of the second, and that one's class is gone: it runs both, and payments cost two.</summary>
+/// <summary>
+/// Version 3 keeps the state of version 2 and replaces its class. It runs both versions, and charges a fee of two in version 3.
+/// </summary>
 [StateMachineVersion(3, Since = 2)]
 public sealed class ThirdPurse : StateMachineActor<int>
 {
@@ -91,7 +93,7 @@ public sealed class ThirdPurse : StateMachineActor<int>
     private int Fee => Apply.Version < 3 ? 1 : 2;
 }
 
-/// <summary>The fourth knows the state of the second, and not that of the first.</summary>
+/// <summary>Version 4 can upgrade from the state of version 2, but not directly from version 1.</summary>
 [StateMachineVersion(4)]
 public sealed class FourthPurse : StateMachineActor<int>
 {
@@ -104,7 +106,7 @@ public sealed class FourthPurse : StateMachineActor<int>
     }
 }
 
-/// <summary>Has forgotten all that was before it.</summary>
+/// <summary>Version 3 without any support for earlier versions.</summary>
 [StateMachineVersion(3)]
 public sealed class ForgetfulPurse : StateMachineActor<int>
 {

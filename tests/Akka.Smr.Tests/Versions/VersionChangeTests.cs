@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Versions;
 
-/// <summary>A state machine of several versions on one replica: each entry is run by the version of its time.</summary>
+/// <summary>
+/// Tests a state machine with several versions on one replica. Each entry is run by the version that was active at its index.
+/// </summary>
 [Hazard(71)]
 public sealed class VersionChangeTests : MachineTest
 {
