@@ -10,8 +10,9 @@ using Akka.Persistence.Log.Tests.Workloads;
 namespace Akka.Persistence.Log.Tests;
 
 /// <summary>
-/// What tests need a process of its own for: <c>work FOLDER SEED FROM</c> does operations until it is killed, and prints the number of each that
-/// is done; <c>blocked FOLDER</c> writes while .NET's thread pool is blocked; <c>write FOLDER</c> writes an event and a snapshot.
+/// The entry point of the tests' child processes. <c>work FOLDER SEED FROM</c> runs operations until it is killed, and prints the number of
+/// each completed one. <c>blocked FOLDER</c> writes while the .NET thread pool is blocked. <c>write FOLDER</c> writes an event and a
+/// snapshot.
 /// </summary>
 internal static class Program
 {

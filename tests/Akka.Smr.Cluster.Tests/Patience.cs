@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests;
 
-/// <summary>Waits for what must come true, and says what it saw last when it does not.</summary>
+/// <summary>Polls for a condition, and reports the last observed value on timeout.</summary>
 internal static class Patience
 {
     /// <summary>
@@ -14,7 +14,7 @@ internal static class Patience
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Looks again and again until what is seen is as expected, and returns it.</summary>
+    /// <summary>Polls until the value satisfies the predicate, and returns that value.</summary>
     public static async Task<T> Until<T>(string expected, Func<Task<T>> look, Predicate<T> isExpected, TimeSpan? patience = null)
     {
         var started = Stopwatch.GetTimestamp();
@@ -30,7 +30,7 @@ internal static class Patience
         }
     }
 
-    /// <summary>Waits until something is so.</summary>
+    /// <summary>Polls until the condition is true.</summary>
     public static Task Until(string expected, Func<bool> isSo, TimeSpan? patience = null) =>
         Until(expected, () => Task.FromResult(isSo()), static so => so, patience);
 }

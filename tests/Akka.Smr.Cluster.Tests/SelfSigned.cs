@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Smr.Cluster.Tests;
 
-/// <summary><c>hocon/tls.conf</c> with a certificate of one's own, in a file that lasts as long as this.</summary>
+/// <summary>Provides <c>hocon/tls.conf</c> with a self-signed certificate, whose file is deleted on disposal.</summary>
 internal sealed class SelfSigned : IDisposable
 {
     private const string Password = "correct horse";
@@ -19,10 +19,10 @@ internal sealed class SelfSigned : IDisposable
         File.WriteAllBytes(_certificate, certificate.Export(X509ContentType.Pfx, Password));
     }
 
-    /// <summary>The file as it is, but for the certificate.</summary>
+    /// <summary>The contents of <c>hocon/tls.conf</c> with the certificate replaced.</summary>
     public string Configuration => $"{File.ReadAllText(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../hocon/tls.conf"))}\n{Certificate}";
 
-    /// <summary>The certificate, for which nobody vouches here.</summary>
+    /// <summary>The HOCON that selects the certificate and disables its validation.</summary>
     public string Certificate => $$"""
         akka.remote.dot-netty.tcp.ssl {
           suppress-validation = true

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Cluster.Tests;
 
-/// <summary>A file with some text, for as long as a test runs.</summary>
+/// <summary>A text file that is deleted on disposal.</summary>
 internal sealed class TemporaryFile : IDisposable
 {
     public TemporaryFile(string text)

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests;
 
-/// <summary>How the extension starts, and what it refuses.</summary>
+/// <summary>Tests the start-up of the extension and the validation of its settings.</summary>
 public sealed class ExtensionTests
 {
     private const string ExtensionName = "Akka.Smr.Coordination.CoordinationProvider, Akka.Smr.Coordination";
@@ -97,7 +97,7 @@ public sealed class ExtensionTests
         }
         """)).WithFallback(SmrDefaults.Config));
 
-    /// <summary>Asks for the service while it is being made itself.</summary>
+    /// <summary>An extension that gets the coordination service in its own constructor.</summary>
     public sealed class Early(ActorSystem system) : IExtension
     {
         public Coordination Coordination { get; } = Coordination.Get(system);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests;
 
-/// <summary>All of it at once, in real time, while members are killed and come back.</summary>
+/// <summary>Tests all features together in real time, while members are killed and restarted.</summary>
 [Trait("Category", "Slow")]
 public sealed class FailoverTests
 {

@@ -3,7 +3,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>A state machine whose rules come from the service provider.</summary>
+/// <summary>A state machine whose fees are injected by the service provider.</summary>
 public sealed class Account : StateMachineActor
 {
     private decimal _balance;
@@ -23,7 +23,7 @@ public sealed class Account : StateMachineActor
     }
 }
 
-/// <summary>Pays outside of the group, with a client of its own from the service provider.</summary>
+/// <summary>Executes payments as side effects, with a dependency injected by the service provider.</summary>
 public sealed class Payer : ReceiveActor
 {
     public Payer(Fees fees) => ReceiveAsync<EffectCall>(async call =>
@@ -34,12 +34,12 @@ public sealed class Payer : ReceiveActor
     });
 }
 
-/// <summary>What an account depends on: the same on every replica.</summary>
+/// <summary>The account's dependency. It must be the same on every replica.</summary>
 public sealed record Fees(decimal OfDeposit);
 
 public sealed record Deposit(decimal Amount);
 
-/// <summary>Has an amount paid by whoever does so outside.</summary>
+/// <summary>Requests a payment, which runs as a side effect.</summary>
 public sealed record PayOut(decimal Amount);
 
 public sealed record PaidOut(decimal Amount);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>The example is a bank on three nodes, run here as its launch profiles run it, in one process.</summary>
+/// <summary>Runs the bank example's three nodes in one process, configured as in its launch profiles.</summary>
 [Trait("Category", "Slow")]
 public sealed class AccountsExampleTests
 {
@@ -29,7 +29,7 @@ public sealed class AccountsExampleTests
             Assert.Equal(new Accounts.Balance("ann", 100), await Post(clients[2], "/accounts/ann/deposits", new { amount = 100 }));
             Assert.Equal(new Accounts.Balance("ann", 90), await Post(clients[0], "/accounts/ann/withdrawals", new { amount = 10 }));
 
-            // Sent twice under one key, through two nodes, it is done once.
+            // A request sent through two nodes with the same idempotency key is applied once.
             foreach (var client in clients[..2])
                 Assert.Equal(new Accounts.Balance("ann", 60), await Post(client, "/transfers", new Transfer("ann", "bob", 30), key: "rent-may"));
 
@@ -37,7 +37,7 @@ public sealed class AccountsExampleTests
             Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
             Assert.Contains("bob has 30, and may owe 100 at most.", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
-            // A node leaves, and the others go on.
+            // The group stays available when one node leaves.
             await nodes[0].StopAsync();
             Assert.Equal(new Accounts.Balance("bob", 35), await Post(clients[1], "/accounts/bob/deposits", new { amount = 5 }));
             Assert.Equal(new Accounts.Balance("ann", 60), await clients[2].GetFromJsonAsync<Accounts.Balance>("/accounts/ann"));

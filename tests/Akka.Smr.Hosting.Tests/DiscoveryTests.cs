@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>Akka.Discovery gives the members' addresses; who they are is written down.</summary>
+/// <summary>Tests groups whose member names are configured and whose addresses come from Akka.Discovery.</summary>
 [Trait("Category", "Slow")]
 public sealed class DiscoveryTests
 {
@@ -40,7 +40,7 @@ public sealed class DiscoveryTests
             .WithReplicatedActor<Account>("accounts", options =>
                 (options.ServiceName, options.Members, options.DataFolder, options.DiscoveryTimeout) = ("bank", Names, hosts.FolderOf(node), TimeSpan.FromMilliseconds(1))));
 
-        // Each is told only of those before it.
+        // Each node discovers only itself and the nodes started before it.
         var first = await Member(0);
         await Member(1);
         await Member(2);

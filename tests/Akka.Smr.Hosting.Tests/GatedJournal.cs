@@ -4,10 +4,10 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>A journal that takes as long to be read as the test likes.</summary>
+/// <summary>A journal whose reads block until the test releases them.</summary>
 public sealed class GatedJournal : MemoryJournal
 {
-    /// <summary>The plugin, as an application would write it.</summary>
+    /// <summary>The plugin's configuration, as an application would write it.</summary>
     public const string Hocon = """
         akka.persistence.journal.gated {
           class = "Akka.Smr.Hosting.Tests.GatedJournal, Akka.Smr.Hosting.Tests"
@@ -15,7 +15,7 @@ public sealed class GatedJournal : MemoryJournal
         }
         """;
 
-    /// <summary>Open once it is done.</summary>
+    /// <summary>Complete this to release the reads.</summary>
     public static TaskCompletionSource Gate { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc />

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>What the health checks say, of whom, and why.</summary>
+/// <summary>Tests the status and description of the liveness and readiness checks.</summary>
 public sealed class HealthTests
 {
     [Fact]
@@ -47,7 +47,7 @@ public sealed class HealthTests
         await second.UntilReady();
         await third.UntilReady();
 
-        // Without a majority nobody is ready, and everybody goes on living.
+        // Without a majority the node is not ready, but it stays live.
         await second.StopAsync();
         await third.StopAsync();
         await Patience.Until("not ready", () => first.Health("ready"), health => health.Status == HealthStatus.Unhealthy);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>OpenTelemetry gets the measurements, and traces that lead from the caller to the leader.</summary>
+/// <summary>Checks that OpenTelemetry receives the metrics, and traces that span from the caller to the leader.</summary>
 public sealed class InstrumentationTests
 {
     private static readonly ActivitySource Shop = new("Shop");

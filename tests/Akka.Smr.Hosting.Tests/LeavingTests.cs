@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>A host that ends, as by SIGTERM in a rolling update, leaves its group in order.</summary>
+/// <summary>Checks that a stopping host, for example after SIGTERM in a rolling update, leaves its group gracefully.</summary>
 [Trait("Category", "Slow")]
 public sealed class LeavingTests
 {
@@ -19,7 +19,7 @@ public sealed class LeavingTests
         var leader = (await Smr.Get(all[0].System()).Status("accounts")).Leader!;
         var (leaving, other) = (int.Parse(leader[1..], null) - 1, leader == "n1" ? 1 : 0);
 
-        // It hears of the next leader while it still can: nobody had to miss it first.
+        // The leaving node learns of its successor before it stops, so no election timeout was needed.
         var successor = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var system = all[leaving].System();
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(successor, leader))), typeof(SmrRoleChanged));

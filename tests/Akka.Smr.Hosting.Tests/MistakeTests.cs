@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>Each mistake gets a sentence that names the cause and what to do.</summary>
+/// <summary>Checks that each configuration mistake produces an error that names the cause and the remedy.</summary>
 public sealed class MistakeTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>The call that runs a replicated actor, on three hosts and on one that is no member.</summary>
+/// <summary>Tests <c>WithReplicatedActor</c> on three member hosts and one non-member host.</summary>
 public sealed class ReplicatedActorTests
 {
     [Fact]

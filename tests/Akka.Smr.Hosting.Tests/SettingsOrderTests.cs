@@ -9,14 +9,14 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>What the call sets is there, and gives way to what the application sets, in whichever order the calls come.</summary>
+/// <summary>Checks that the plugin's defaults apply and that application settings override them, in any order of builder calls.</summary>
 public sealed class SettingsOrderTests
 {
     private const string Gate = "akka.remote.retry-gate-closed-for";
 
     private static readonly Config Own = ConfigurationFactory.ParseString($"{Gate} = 2 s");
 
-    /// <summary>Everything else that an application may call, which brings defaults of its own.</summary>
+    /// <summary>Other builder calls that an application may make, each with its own defaults.</summary>
     private static void Others(AkkaConfigurationBuilder akka) => akka
         .WithClustering(new ClusterOptions { Roles = ["bank"] })
         .WithDistributedPubSub("")

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>A DataFolder together with a storage-name, which is set after the call.</summary>
+/// <summary>Tests a DataFolder together with a storage-name that is set after the builder call.</summary>
 [Trait("Category", "Slow")]
 public sealed class SharedStorageTests
 {
@@ -77,7 +77,7 @@ public sealed class SharedStorageTests
         .WithReplicatedActor<Account>("accounts", options => (options.Members, options.DataFolder) = (hosts.Members, folder))
         .AddHocon(hocon, HoconAddMode.Prepend);
 
-    /// <summary>Starts a node, pays in, and stops it. Returns the balance.</summary>
+    /// <summary>Starts a node, makes a deposit and stops the node. Returns the balance.</summary>
     private static async Task<decimal> DepositOnce(TestHosts hosts, string folder, string hocon)
     {
         var host = await hosts.Start(0, akka => Accounts(akka, hosts, folder, hocon));

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Smr.Hosting.Tests;
 
-/// <summary>Hosts of one application in this process, each with a folder and a port of its own on the loopback.</summary>
+/// <summary>Hosts of one application in this process, each with its own folder and loopback port.</summary>
 internal sealed class TestHosts(int count) : IAsyncDisposable
 {
     private readonly int[] _ports = FreePorts.Take(count + 1);
@@ -20,12 +20,12 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
     /// <summary>The members, as an application lists them.</summary>
     public string[] Members => [.. Enumerable.Range(0, count).Select(node => $"n{node + 1}=akka.tcp://bank@127.0.0.1:{_ports[node]}")];
 
-    /// <summary>The port of a node; there is one more than there are members.</summary>
+    /// <summary>Returns a node's port. There is one more port than there are members.</summary>
     public int PortOf(int node) => _ports[node];
 
     public string FolderOf(int node) => Path.Combine(_folder, $"n{node + 1}");
 
-    /// <summary>Starts a host as an application would. The node after the last member makes the same call, and has no replica.</summary>
+    /// <summary>Starts a host as an application would. The node after the last member makes the same call but gets no replica.</summary>
     public Task<IHost> Start(int node, Action<ReplicatedActorOptions>? configure = null) => Start(node, akka => akka
         .WithClustering()
         .WithReplicatedActor<Account>("accounts", options =>
@@ -35,7 +35,7 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
             configure?.Invoke(options);
         }));
 
-    /// <summary>Starts a host with remoting and what the test adds.</summary>
+    /// <summary>Starts a host with remoting and the test's own configuration.</summary>
     public async Task<IHost> Start(int node, Action<AkkaConfigurationBuilder> configure)
     {
         var host = Build(PortOf(node), configure);
@@ -74,14 +74,14 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
     }
 }
 
-/// <summary>What tests ask of a host.</summary>
+/// <summary>Test helpers for a host.</summary>
 internal static class HostQuestions
 {
     public static ActorSystem System(this IHost host) => host.Services.GetRequiredService<ActorSystem>();
 
     public static IActorRef Accounts(this IHost host) => host.Services.GetRequiredService<IRequiredActor<Account>>().ActorRef;
 
-    /// <summary>One health check by its name's end, "live" or "ready".</summary>
+    /// <summary>Runs the health check with the given tag, "live" or "ready".</summary>
     public static async Task<HealthReportEntry> Health(this IHost host, string tag)
     {
         var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains(tag));

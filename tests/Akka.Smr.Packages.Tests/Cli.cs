@@ -3,16 +3,18 @@ using System.Text;
 
 namespace Akka.Smr.Packages.Tests;
 
-/// <summary>The <c>dotnet</c> command, as a user types it in a shell of his own.</summary>
+/// <summary>Runs the <c>dotnet</c> command as a user would in a fresh shell.</summary>
 internal static class Cli
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    /// <summary>Runs it to its end and returns what it printed. Throws that, with the command, where it ends with an error.</summary>
+    /// <summary>
+    /// Runs a command to completion and returns its output. If it fails, throws an exception with the command and its output.
+    /// </summary>
     public static async Task<string> Run(string folder, params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true };
-        // Of the build that runs these tests nothing is handed on.
+        // Do not inherit the MSBuild variables of the build that runs these tests.
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
             start.Environment.Remove(name);
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";

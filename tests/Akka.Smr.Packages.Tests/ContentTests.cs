@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Packages.Tests;
 
-/// <summary>What each package brings.</summary>
+/// <summary>Tests the contents of each package.</summary>
 [Collection("Packages")]
 public sealed class ContentTests(Feed feed)
 {
@@ -15,10 +15,10 @@ public sealed class ContentTests(Feed feed)
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.TestKit",
     ];
 
-    /// <summary>Those that need the plugin.</summary>
+    /// <summary>The packages that depend on the plugin.</summary>
     public static TheoryData<string> BesideThePlugin => [.. UponThePlugin];
 
-    /// <summary>All that are libraries.</summary>
+    /// <summary>All library packages.</summary>
     public static TheoryData<string> Libraries => [.. NamesOfLibraries];
 
     private static string[] NamesOfLibraries => ["Akka.Persistence.Log", "Akka.Smr", .. UponThePlugin];
@@ -78,7 +78,7 @@ public sealed class ContentTests(Feed feed)
         Assert.DoesNotContain(NeedsOf("Akka.Smr").Keys, name => name.Contains("Analyzers", StringComparison.Ordinal) || name.Contains("CodeAnalysis", StringComparison.Ordinal));
     }
 
-    /// <summary>As a rule the analyzers of what a package needs are kept from its users.</summary>
+    /// <summary>By default, NuGet does not pass the analyzers of a dependency on to a package's users.</summary>
     [Theory]
     [MemberData(nameof(BesideThePlugin))]
     public void The_analyzer_comes_with_what_needs_the_plugin(string package)

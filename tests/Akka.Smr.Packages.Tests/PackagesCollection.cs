@@ -2,6 +2,6 @@ using Xunit;
 
 namespace Akka.Smr.Packages.Tests;
 
-/// <summary>They are packed once for all tests.</summary>
+/// <summary>The test collection that packs the packages once for all tests.</summary>
 [CollectionDefinition("Packages")]
 public sealed class PackagesCollection : ICollectionFixture<Feed>;

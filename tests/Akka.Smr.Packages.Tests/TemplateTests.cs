@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Packages.Tests;
 
-/// <summary>What <c>dotnet new smr</c> makes is whole.</summary>
+/// <summary>Checks that <c>dotnet new smr</c> creates a complete project.</summary>
 [Collection("Packages")]
 public sealed class TemplateTests(Feed feed)
 {
@@ -10,7 +10,7 @@ public sealed class TemplateTests(Feed feed)
     public async Task A_new_project_passes_its_own_test()
     {
         var folder = feed.NewFolder("Shop.Orders");
-        // Where the command keeps its templates: the user's own are left alone.
+        // A separate template hive leaves the user's installed templates untouched.
         var hive = feed.NewFolder("templates");
         await Cli.Run(folder, "new", "install", Path.Combine(feed.Packages, $"Akka.Smr.Templates.{feed.Version}.nupkg"), "--debug:custom-hive", hive);
         await Cli.Run(folder, "new", "smr", "--debug:custom-hive", hive);

@@ -1,6 +1,6 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The journals and snapshot stores that the contracts are run on.</summary>
+/// <summary>The configurations of the journals and snapshot stores that the contract tests run against.</summary>
 internal static class Configurations
 {
     public const string InMemory = """
@@ -8,7 +8,7 @@ internal static class Configurations
         akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
         """;
 
-    /// <summary>Ours.</summary>
+    /// <summary>Akka.Persistence.Log.</summary>
     public static string Log(string folder) => $$"""
         akka.persistence {
           log.folder = "{{folder.Replace('\\', '/')}}"

@@ -1,4 +1,4 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The embedded snapshot store keeps the contract.</summary>
+/// <summary>Runs the contract tests against the embedded snapshot store.</summary>
 public class FileSnapshotStoreContractTests() : SnapshotStoreContract(Configurations.Log);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>What persistent actors rely on in a journal, whichever it is.</summary>
+/// <summary>The behaviour that persistent actors require of any journal.</summary>
 public abstract class JournalContract : IDisposable
 {
     private const string Id = "p";
@@ -16,7 +16,7 @@ public abstract class JournalContract : IDisposable
     private readonly Lacks _lacks;
     private Node? _node;
 
-    /// <summary>Begins with an empty folder, whose configuration is asked for.</summary>
+    /// <summary>Creates an empty folder and gets the configuration for it.</summary>
     protected JournalContract(Func<string, string> configure, Lacks lacks = Lacks.Nothing) => (_config, _lacks) = (configure(_folder.Path), lacks);
 
     private Node Node => _node ??= new Node(_config);
@@ -132,7 +132,7 @@ public abstract class JournalContract : IDisposable
         Expect(probe, typeof(LoopMessageSuccess));
     }
 
-    /// <summary>An actor that is started again must not use a number that a write under way is about to take.</summary>
+    /// <summary>A restarted actor must not reuse a sequence number that a pending write is about to take.</summary>
     [Fact]
     public void A_recovery_waits_for_the_writes_before_it()
     {
@@ -230,7 +230,7 @@ public abstract class JournalContract : IDisposable
         }
     }
 
-    /// <summary>What an actor defers until all that it has persisted before is written.</summary>
+    /// <summary>A message that an actor defers until all its earlier events are written.</summary>
     private sealed record Loop(object Payload) : IPersistentEnvelope
     {
         public IActorRef Sender => ActorRefs.NoSender!;

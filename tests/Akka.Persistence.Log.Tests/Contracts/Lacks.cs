@@ -1,29 +1,29 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>What a journal or a snapshot store does not do, though persistent actors would be better off with it.</summary>
+/// <summary>The parts of the contract that a journal or snapshot store does not fulfil.</summary>
 [Flags]
 public enum Lacks
 {
     Nothing = 0,
 
-    /// <summary>It keeps nothing when its process has ended.</summary>
+    /// <summary>It loses its data when the process exits.</summary>
     Durability = 1,
 
-    /// <summary>It keeps objects and not bytes, and so rejects none.</summary>
+    /// <summary>It stores objects instead of bytes, so it rejects no payload.</summary>
     Serialization = 2,
 
-    /// <summary>It does not give back which incarnation of an actor has written.</summary>
+    /// <summary>It does not return the writer GUID of an event.</summary>
     Writers = 4,
 
-    /// <summary>It knows no highest number for those who ask from behind the last event.</summary>
+    /// <summary>It does not report the highest sequence number when a replay starts after the last event.</summary>
     HighestBehindTheLast = 8,
 
-    /// <summary>It fails where nothing is to be written, and an actor only waits for its turn.</summary>
+    /// <summary>It fails a write that contains only deferred messages.</summary>
     EmptyWrites = 16,
 
-    /// <summary>After everything was deleted it deletes what comes later, too.</summary>
+    /// <summary>After all events were deleted, it also deletes events written later.</summary>
     LifeAfterDeletion = 32,
 
-    /// <summary>It gives snapshots with lower numbers than were asked for.</summary>
+    /// <summary>It returns snapshots below the requested minimum sequence number.</summary>
     LowerBounds = 64,
 }

@@ -5,7 +5,7 @@ using Akka.Serialization;
 
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>Stores the actor as its path, which only the actor system can tell.</summary>
+/// <summary>Serializes the actor reference as its path, which requires the actor system.</summary>
 internal sealed class LetterSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => 9071;

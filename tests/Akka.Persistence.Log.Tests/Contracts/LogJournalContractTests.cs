@@ -1,4 +1,4 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The embedded journal keeps the contract.</summary>
+/// <summary>Runs the contract tests against the embedded journal.</summary>
 public class LogJournalContractTests() : JournalContract(Configurations.Log);

@@ -1,4 +1,4 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The store in memory keeps the contract as far as it promises it.</summary>
+/// <summary>Runs the applicable contract tests against the in-memory snapshot store.</summary>
 public class MemorySnapshotStoreContractTests() : SnapshotStoreContract(static _ => Configurations.InMemory, Lacks.Durability | Lacks.LowerBounds);

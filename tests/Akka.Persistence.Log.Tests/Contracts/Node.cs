@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>An actor system with a journal and a snapshot store, which can be ended before the test ends.</summary>
+/// <summary>An actor system with a journal and a snapshot store. A test can terminate it early.</summary>
 internal sealed class Node(string config) : TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(config).WithFallback(Common))
 {
     private static readonly Config Common = ConfigurationFactory.ParseString($$"""

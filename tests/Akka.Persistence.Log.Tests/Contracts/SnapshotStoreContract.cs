@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>What persistent actors rely on in a snapshot store, whichever it is.</summary>
+/// <summary>The behaviour that persistent actors require of any snapshot store.</summary>
 public abstract class SnapshotStoreContract : IDisposable
 {
     private const string Id = "p";
@@ -15,7 +15,9 @@ public abstract class SnapshotStoreContract : IDisposable
     private Node _node;
     private TestProbe _probe;
 
-    /// <summary>Begins with snapshots 11 to 15, taken a minute apart, in an empty folder whose configuration is asked for.</summary>
+    /// <summary>
+    /// Creates an empty folder, gets the configuration for it, and saves snapshots 11 to 15 with timestamps a minute apart.
+    /// </summary>
     protected SnapshotStoreContract(Func<string, string> configure, Lacks lacks = Lacks.Nothing)
     {
         (_config, _lacks) = (configure(_folder.Path), lacks);

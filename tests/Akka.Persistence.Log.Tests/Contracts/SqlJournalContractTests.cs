@@ -1,4 +1,6 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The contract is Akka's and not ours alone: another journal keeps it, too.</summary>
+/// <summary>
+/// Runs the contract tests against the SQL journal, to confirm that the contract is Akka's and not specific to this plugin.
+/// </summary>
 public class SqlJournalContractTests() : JournalContract(Configurations.Sqlite, Lacks.Writers | Lacks.HighestBehindTheLast | Lacks.EmptyWrites);

@@ -1,4 +1,6 @@
 namespace Akka.Persistence.Log.Tests.Contracts;
 
-/// <summary>The contract is Akka's and not ours alone: another store keeps it, too.</summary>
+/// <summary>
+/// Runs the contract tests against the SQL snapshot store, to confirm that the contract is Akka's and not specific to this plugin.
+/// </summary>
 public class SqlSnapshotStoreContractTests() : SnapshotStoreContract(Configurations.Sqlite, Lacks.LowerBounds);

@@ -1,17 +1,17 @@
 namespace Akka.Persistence.Log.Tests.Disks;
 
-/// <summary>What a disk does at one step.</summary>
+/// <summary>A fault that a simulated disk injects at one step.</summary>
 public enum Fault
 {
-    /// <summary>The power fails: this step is not done, and none after it.</summary>
+    /// <summary>The power fails. Neither this step nor any later one is executed.</summary>
     PowerCut,
 
-    /// <summary>The call fails and does nothing. After a flush that fails, the system takes what it holds for flushed, and it is not.</summary>
+    /// <summary>The call fails without effect. After a failed flush, the operating system treats the unwritten data as flushed.</summary>
     Error,
 
-    /// <summary>There is no room for what is written. Other calls go on.</summary>
+    /// <summary>A write fails because the disk is full. Other calls succeed.</summary>
     Full,
 
-    /// <summary>Half of it is written, and the call fails. Other calls go on.</summary>
+    /// <summary>A write stores half of its bytes and then fails. Other calls succeed.</summary>
     ShortWrite,
 }

@@ -3,8 +3,8 @@ using Akka.Persistence.Log.FileSystem;
 namespace Akka.Persistence.Log.Tests.Disks;
 
 /// <summary>
-/// A disk in memory that counts its steps, fails at one of them, and after a power cut lacks what was not flushed, names included. SQLite
-/// uses it by way of <see cref="SqliteFiles"/>, snapshots directly.
+/// An in-memory disk that counts its operations as steps and injects a fault at one of them. A power cut loses unflushed data and directory
+/// entries. SQLite uses it through <see cref="SqliteFiles"/>; the snapshot store uses it directly.
 /// </summary>
 internal sealed class SimulatedDisk : IDisk
 {
@@ -13,25 +13,25 @@ internal sealed class SimulatedDisk : IDisk
 
     private static int _folders;
 
-    /// <summary>The one folder in which files are, of a name that no other disk has.</summary>
+    /// <summary>The disk's folder, whose name is unique among all disks.</summary>
     public string Folder { get; private init; } = $"/{Interlocked.Increment(ref _folders)}";
 
-    /// <summary>How many steps it has made.</summary>
+    /// <summary>The number of steps so far.</summary>
     public int Steps { get; private set; }
 
     /// <summary>The step that fails, counted from 1; 0 for none.</summary>
     public int FaultAt { get; init; }
 
-    /// <summary>How it fails.</summary>
+    /// <summary>The fault to inject at that step.</summary>
     public Fault Fault { get; init; }
 
-    /// <summary>What the next process finds if this one is killed in the moment of the fault: all that was to be seen, flushed or not.</summary>
+    /// <summary>The disk that the next process would see if this one were killed at the fault: all visible data, flushed or not.</summary>
     public SimulatedDisk? AfterKill { get; private set; }
 
-    /// <summary>Whether the power has failed.</summary>
+    /// <summary>True if the power has failed.</summary>
     public bool IsDead { get; private set; }
 
-    /// <summary>A disk with some files in its folder, all flushed.</summary>
+    /// <summary>Creates a disk with the given files, all flushed.</summary>
     public static SimulatedDisk With(params (string Name, byte[]? Bytes)[] files)
     {
         var disk = new SimulatedDisk();
@@ -45,7 +45,9 @@ internal sealed class SimulatedDisk : IDisk
         return disk;
     }
 
-    /// <summary>The disk as the next start finds it. By chance it has some of what was not flushed, deletions included.</summary>
+    /// <summary>
+    /// Returns the disk as it is after a power cut. With a random source, some unflushed changes survive, including deletions.
+    /// </summary>
     public SimulatedDisk AfterPowerCut(Random? chance, int faultAt = 0, Fault fault = Fault.PowerCut)
     {
         var next = new SimulatedDisk { Folder = Folder, FaultAt = faultAt, Fault = fault };

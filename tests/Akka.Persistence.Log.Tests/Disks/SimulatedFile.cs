@@ -1,6 +1,6 @@
 namespace Akka.Persistence.Log.Tests.Disks;
 
-/// <summary>The bytes that everybody sees, and those that a power cut leaves.</summary>
+/// <summary>A file with two contents: the bytes that readers see, and the bytes that survive a power cut.</summary>
 internal sealed class SimulatedFile
 {
     private const int Sector = 512;
@@ -27,7 +27,7 @@ internal sealed class SimulatedFile
         Seen = bytes;
     }
 
-    /// <summary>Brings what was written since the last flush to the disk.</summary>
+    /// <summary>Makes the writes since the last flush durable.</summary>
     public void Flush()
     {
         var flushed = Flushed;
@@ -38,10 +38,10 @@ internal sealed class SimulatedFile
         _dirty.Clear();
     }
 
-    /// <summary>A flush has failed: the system takes everything for written all the same, as Linux does, and will not write it.</summary>
+    /// <summary>Simulates a failed flush. As on Linux, the dirty sectors are marked clean and will not be written.</summary>
     public void Forget() => _dirty.Clear();
 
-    /// <summary>The same, to go on with by itself.</summary>
+    /// <summary>Returns an independent copy.</summary>
     public SimulatedFile Copy()
     {
         var copy = new SimulatedFile { Seen = [.. Seen], Flushed = [.. Flushed] };
@@ -49,7 +49,9 @@ internal sealed class SimulatedFile
         return copy;
     }
 
-    /// <summary>What is there after a power cut: of what was not flushed nothing, or some sectors, as chance will have it.</summary>
+    /// <summary>
+    /// Returns the file as it is after a power cut. With a random source, some unflushed sectors survive; otherwise none do.
+    /// </summary>
     public SimulatedFile AfterPowerCut(Random? chance)
     {
         var left = Flushed.ToArray();

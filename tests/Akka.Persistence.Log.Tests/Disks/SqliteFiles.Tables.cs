@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Persistence.Log.Tests.Disks;
 
-/// <summary>The tables of functions as sqlite3.h lays them out: sqlite3_vfs, sqlite3_io_methods and sqlite3_file.</summary>
+/// <summary>The function tables as declared in sqlite3.h: sqlite3_vfs, sqlite3_io_methods and sqlite3_file.</summary>
 internal static unsafe partial class SqliteFiles
 {
     [StructLayout(LayoutKind.Sequential)]

@@ -7,12 +7,12 @@ using SQLitePCL;
 namespace Akka.Persistence.Log.Tests.Disks;
 
 /// <summary>
-/// Lets SQLite use a <see cref="SimulatedDisk"/>, as a file system of its own (https://sqlite.org/vfs.html). It behaves as SQLite's own one
-/// for Unix: the first flush of a log that was made flushes its folder, too.
+/// An SQLite virtual file system (https://sqlite.org/vfs.html) backed by a <see cref="SimulatedDisk"/>. As in SQLite's Unix VFS, the first
+/// flush of a newly created log also flushes its folder.
 /// </summary>
 internal static unsafe partial class SqliteFiles
 {
-    /// <summary>The name under which SQLite knows it.</summary>
+    /// <summary>The name under which the VFS is registered.</summary>
     public const string Name = "simulated";
 
     private const int Ok = 0;
@@ -22,7 +22,7 @@ internal static unsafe partial class SqliteFiles
     private static readonly IoMethods* Methods = MakeMethods();
     private static readonly int Registered = Register();
 
-    /// <summary>Gives the disk to SQLite, in place of the one that had its folder.</summary>
+    /// <summary>Makes the disk available to SQLite, replacing any disk with the same folder.</summary>
     public static void Mount(SimulatedDisk disk)
     {
         _ = Registered;
@@ -77,7 +77,7 @@ internal static unsafe partial class SqliteFiles
 
     private static Handle Of(OpenFile* file) => (Handle)GCHandle.FromIntPtr(file->Handle).Target!;
 
-    /// <summary>Does something, and turns a refusal into SQLite's code.</summary>
+    /// <summary>Runs a call and converts an injected fault to an SQLite result code.</summary>
     private static int Try(int code, Action call)
     {
         const int full = 13;
@@ -97,7 +97,7 @@ internal static unsafe partial class SqliteFiles
     {
         const int cantOpen = 14, create = 0x4, logs = 0x80800;
         *file = default;
-        // A file without a name is SQLite's own scratch paper.
+        // A file without a name is a temporary file of SQLite.
         var path = name is null ? null : Marshal.PtrToStringUTF8((nint)name)!;
         var disk = path is null ? new SimulatedDisk() : DiskOf(path);
         var found = disk.Find(path ?? "");
@@ -240,7 +240,7 @@ internal static unsafe partial class SqliteFiles
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int SectorBytes(OpenFile* file) => 4096;
 
-    /// <summary>What lies beside the written bytes in a sector survives a power cut, as SQLite assumes of disks under Unix.</summary>
+    /// <summary>A power cut does not affect the other bytes of a written sector, as SQLite assumes on Unix.</summary>
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Characteristics(OpenFile* file)
     {
@@ -257,7 +257,7 @@ internal static unsafe partial class SqliteFiles
 
         public SimulatedFile File => file;
 
-        /// <summary>The folder that must be flushed with the file, for its name is not on the disk.</summary>
+        /// <summary>The folder to flush with the file, because the file's directory entry is not yet durable.</summary>
         public string? NewIn { get; set; } = newIn;
     }
 }

@@ -5,14 +5,14 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Events;
 
-/// <summary>A damaged journal gives back what was written or says that it is damaged. It never gives back less, and never something else.</summary>
+/// <summary>Checks that a corrupt journal either returns exactly what was written or reports the corruption.</summary>
 public class DamageTests
 {
     private const string Database = "events.db";
     private const string Log = "events.db-wal";
     private const int Groups = 12;
 
-    // Every byte would take minutes; this way each byte of a page is hit somewhere.
+    // Testing every byte would take minutes. This stride spreads the tested offsets across each page.
     private const int Stride = 23;
 
     [Fact]
@@ -33,14 +33,16 @@ public class DamageTests
         for (var at = 0; at < database!.Length; at += Stride)
         {
             var read = Read((Database, Flip(database, at)));
-            if (read != Expected(Groups) && !read.Contains("damaged", StringComparison.Ordinal) && !read.Contains("format", StringComparison.Ordinal))
+            if (read != Expected(Groups) && !read.Contains("corrupt", StringComparison.Ordinal) && !read.Contains("format", StringComparison.Ordinal))
                 wrong.Add($"byte {at}: {read}");
         }
 
         Assert.Equal([], wrong);
     }
 
-    /// <summary>Damage to the last group can't be told from a group that a power cut has torn: then it was never acknowledged.</summary>
+    /// <summary>
+    /// Corruption of the last commit is indistinguishable from a commit torn by a power cut, which was never acknowledged.
+    /// </summary>
     [Fact]
     public void A_flipped_byte_in_the_log_is_found_unless_it_is_in_the_last_group()
     {
@@ -50,7 +52,7 @@ public class DamageTests
         {
             var read = Read((Database, database), (Log, Flip(log, at)));
             if (at < before)
-                Assert.True(read.Contains("damaged", StringComparison.Ordinal), $"byte {at}: {read}");
+                Assert.True(read.Contains("corrupt", StringComparison.Ordinal), $"byte {at}: {read}");
             else
                 Assert.Equal(Expected(Groups - 1), read);
         }
@@ -73,7 +75,7 @@ public class DamageTests
 
     private static string Expected(int groups) => string.Join(' ', Enumerable.Range(1, groups).Select(static number => $"{number}({number * 40})"));
 
-    /// <summary>Writes events one by one, each flushed, and gives the files as they are then.</summary>
+    /// <summary>Writes and flushes events one at a time, and returns the resulting files.</summary>
     private static (byte[]? Database, byte[]? Log) Write(bool isClosed, int groups = Groups)
     {
         var disk = new SimulatedDisk();
@@ -91,7 +93,7 @@ public class DamageTests
         return (disk.Read($"{disk.Folder}/{Database}"), disk.Read($"{disk.Folder}/{Log}"));
     }
 
-    /// <summary>The events, or the sentence that says why there are none.</summary>
+    /// <summary>Returns the events, or the error message if they cannot be read.</summary>
     private static string Read(params (string, byte[]?)[] files)
     {
         var disk = SimulatedDisk.With(files);

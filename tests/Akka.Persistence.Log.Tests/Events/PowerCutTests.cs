@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Events;
 
-/// <summary>Whatever a disk does at whichever step: what was acknowledged is there, and what was not is there as a whole or not at all.</summary>
+/// <summary>Injects every disk fault at every step. Acknowledged operations must survive, and unacknowledged ones must be atomic.</summary>
 public class PowerCutTests
 {
     private const int Operations = 12;
@@ -18,7 +18,7 @@ public class PowerCutTests
             var states = Run(disk, seed: 1);
             if (!disk.IsDead)
                 break;
-            // What was not flushed is gone, or partly there.
+            // Unflushed data is lost entirely or in part.
             foreach (var chance in new[] { null, new Random(step), new Random(-step) })
                 AssertIsOneOf(states, disk.AfterPowerCut(chance), $"step {step}");
         }
@@ -42,7 +42,9 @@ public class PowerCutTests
         }
     }
 
-    /// <summary>Does operations until the power fails. What fails before is in doubt until its state is read.</summary>
+    /// <summary>
+    /// Runs operations until the power fails. The outcome of an earlier failed operation is resolved by reading the state.
+    /// </summary>
     private static List<Model> Run(SimulatedDisk disk, int seed)
     {
         using var subject = Subject.On(disk);
@@ -71,8 +73,8 @@ public class PowerCutTests
     }
 
     /// <summary>
-    /// A process is killed when a call has failed, and the system shows the next one what the disk lacks. Whatever that one has read must
-    /// be there for good.
+    /// If a process is killed after a failed call, the next process can see data that is not on the disk. Everything that this next process
+    /// reads must then be durable.
     /// </summary>
     private static void AssertLasts(SimulatedDisk? killed, string when)
     {

@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Events;
 
-/// <summary>Many persistence ids in one flush: their events stand apart for a while, and nobody can tell.</summary>
+/// <summary>
+/// Events of many persistence ids in one flush are temporarily stored in a separate table. Checks that readers cannot observe this.
+/// </summary>
 public sealed class RecentEventsTests
 {
     private static readonly string[] Ids = [.. Enumerable.Range(0, 6).Select(static number => $"actor {number}")];
@@ -102,7 +104,7 @@ public sealed class RecentEventsTests
         }
     }
 
-    /// <summary>Events go to their places in all three ways: by a deletion, by opening, and by ending.</summary>
+    /// <summary>Covers all three triggers that move events to the main table: deleting, opening and closing.</summary>
     private static int WriteUntilItFails(SimulatedDisk disk)
     {
         var flushed = 0;
@@ -124,7 +126,7 @@ public sealed class RecentEventsTests
         }
         catch (Exception failure) when (failure is IOException || disk.IsDead)
         {
-            // The write under way is in doubt.
+            // The outcome of the pending write is unknown.
         }
 
         return flushed;

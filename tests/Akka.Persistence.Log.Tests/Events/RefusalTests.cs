@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Events;
 
-/// <summary>What is refused is told with its cause, and costs nobody else anything.</summary>
+/// <summary>Checks that a rejected operation reports its cause and does not affect other operations.</summary>
 public sealed class RefusalTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -9,7 +9,7 @@ internal static class BlockedPool
 {
     private const int Events = 50;
 
-    /// <summary>Says how many events were persisted.</summary>
+    /// <summary>Returns a summary of how many events were persisted.</summary>
     public static string Run(string folder)
     {
         using var persisted = new SemaphoreSlim(0);

@@ -28,7 +28,7 @@ public sealed class FolderLockTests : IDisposable
 
         var answer = await Program.Run(isDeleted ? [] : ["env", "DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1"], "write", _folder.Path);
 
-        // The folder's lock refuses it, so the snapshots are protected too.
+        // The folder lock rejects the second process, so the snapshots are protected too.
         Assert.StartsWith($"{_folder.Path} is in use by another process", answer, StringComparison.Ordinal);
     }
 

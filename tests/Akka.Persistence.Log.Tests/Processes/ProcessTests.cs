@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Processes;
 
-/// <summary>What only a process of its own can show.</summary>
+/// <summary>Tests that need a separate process.</summary>
 public sealed class ProcessTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -25,7 +25,7 @@ public sealed class ProcessTests : IDisposable
             for (var lines = chance.Next(1, 100); lines > 0; lines--)
                 done = int.Parse((await worker.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
             worker.Kill();
-            // What it had said before it was killed counts as well.
+            // Operations that the worker reported before it was killed also count.
             foreach (var line in (await worker.StandardOutput.ReadToEndAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries))
                 done = int.Parse(line, CultureInfo.InvariantCulture);
             await worker.WaitForExitAsync();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Snapshots;
 
-/// <summary>A damaged snapshot is told, and no older one takes its place.</summary>
+/// <summary>Checks that a corrupt snapshot is reported, instead of being replaced by an older one.</summary>
 public class SnapshotDamageTests
 {
     private static readonly StoredSnapshot Saved = new("p", 7, 8, new StoredPayload(4, "manifest", [1, 2, 3, 4, 5, 6, 7, 8, 9]));

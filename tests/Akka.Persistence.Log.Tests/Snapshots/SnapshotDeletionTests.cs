@@ -4,12 +4,14 @@ using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Snapshots;
 
-/// <summary>A deletion that is cut short makes no older snapshot the latest: the events since that one may be gone.</summary>
+/// <summary>
+/// An interrupted deletion must not make an older snapshot the latest, because the events after it may already be deleted.
+/// </summary>
 public class SnapshotDeletionTests
 {
     private static readonly Operation DeleteAll = new(OperationKind.DeleteSnapshots, Operation.Ids[0], 3, 0, 0);
 
-    // The simulated disk lists files in the order in which they came; real ones list them in any.
+    // The simulated disk lists files in creation order. Real disks list them in any order.
     [Theory]
     [InlineData(1, 2, 3)]
     [InlineData(3, 2, 1)]

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Persistence.Log.Tests.Workloads;
 
-/// <summary>What should be there after some operations, in a few lines of text that can be compared.</summary>
+/// <summary>The expected state after a sequence of operations, comparable as a few lines of text.</summary>
 internal sealed class Model
 {
     private readonly SortedDictionary<string, Actor> _actors = new(StringComparer.Ordinal);
@@ -21,7 +21,7 @@ internal sealed class Model
 
     public static Model Empty { get; } = new();
 
-    /// <summary>The same with one more operation.</summary>
+    /// <summary>Returns the state after one more operation.</summary>
     public Model After(Operation operation)
     {
         var next = new Model(this);
@@ -47,10 +47,10 @@ internal sealed class Model
         return next;
     }
 
-    /// <summary>A line for each persistence id.</summary>
+    /// <summary>Returns one line per persistence id.</summary>
     public string Describe() => string.Join('\n', _actors.Select(static named => Line(named.Key, named.Value.Highest, named.Value.Events, named.Value.Snapshots.TakeLast(1))));
 
-    /// <summary>What a journal and a snapshot store say of one id.</summary>
+    /// <summary>Formats the journal and snapshot state of one persistence id.</summary>
     public static string Line(string id, long highest, IEnumerable<KeyValuePair<long, int>> events, IEnumerable<KeyValuePair<long, int>> latestSnapshot) =>
         string.Create(CultureInfo.InvariantCulture, $"{id}: {highest}; {List(events)}; {List(latestSnapshot)}");
 

@@ -1,24 +1,24 @@
 namespace Akka.Persistence.Log.Tests.Workloads;
 
-/// <summary>One thing that an actor asks for. It follows from a seed, so another process can tell what was done from the number of operations alone.</summary>
-/// <param name="Kind">What it is.</param>
+/// <summary>One request of an actor. Operations derive from a seed, so another process can reconstruct them from their count.</summary>
+/// <param name="Kind">The kind of operation.</param>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Number">The first event to write, the snapshot to save, or the last one to delete.</param>
-/// <param name="Count">How many events are written as one.</param>
-/// <param name="Bytes">How large each event or the snapshot is.</param>
+/// <param name="Count">The number of events written atomically.</param>
+/// <param name="Bytes">The size of each event or of the snapshot.</param>
 internal sealed record Operation(OperationKind Kind, string Id, long Number, int Count, int Bytes)
 {
-    /// <summary>The persistence ids that there are.</summary>
+    /// <summary>All persistence ids in use.</summary>
     public static IReadOnlyList<string> Ids { get; } = ["actor 0", "actor 1", "actor 2"];
 
-    /// <summary>Some operations, of each kind at least one.</summary>
+    /// <summary>Returns operations that include at least one of each kind.</summary>
     public static Operation[] Mixed(int count, int seed)
     {
         Operation[] some = [.. From(seed).Take(count)];
         return some.DistinctBy(static one => one.Kind).Count() == Enum.GetValues<OperationKind>().Length ? some : Mixed(count, seed + 1000);
     }
 
-    /// <summary>An endless row of operations.</summary>
+    /// <summary>Returns an infinite sequence of operations.</summary>
     public static IEnumerable<Operation> From(int seed)
     {
         var chance = new Random(seed);

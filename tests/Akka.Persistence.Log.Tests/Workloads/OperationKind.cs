@@ -1,6 +1,6 @@
 namespace Akka.Persistence.Log.Tests.Workloads;
 
-/// <summary>What is asked of a journal and a snapshot store.</summary>
+/// <summary>The kinds of request to a journal or snapshot store.</summary>
 internal enum OperationKind
 {
     Write,

@@ -5,12 +5,14 @@ using Akka.Persistence.Log.Tests.Disks;
 
 namespace Akka.Persistence.Log.Tests.Workloads;
 
-/// <summary>A journal with its snapshots, without actors, under the operations of a <see cref="Model"/>.</summary>
+/// <summary>
+/// The system under test: a journal and a snapshot store without actors, driven by the same operations as a <see cref="Model"/>.
+/// </summary>
 internal sealed class Subject(EventLog journal, SnapshotFolder snapshots) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>Opens what is on a simulated disk.</summary>
+    /// <summary>Opens the storage on a simulated disk.</summary>
     public static Subject On(SimulatedDisk disk)
     {
         SqliteFiles.Mount(disk);
@@ -19,7 +21,7 @@ internal sealed class Subject(EventLog journal, SnapshotFolder snapshots) : IDis
             new SnapshotFolder($"{disk.Folder}/snapshots", disk, static () => { }));
     }
 
-    /// <summary>Does an operation, and throws if it is not known to be done.</summary>
+    /// <summary>Executes an operation. Throws unless it is acknowledged.</summary>
     public void Do(Operation operation)
     {
         var (id, number) = (operation.Id, operation.Number);
@@ -34,7 +36,7 @@ internal sealed class Subject(EventLog journal, SnapshotFolder snapshots) : IDis
         };
     }
 
-    /// <summary>What is there, as <see cref="Model.Describe"/> says it.</summary>
+    /// <summary>Returns the stored state in the format of <see cref="Model.Describe"/>.</summary>
     public string Describe() => string.Join('\n', Operation.Ids.Select(id =>
     {
         var events = new List<KeyValuePair<long, int>>();

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Contracts;
 
-/// <summary>Why <c>hocon/hyperion.conf</c> has no list of allowed types. Once this fails, it may have one.</summary>
+/// <summary>Shows why <c>hocon/hyperion.conf</c> has no list of allowed types. Once this test fails, the list can be added.</summary>
 public sealed class HyperionTests
 {
     [Fact]

@@ -10,11 +10,16 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Contracts;
 
-/// <summary>What the plugin relies on in Akka.Remote, or lives with, and no document promises. A version that changes it fails here.</summary>
+/// <summary>
+/// Pins undocumented behaviour of Akka.Remote that the plugin relies on or must tolerate. An Akka.NET version that changes it fails these
+/// tests.
+/// </summary>
 [Collection(Lanes.Systems)]
 public sealed class RemotingTests
 {
-    /// <summary>So a killed leader is replaced long before Akka's failure detectors or an election timeout would tell.</summary>
+    /// <summary>
+    /// This is why a killed leader is replaced long before Akka's failure detectors or an election timeout would trigger.
+    /// </summary>
     [Fact]
     public async Task The_end_of_a_process_is_told_by_its_connections()
     {
@@ -34,7 +39,9 @@ public sealed class RemotingTests
         Assert.Equal(nodes.AddressOf(0), (await told.Task.WaitAsync(Patience.Long)).ToString());
     }
 
-    /// <summary>So a node under TLS needs a supervisor; see <c>hocon/tls.conf</c>. The group lives on.</summary>
+    /// <summary>
+    /// This is why a node that uses TLS needs a process supervisor; see <c>hocon/tls.conf</c>. The group stays available.
+    /// </summary>
     [Fact]
     [Hazard(69)]
     public async Task A_tls_handshake_that_fails_ends_the_system_that_dialled_and_no_other()
@@ -49,7 +56,7 @@ public sealed class RemotingTests
         dialled.ActorSelection($"akka.ssl.tcp://bank@{closing.LocalEndpoint}/user/nobody").Tell("hello");
         using (await closing.AcceptSocketAsync())
         {
-            // It is accepted, and closed at once.
+            // Accept the connection and close it immediately.
         }
 
         await dialled.WhenTerminated.WaitAsync(Patience.Long);

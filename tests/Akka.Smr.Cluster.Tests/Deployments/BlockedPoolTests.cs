@@ -4,11 +4,11 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary>An application that blocks all threads of .NET's pool costs its group no election.</summary>
+/// <summary>Checks that blocking all threads of the .NET thread pool causes no election.</summary>
 [Collection(Lanes.Processes)]
 public sealed class BlockedPoolTests
 {
-    /// <summary>Longer than what follows a write: a second later its number is written down.</summary>
+    /// <summary>Long enough for the follow-up of a write to finish: its high-water mark is stored one second later.</summary>
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(4);
 
     /// <summary>Several times the longest election timeout.</summary>
@@ -46,7 +46,7 @@ public sealed class BlockedPoolTests
         Assert.Equal((before.Leader, before.Term), (after.Leader, after.Term));
     }
 
-    /// <summary>Reads for some time. Each answer is one round of heartbeats that a majority has answered.</summary>
+    /// <summary>Reads for the given time. Each reply proves that a majority has acknowledged one round of heartbeats.</summary>
     private static async Task Read(SmrClient client, TimeSpan time)
     {
         for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < time;)

@@ -9,8 +9,8 @@ using Bank;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>
-/// The actor systems that files of <c>hocon/</c> make, laid over each other as its README says. Only what is an example there is
-/// replaced: addresses, ports and folders.
+/// Actor systems configured by the files in <c>hocon/</c>, layered as its README describes. Only the example values are replaced:
+/// addresses, ports and folders.
 /// </summary>
 internal sealed class DeployedNodes : IAsyncDisposable
 {
@@ -24,8 +24,8 @@ internal sealed class DeployedNodes : IAsyncDisposable
     private readonly int[] _ports;
     private ActorSystem? _observer;
 
-    /// <param name="files">Names without .conf, the most particular first.</param>
-    /// <param name="further">HOCON for all nodes, over the files.</param>
+    /// <param name="files">File names without .conf, the most specific first.</param>
+    /// <param name="further">HOCON for all nodes, which overrides the files.</param>
     public DeployedNodes(string files, string further = "")
     {
         _files = files.Split(' ');
@@ -34,7 +34,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
         Systems = new ActorSystem?[_ports.Length];
     }
 
-    /// <summary>The actor systems; null where a node does not run, or runs elsewhere.</summary>
+    /// <summary>The actor systems. An element is null if its node is stopped or runs in another process.</summary>
     public ActorSystem?[] Systems { get; }
 
     private string Protocol => _files.Contains("tls") ? "akka.ssl.tcp" : "akka.tcp";
@@ -68,14 +68,14 @@ internal sealed class DeployedNodes : IAsyncDisposable
         var config = _files.Select(Read).Aggregate(ConfigurationFactory.ParseString(PlaceOf(i)), (over, under) => over.WithFallback(under))
             .WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(LogPersistence.DefaultConfig);
         var system = Systems[i] = ActorSystem.Create("bank", DurableSqlite.Setup(config));
-        // A group whose machine stands in HOCON runs already, and is only found.
+        // A group whose state machine is declared in HOCON is already running, so this only looks it up.
         if (_files.Contains("group-in-hocon"))
             Smr.Get(system).StartProxy(Group);
         else
             Smr.Get(system).Start(Group, Props.Create<Account>());
     }
 
-    /// <summary>Starts a node that is no member, and gives its client.</summary>
+    /// <summary>Starts a node that is not a member and returns its client.</summary>
     public SmrClient Observe()
     {
         var place = ConfigurationFactory.ParseString("akka.actor.provider = remote\nakka.remote.dot-netty.tcp.port = 0\n")
@@ -87,7 +87,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
 
     public SmrClient Client(int i) => Smr.Get(Systems[i]!).Client(Group);
 
-    /// <summary>Waits until all nodes that run follow one leader, and gives what one of them says.</summary>
+    /// <summary>Waits until all running nodes follow one leader, and returns the status of one of them.</summary>
     public async Task<GroupStatus> Agree() => (await Patience.Until(
         "all follow one leader",
         () => Task.WhenAll(Enumerable.Range(0, Systems.Length).Where(i => Systems[i] is not null).Select(Status)),
@@ -99,7 +99,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    /// <summary>What is one node's own: addresses, ports and folders in place of the files' examples.</summary>
+    /// <summary>Returns a node's own HOCON: the addresses, ports and folders that replace the example values.</summary>
     public string PlaceOf(int i)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder.FullName, $"n{i + 1}")).FullName;
@@ -119,7 +119,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
             """;
     }
 
-    /// <summary>What a node says of the group, or null if it says nothing.</summary>
+    /// <summary>Returns a node's group status, or null if the request is rejected.</summary>
     private async Task<GroupStatus?> Status(int i)
     {
         try

@@ -4,11 +4,11 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary>What <c>hocon/</c> holds works: each file, as its README combines it, carries commands.</summary>
+/// <summary>Checks that each combination of the files in <c>hocon/</c> that its README describes can execute commands.</summary>
 [Collection(Lanes.Systems)]
 public sealed class DeploymentTests
 {
-    /// <summary>Names a PostgreSQL server by a connection string, where there is one to test with.</summary>
+    /// <summary>The connection string of a PostgreSQL server, if one is available for tests.</summary>
     private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
 
     public static TheoryData<string> Combinations =>
@@ -59,7 +59,7 @@ public sealed class DeploymentTests
 
         Assert.Equal(0, await process.Ended(Patience.Long));
         var after = await Patience.Until("another one leads", nodes.Agree, all => all.Leader != "n1");
-        // Elected by its word, and not after a silence.
+        // Exactly one new term: the successor was elected by a leadership transfer, not after an election timeout.
         Assert.Equal(before.Term + 1, after.Term);
         Assert.True((await nodes.Client(1).Execute<Balance>(new Deposit(1))).IsDone);
     }

@@ -9,7 +9,9 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary><c>hocon/DurableSqlite.cs</c>: SQLite keeps what it has acknowledged, on each connection, and from the first one on.</summary>
+/// <summary>
+/// Tests <c>hocon/DurableSqlite.cs</c>: acknowledged commits are durable on every SQLite connection, including the first.
+/// </summary>
 public sealed class DurableSqliteTests : IDisposable
 {
     private const string Journal = "akka.persistence.journal.sql";
@@ -101,7 +103,7 @@ public sealed class DurableSqliteTests : IDisposable
         return options!;
     }
 
-    /// <summary>Leaves the files as they are when a process is killed after a commit.</summary>
+    /// <summary>Creates the files that a process leaves when it is killed after a commit.</summary>
     private void LeaveLog()
     {
         var living = Path.Combine(_folder.FullName, "living.db");
@@ -113,7 +115,7 @@ public sealed class DurableSqliteTests : IDisposable
         System.IO.File.Copy($"{living}-wal", $"{File}-wal");
     }
 
-    /// <summary>What the database would hold if its log were lost.</summary>
+    /// <summary>Returns the number of rows that the database would have if its write-ahead log were lost.</summary>
     private long RowsWithoutLog()
     {
         var copy = Path.Combine(_folder.FullName, $"{Guid.NewGuid()}.db");

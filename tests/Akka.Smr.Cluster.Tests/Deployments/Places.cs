@@ -2,12 +2,12 @@ using Akka.Smr.Cluster.Tests.Processes;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary>Three nodes as processes, each with files that tell it its place.</summary>
+/// <summary>Starts nodes as processes, each with its own configuration files.</summary>
 internal sealed class Places(DeployedNodes nodes, string files) : IDisposable
 {
     private readonly List<TemporaryFile> _written = [];
 
-    /// <summary>Starts a node, with HOCON of its own over all else.</summary>
+    /// <summary>Starts a node. The given HOCON overrides all other configuration.</summary>
     public StoreProcess Start(int i, string further = "")
     {
         TemporaryFile[] own = [new TemporaryFile(further), new TemporaryFile(nodes.PlaceOf(i))];

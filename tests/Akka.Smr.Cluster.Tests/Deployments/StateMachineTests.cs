@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary>What a state machine may do, on processes that are killed at the worst moment.</summary>
+/// <summary>Tests state machine upgrades and effects in processes that are killed at the worst moment.</summary>
 [Collection(Lanes.Processes)]
 public sealed class StateMachineTests
 {
@@ -42,7 +42,7 @@ public sealed class StateMachineTests
                 if (i % 20 != 10)
                     continue;
 
-                // With calls under way, and answers on their way into the log.
+                // Kill the leader while effects are running and their results are being replicated.
                 var status = await Patience.Until("somebody leads", () => StatusOf(client), seen => seen?.Leader is not null);
                 var leader = status!.Leader![^1] - '1';
                 await processes[leader].Kill();

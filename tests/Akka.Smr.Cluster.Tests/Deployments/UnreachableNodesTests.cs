@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary><c>hocon/UnreachableNodes.cs</c>: an operator's log stays readable while nodes are down.</summary>
+/// <summary>Tests <c>hocon/UnreachableNodes.cs</c>, which keeps the log readable while nodes are down.</summary>
 [Collection(Lanes.Systems)]
 public sealed class UnreachableNodesTests
 {

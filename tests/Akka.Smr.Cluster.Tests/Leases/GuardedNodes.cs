@@ -5,8 +5,8 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Leases;
 
 /// <summary>
-/// Nodes of one cluster as processes, by the files of <c>hocon/</c>. The first three keep the leases. Times are shorter than an application's, so that a split is over
-/// soon.
+/// The nodes of one cluster as processes, configured by the files in <c>hocon/</c>. The first three host the lease group. Timeouts are
+/// shorter than in production, so that a partition is resolved quickly.
 /// </summary>
 internal sealed class GuardedNodes : IAsyncDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class GuardedNodes : IAsyncDisposable
 
     public StoreProcess this[int i] => _nodes[i];
 
-    /// <summary>Waits until all are members that are up, and one of them runs the singleton. Gives that one.</summary>
+    /// <summary>Waits until all nodes are Up and one runs the singleton, and returns that node.</summary>
     public async Task<StoreProcess> Up()
     {
         foreach (var node in _nodes)
@@ -40,7 +40,7 @@ internal sealed class GuardedNodes : IAsyncDisposable
         return await Patience.Until("the singleton runs", () => Task.FromResult(_nodes.Find(node => Runs(node))), node => node is not null) ?? _nodes[0];
     }
 
-    /// <summary>Cuts the cluster in two: nobody of one side hears anybody of the other.</summary>
+    /// <summary>Partitions the cluster into two sides that cannot reach each other.</summary>
     public async Task Split(int[] one, int[] other)
     {
         foreach (var (side, far) in new[] { (one, other), (other, one) })
@@ -53,25 +53,25 @@ internal sealed class GuardedNodes : IAsyncDisposable
             await Says(_nodes[i], line => line.StartsWith("cut off from", StringComparison.Ordinal));
     }
 
-    /// <summary>Waits until a node has said something, and gives the line.</summary>
+    /// <summary>Waits until a node prints a matching line, and returns the line.</summary>
     public static async Task<string> Says(StoreProcess node, Predicate<string> isIt)
     {
         await Patience.Until("it has said so", () => Task.FromResult(node.Said), said => said.Any(line => isIt(line)), TimeSpan.FromMinutes(4));
         return node.Said.First(line => isIt(line));
     }
 
-    /// <summary>Waits until nodes have ended by themselves, since the resolver has downed them.</summary>
+    /// <summary>Waits until the nodes have exited because the split brain resolver downed them.</summary>
     public async Task Ended(params int[] nodes)
     {
         foreach (var i in nodes)
             await _nodes[i].Ended(TimeSpan.FromMinutes(4));
     }
 
-    /// <summary>Whether the singleton runs there, by what was said last of it.</summary>
+    /// <summary>Returns true if the node's latest singleton message reports that the singleton is running.</summary>
     public static bool Runs(StoreProcess node) =>
         node.Said.LastOrDefault(line => line.StartsWith("alone", StringComparison.Ordinal) || line.StartsWith("stopped", StringComparison.Ordinal))?[0] == 'a';
 
-    /// <summary>No singleton has ever met another one.</summary>
+    /// <summary>Asserts that two instances of the singleton never ran at the same time.</summary>
     public void WereNeverTwo() => Assert.DoesNotContain(_nodes.SelectMany(node => node.Said), line => line.StartsWith("twice", StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
@@ -83,7 +83,7 @@ internal sealed class GuardedNodes : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    // The throttler's connections have its name in the address.
+    // Addresses include the name of the throttle adapter.
     private string AddressOf(int i) => $"akka.trttl.tcp://bank@127.0.0.1:{_ports[i]}";
 
     private string PlaceOf(int i) => $$"""

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Leases;
 
-/// <summary>Clusters of real processes that are cut in two, under the leases that three of their nodes keep.</summary>
+/// <summary>Partitions clusters of real processes that use leases hosted by three of their nodes.</summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed class SplitTests
 {
@@ -14,7 +14,7 @@ public sealed class SplitTests
         await using var nodes = new GuardedNodes(5);
         var holder = await nodes.Up();
 
-        // The larger side has the singleton, and one of the three that keep the leases; the smaller one has two of them.
+        // The larger side has the singleton and one of the lease group's three members. The smaller side has the other two.
         var keepers = new[] { 0, 1, 2 };
         var lonely = Array.Find(keepers, i => nodes[i] == holder);
         var majority = keepers.Except([lonely]).ToArray();
@@ -23,7 +23,7 @@ public sealed class SplitTests
         await Patience.Until("the singleton runs on the other side", () => majority.Any(i => GuardedNodes.Runs(nodes[i])), TimeSpan.FromMinutes(2));
         nodes.WereNeverTwo();
 
-        // Two of three are a majority, and one is none.
+        // After this partition neither side has a majority of the three members.
         await nodes.Split([majority[0]], [majority[1]]);
         await nodes.Ended(majority);
         nodes.WereNeverTwo();
@@ -41,7 +41,7 @@ public sealed class SplitTests
         await Patience.Until("another has taken its place", () => others.Exists(node => node.Said.Any(line => line.StartsWith("wrote", StringComparison.Ordinal))), TimeSpan.FromMinutes(2));
         Assert.DoesNotContain(holder.Said, line => line.StartsWith("refused", StringComparison.Ordinal));
 
-        // The one that stands still has not gone: here no lease helps.
+        // The paused singleton still exists. No lease can prevent that.
         Assert.Contains(others.SelectMany(node => node.Said), line => line.StartsWith("twice", StringComparison.Ordinal));
         await holder.Resume();
 

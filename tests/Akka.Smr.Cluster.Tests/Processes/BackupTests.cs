@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The example's store is saved while its leader is killed, and founded anew from the file.</summary>
+/// <summary>Backs up the example's store while its leader is killed, and bootstraps a new group from the file.</summary>
 [Collection(Lanes.Processes)]
 public sealed class BackupTests
 {
@@ -29,7 +29,7 @@ public sealed class BackupTests
         var node = restored["n2"];
         Assert.Equal("250", await StoreGroup.Read(node, "count"));
 
-        // Sent again, the last one is answered and not done; what came after the backup is.
+        // A retry of the last command in the backup is deduplicated. The command that followed the backup is applied.
         Assert.Equal("250", (await StoreGroup.Done(node, new { op = "incr", key = "count", session = "s", seq = 250 })).Result);
         Assert.Equal("251", (await StoreGroup.Done(node, new { op = "incr", key = "count", session = "s", seq = 251 })).Result);
         await StoreGroup.AreEqual([.. restored.Nodes]);

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The passing of time, where it is itself what is tried: how long a process is held still.</summary>
+/// <summary>A real delay, for tests in which the duration itself matters, such as how long a process is paused.</summary>
 internal static class Elapsed
 {
     public static async Task After(TimeSpan time)

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>How a node's process ends: cleanly when it is asked to, and else with an exit code that says why.</summary>
+/// <summary>Tests how a node's process exits: cleanly on request, and otherwise with an exit code that identifies the cause.</summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed class EndingTests
 {
@@ -115,7 +115,7 @@ public sealed class EndingTests
         group.StartNode(group["n1"]);
 
         Assert.Equal(3, await group["n1"].Process.Ended(Patience.Long));
-        ExpectSaid(group["n1"], file + " is damaged");
+        ExpectSaid(group["n1"], file + " is corrupt");
         ExpectSaid(group["n1"], WhatToDo);
     }
 
@@ -137,7 +137,7 @@ public sealed class EndingTests
             Assert.Equal(1, Run(SnapshotsOf(node), damage, command => command.ExecuteNonQuery()));
             group.StartNode(node);
             Assert.Equal(3, await node.Process.Ended(Patience.Long));
-            ExpectSaid(node, "The snapshot store is damaged. Piece 0 of");
+            ExpectSaid(node, "The snapshot store is corrupt. Piece 0 of");
             ExpectSaid(node, WhatToDo);
             await node.DisposeAsync();
         }
@@ -157,7 +157,7 @@ public sealed class EndingTests
         Run(SnapshotsOf(node), "PRAGMA wal_checkpoint(TRUNCATE)", command => command.ExecuteNonQuery());
         await using (var file = File.OpenWrite(SnapshotsOf(node)))
         {
-            // All but the first page, so that it opens as a database.
+            // Corrupt all pages but the first, so that the file still opens as a database.
             file.Position = PageBytes;
             file.Write(Enumerable.Repeat((byte)'?', (int)file.Length - PageBytes).ToArray());
         }
@@ -176,7 +176,7 @@ public sealed class EndingTests
         var node = group["n1"];
         for (var i = 0; i < 20; i++)
             await StoreGroup.Done(node, new { op = "incr", key = "k" });
-        // What was acknowledged is noted apart from the records, a little later.
+        // The high-water mark is stored separately from the records, and slightly later.
         await Patience.Until("the high-water mark is near the end", () => Number(SnapshotsOf(node), HighWaterMark) > Number(JournalOf(node), LastRecord) / 2 + 3);
         await node.Process.Kill();
         var sound = Directory.GetFiles(node.Folder).ToDictionary(file => file, File.ReadAllBytes);

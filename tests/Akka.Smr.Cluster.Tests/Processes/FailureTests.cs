@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Real processes are killed, paused and started again: nothing acknowledged is lost, nothing is done twice, reads are linearizable.</summary>
+/// <summary>
+/// Kills, pauses and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
+/// </summary>
 [Collection(Lanes.Processes)]
 public sealed class FailureTests
 {
@@ -134,7 +136,7 @@ public sealed class FailureTests
         await group.Agrees([group["n1"], group["n2"]]);
         await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "w" });
 
-        // With its vote there would be a majority. It must not give it.
+        // The wiped node's vote would complete a majority, but it must not vote.
         await group["n2"].Process.Kill();
         (await group["n1"].Command(new { op = "put", key = "k", value = "x" })).Expect(HttpStatusCode.GatewayTimeout);
         await Patience.Until("n1 knows no leader", group["n1"].Status, status => status is { Leader: null });

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Faults that are ordered from outside: disks that refuse or stall, handlers that throw, state machines that die.</summary>
+/// <summary>
+/// Tests faults injected through test hooks: storage that fails or stalls, handlers that throw and state machines that crash.
+/// </summary>
 [Collection(Lanes.Processes)]
 public sealed class FaultTests
 {
@@ -64,7 +66,7 @@ public sealed class FaultTests
         for (var i = 0; i < 150; i++)
             await StoreGroup.Done(leader, new { op = "incr", key = "k" });
 
-        // Either of them may lead by the time the laggard is back.
+        // Either node may be the leader when the lagging node returns.
         await Patience.Until("n1 has compacted its log", group["n1"].Status, status => status is { FirstLog: > 60 });
         await Patience.Until("n2 has compacted its log", group["n2"].Status, status => status is { FirstLog: > 60 });
 

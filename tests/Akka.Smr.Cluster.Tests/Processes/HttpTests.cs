@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The HTTP interface of a group that is well: what it answers to what makes sense, and to what makes none.</summary>
+/// <summary>Tests the HTTP API of a healthy group with valid and invalid requests.</summary>
 [Collection(Lanes.Processes)]
 public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGroupFixture>
 {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Replies that can't be told, because they are larger than a command may be or than a session may remember.</summary>
+/// <summary>Tests replies that cannot be delivered because they exceed the command size limit or the session's reply limit.</summary>
 [Collection(Lanes.Processes)]
 public sealed class LargeReplyTests
 {
@@ -27,7 +27,7 @@ public sealed class LargeReplyTests
             Assert.Contains("max-command-bytes", read.Field("detail"), StringComparison.Ordinal);
         }
 
-        // It was done indeed, and what is small enough to be told still is.
+        // The command was applied, and smaller replies are still delivered.
         Assert.Equal("False", (await StoreGroup.Done(node, new { op = "cas", key = "k", expected = Half, value = "y" })).Result);
         await StoreGroup.Done(node, new { op = "put", key = "k", value = "y" });
         Assert.Equal("y", await StoreGroup.Read(group["n3"], "k"));
@@ -51,7 +51,7 @@ public sealed class LargeReplyTests
     {
         Assert.Equal("reply_unreadable", answer.Expect(HttpStatusCode.GatewayTimeout).Field("error"));
         Assert.Equal("unknown", answer.Field("applied"));
-        Assert.StartsWith("It was done", answer.Field("detail"), StringComparison.Ordinal);
+        Assert.StartsWith("The command was applied", answer.Field("detail"), StringComparison.Ordinal);
         Assert.Contains(key, answer.Field("detail"), StringComparison.Ordinal);
     }
 }

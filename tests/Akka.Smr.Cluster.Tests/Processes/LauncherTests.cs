@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The example as a newcomer meets it: one command, three nodes, Ctrl-C, and the same again.</summary>
+/// <summary>
+/// Runs the example as a new user would: one command starts three nodes, Ctrl-C stops them, and the same command restarts them.
+/// </summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed partial class LauncherTests
 {
@@ -65,7 +67,7 @@ public sealed partial class LauncherTests
         }
     }
 
-    /// <summary>Waits until it shows a leader, and gives the address that it names first.</summary>
+    /// <summary>Waits until the launcher shows a leader, and returns the first URL that it printed.</summary>
     private static async Task<string> FirstUrl(StoreProcess launcher)
     {
         await Patience.Until("it shows a leader", () => launcher.Said.Any(line => LeaderLine().IsMatch(line)));

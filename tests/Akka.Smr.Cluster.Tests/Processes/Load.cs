@@ -7,9 +7,9 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>
-/// Clients at work on a group while things happen to it. Some read and write a few keys, and what they saw is judged afterwards;
-/// others add one to a counter, each with a session of its own, and repeat every request until it is done, so that the counter must
-/// in the end be as many as were asked for.
+/// A client workload that runs while faults are injected. Some clients read and write a few keys; their history is checked afterwards.
+/// Others increment a counter, each in its own session, and retry every request until it succeeds. The final counter must equal the number
+/// of requested increments.
 /// </summary>
 internal sealed class Load : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class Load : IAsyncDisposable
     private long _ids;
     private long _answered;
 
-    /// <param name="nodes">Whom the clients talk to, each to all in turn.</param>
+    /// <param name="nodes">The nodes to which the clients send their requests.</param>
     public Load(params StoreNode[] nodes)
     {
         _nodes = nodes;
@@ -38,14 +38,14 @@ internal sealed class Load : IAsyncDisposable
         ];
     }
 
-    /// <summary>Waits until so many further requests have been answered with success.</summary>
+    /// <summary>Waits until the given number of further requests has succeeded.</summary>
     public Task Progress(int requests)
     {
         var target = Interlocked.Read(ref _answered) + requests;
         return Patience.Until($"{requests} further requests are done", () => Interlocked.Read(ref _answered) >= target);
     }
 
-    /// <summary>Does something while the clients ask for nothing new.</summary>
+    /// <summary>Runs an action while the clients send no new requests.</summary>
     public async Task AtRest(Func<Task> act)
     {
         _rest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -59,7 +59,7 @@ internal sealed class Load : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the clients and judges what they saw: nothing lost, nothing done twice, every read new enough.</summary>
+    /// <summary>Stops the clients and verifies their results: no lost or duplicated commands, and no stale reads.</summary>
     public async Task Judge()
     {
         await _stop.CancelAsync();
@@ -115,13 +115,13 @@ internal sealed class Load : IAsyncDisposable
             OperationKind.CompareAndSet => answer.Result == "True" ? 1UL : 0,
             _ => 0,
         };
-        // A read that was refused was not made.
+        // A failed read has no effect, so it counts as rejected.
         operation.Outcome = answer.IsDone ? Outcome.Done : answer.IsRefused || operation.Kind == OperationKind.Get ? Outcome.Refused : Outcome.Unknown;
         if (answer.IsDone)
             Interlocked.Increment(ref _answered);
     }
 
-    /// <summary>Adds one at a time, and gives how often it has.</summary>
+    /// <summary>Increments the counter repeatedly and returns the number of increments.</summary>
     private async Task<long> Add(string session, Chance chance)
     {
         var sequence = 1L;
@@ -135,7 +135,7 @@ internal sealed class Load : IAsyncDisposable
         return sequence - 1;
     }
 
-    /// <summary>Waits for the end of a rest, and says whether there is more to ask for.</summary>
+    /// <summary>Waits while the load is paused. Returns false once the load is stopped.</summary>
     private async Task<bool> MayGoOn()
     {
         await _rest.Task;

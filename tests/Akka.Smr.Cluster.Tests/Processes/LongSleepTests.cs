@@ -3,11 +3,11 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>A node that sleeps for longer than anybody waits for it.</summary>
+/// <summary>Tests a node that is paused for longer than every timeout.</summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed class LongSleepTests
 {
-    /// <summary>Longer than the 20 s after which a split-brain resolver has a node downed.</summary>
+    /// <summary>Longer than the 20 s after which a split brain resolver downs a node.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(40);
 
     [Fact]
@@ -23,12 +23,12 @@ public sealed class LongSleepTests
         await leader.Process.Pause();
         var awake = Elapsed.After(Long);
         await StoreGroup.Done(other, new { op = "put", key = "k", value = "w" });
-        // Whoever asks the one that sleeps waits in vain for as long as a client has patience, so that there is less of it.
+        // Requests to the paused node block until the client's timeout, so throughput is lower.
         await load.Progress(20);
         await awake;
         await leader.Process.Resume();
 
-        // The first thing it says must not be old.
+        // Its first read after resuming must not be stale.
         Assert.Equal("w", await StoreGroup.Read(leader, "k"));
         await load.Progress(100);
         await group.Agrees(group.Nodes);

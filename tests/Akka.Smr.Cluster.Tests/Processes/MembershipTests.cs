@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Nodes that the group does not count among its members say so, and whoever can't become one is refused.</summary>
+/// <summary>Checks that nodes outside the group's membership report this, and that ineligible nodes cannot be added.</summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed class MembershipTests
 {

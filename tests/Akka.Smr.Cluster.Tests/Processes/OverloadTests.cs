@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Who is refused because too many wait is told when to come again.</summary>
+/// <summary>Checks that a request rejected for overload tells the client when to retry.</summary>
 [Collection(Lanes.Processes)]
 public sealed class OverloadTests
 {

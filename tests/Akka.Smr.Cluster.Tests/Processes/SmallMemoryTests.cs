@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>What is kept of the log is bounded by the memory that there is.</summary>
+/// <summary>Checks that the retained log is bounded by the available memory.</summary>
 [Collection(Lanes.Processes)]
 public sealed class SmallMemoryTests
 {

@@ -5,36 +5,36 @@ using Xunit.Sdk;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Three nodes of one store in a folder of their own. None outlives the test.</summary>
+/// <summary>Three node processes of the example store, in a temporary folder. No process outlives the test.</summary>
 internal sealed class StoreGroup : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-tests-");
     private readonly string[] _further;
 
-    /// <param name="further">Options that every node gets.</param>
+    /// <param name="further">Command-line options for every node.</param>
     public StoreGroup(params string[] further)
     {
         _further = further;
-        // One more than three: a place for a node that joins.
+        // The fourth node is for tests that add a member.
         var ports = FreePorts.Take(8);
         All = Enumerable.Range(0, 4).Select(i => new StoreNode($"n{i + 1}", ports[i], ports[i + 4], Path.Combine(_folder.FullName, $"n{i + 1}"))).ToArray();
     }
 
-    /// <summary>The name of a founding member that keeps no data; null for none.</summary>
+    /// <summary>The name of the initial member that is a witness, or null for none.</summary>
     public string? Witness { get; init; }
 
-    /// <summary>Where each node has a folder of its name.</summary>
+    /// <summary>The folder that has one subfolder per node.</summary>
     public string Folder => _folder.FullName;
 
-    /// <summary>The founding members.</summary>
+    /// <summary>The initial members.</summary>
     public IEnumerable<StoreNode> Nodes => All.Take(3);
 
-    /// <summary>The founding members, and one that may join.</summary>
+    /// <summary>The initial members and one node that may join.</summary>
     public StoreNode[] All { get; }
 
     public StoreNode this[string name] => All.First(node => node.Name == name);
 
-    /// <summary>Starts three nodes and waits until they have a leader that all know.</summary>
+    /// <summary>Starts three nodes and waits until they agree on a leader.</summary>
     public static async Task<StoreGroup> Start(params string[] further)
     {
         var group = new StoreGroup(further);
@@ -50,7 +50,7 @@ internal sealed class StoreGroup : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts the founding members and waits until they have a leader that all know.</summary>
+    /// <summary>Starts the initial members and waits until they agree on a leader.</summary>
     public Task<StoreNode> Found()
     {
         foreach (var node in Nodes)
@@ -61,7 +61,7 @@ internal sealed class StoreGroup : IAsyncDisposable
     public void StartNode(StoreNode node, params string[] more) => node.Start(
         string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")), [.. _further, .. more]);
 
-    /// <summary>Waits until a leader says that it is one and some nodes follow it, and gives it.</summary>
+    /// <summary>Waits until one of the given nodes is the leader and the others follow it, and returns the leader.</summary>
     public async Task<StoreNode> Agrees(IEnumerable<StoreNode> nodes, TimeSpan? patience = null)
     {
         var among = nodes.ToArray();
@@ -86,7 +86,7 @@ internal sealed class StoreGroup : IAsyncDisposable
             && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader);
     }
 
-    /// <summary>Hands leadership over until a node has it.</summary>
+    /// <summary>Transfers leadership until the given node is the leader.</summary>
     public Task Lead(StoreNode node) => Patience.Until(
         $"{node.Name} leads",
         async () =>
@@ -98,10 +98,10 @@ internal sealed class StoreGroup : IAsyncDisposable
         },
         leader => leader == node.Name);
 
-    /// <summary>Has the group forget a node whose disk was lost, and take it in as a new member.</summary>
+    /// <summary>Removes a node that lost its storage and adds it again as a new member.</summary>
     public async Task Renew(StoreNode node, StoreNode through)
     {
-        // Where the answer to a removal was lost, the repetition is told that there is nobody to remove.
+        // If the reply to a removal was lost, the retry reports that the member does not exist.
         await Administer("removed", $$$"""{"remove":{"name":"{{{node.Name}}}"}}""", $"No member is called {node.Name}");
         await Administer("added", $$$"""{"add":{"name":"{{{node.Name}}}","address":"{{{node.Akka}}}"}}""");
         await Administer("promoted", $$$"""{"promote":{"name":"{{{node.Name}}}"}}""");
@@ -113,21 +113,21 @@ internal sealed class StoreGroup : IAsyncDisposable
             answer => answer.IsDone || (wasDone is not null && answer.Text.Contains(wasDone, StringComparison.Ordinal)));
     }
 
-    /// <summary>Waits until some nodes have the same state at the same index.</summary>
+    /// <summary>Waits until the given nodes have the same state at the same index.</summary>
     public static Task<Digest?[]> AreEqual(params StoreNode[] nodes) => Patience.Until(
         "the nodes have one digest",
         () => Task.WhenAll(nodes.Select(node => node.Digest())),
         all => all.All(digest => digest is not null && digest == all[0]));
 
-    /// <summary>Sends a command to a node until it is done.</summary>
+    /// <summary>Retries a command on a node until it succeeds.</summary>
     public static async Task<Answer> Done(StoreNode node, object command) =>
         await Patience.Until($"{node.Name} does {command}", () => node.Command(command), answer => answer.IsDone);
 
-    /// <summary>Reads a key on a node until it answers.</summary>
+    /// <summary>Retries a read on a node until it succeeds.</summary>
     public static async Task<string?> Read(StoreNode node, string key) =>
         (await Patience.Until($"{node.Name} reads {key}", () => node.Get($"/v1/kv/{key}"), answer => answer.Status == HttpStatusCode.OK)).Value;
 
-    /// <summary>How long until a node does a command again.</summary>
+    /// <summary>Measures the time until a command succeeds on a node.</summary>
     public static async Task<TimeSpan> TimeUntilDone(StoreNode node, object command)
     {
         var started = Stopwatch.GetTimestamp();
@@ -142,7 +142,7 @@ internal sealed class StoreGroup : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    /// <summary>What a node says of the group. One that has ended never will again.</summary>
+    /// <summary>Returns a node's group status. Fails immediately if its process has exited.</summary>
     private static Task<Status?> StatusOf(StoreNode node)
     {
         Assert.False(node.Process.HasEnded, $"{node.Name} has ended: {string.Join(Environment.NewLine, node.Process.Said)}");

@@ -2,14 +2,14 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>One group for all tests of a class that do it no harm.</summary>
+/// <summary>One group shared by the non-destructive tests of a class.</summary>
 public sealed class StoreGroupFixture : IAsyncLifetime
 {
     private StoreGroup? _group;
 
     internal StoreGroup Group => _group ?? throw new InvalidOperationException("The group has not started.");
 
-    /// <summary>What each node took, in bytes, before anybody had asked anything of it.</summary>
+    /// <summary>The memory use of each node in bytes, before the first client request.</summary>
     internal long[] MemoryAtRest { get; private set; } = [];
 
     public async Task InitializeAsync()

@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>A node of the store: its place, its process if it has one, and its HTTP interface.</summary>
+/// <summary>A node of the example store: its addresses and folder, its process if it is running, and its HTTP API.</summary>
 internal sealed class StoreNode(string name, int httpPort, int akkaPort, string folder) : IAsyncDisposable
 {
-    /// <summary>The example promises five seconds; a machine that does much else may add to them.</summary>
+    /// <summary>The example responds within five seconds. The timeout adds a margin for busy machines.</summary>
     private static readonly HttpClient Http = new(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(2) }) { Timeout = TimeSpan.FromSeconds(12) };
 
     private Func<StoreProcess>? _start;
@@ -20,13 +20,15 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     public string Url => $"http://127.0.0.1:{httpPort}";
 
-    /// <summary>The most that its heap may take from the next start on, as .NET would bound it in a container; null for what the machine has.</summary>
+    /// <summary>The heap limit for the next start, as .NET would set it in a container, or null for no limit.</summary>
     public long? HeapBytes { get; set; }
 
-    /// <summary>What it runs when it is started next.</summary>
+    /// <summary>The program for the next start.</summary>
     public FileInfo Program { get; set; } = StoreProcess.Today;
 
-    /// <summary>What it says when it may end by itself: then it is started again, as whoever supervises it would.</summary>
+    /// <summary>
+    /// The output that marks a tolerated exit. After such an exit the node is restarted, as a process supervisor would do.
+    /// </summary>
     public string? MayEndWith { get; set; }
 
     public StoreProcess Process
@@ -49,10 +51,10 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         _process = _start();
     }
 
-    /// <summary>What is there before the first start and after <see cref="Wipe"/>.</summary>
+    /// <summary>Deletes the node's data folder.</summary>
     public void Wipe() => Directory.Delete(folder, recursive: true);
 
-    /// <summary>What it says by itself of the group, or null if it says nothing.</summary>
+    /// <summary>Returns the node's own view of the group, or null if it does not respond.</summary>
     public async Task<Status?> Status()
     {
         try
@@ -81,7 +83,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     public Task<Answer> Post(string path, string body) => Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
 
-    /// <summary>Sends the path as it is written: by itself the client would take dots out of it.</summary>
+    /// <summary>Sends the path verbatim. By default the HTTP client would remove dot segments.</summary>
     public Task<Answer> Get(string path) =>
         Send(new HttpRequestMessage(HttpMethod.Get, new Uri(Url + path, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })));
 
@@ -98,7 +100,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
             _process = _start!();
     }
 
-    /// <summary>Sends a request; where no answer comes, the answer says why.</summary>
+    /// <summary>Sends a request. If there is no response, the result indicates whether the request may have been sent.</summary>
     private async Task<Answer> Send(HttpRequestMessage request)
     {
         StartAgain();

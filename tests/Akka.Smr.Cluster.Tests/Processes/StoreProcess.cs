@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The example, or another program that stands beside the tests, as a process. Whatever it says is kept.</summary>
+/// <summary>A process that runs the example or another program in the tests' output folder. Records all its output.</summary>
 internal sealed class StoreProcess : IAsyncDisposable
 {
     private const int Interrupt = 2;
@@ -15,17 +15,17 @@ internal sealed class StoreProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _said = new();
 
-    // A shell without job control has what it runs in the background ignore SIGINT, and every process hands that
-    // down. What is started here shall take it as from a terminal, wherever the tests themselves run.
+    // A shell without job control makes background processes ignore SIGINT, and children inherit that. Restore the default, so that child
+    // processes handle SIGINT as in a terminal wherever the tests run.
     static StoreProcess() => SetDisposition(Interrupt, Default);
 
-    /// <summary>Runs today's program.</summary>
+    /// <summary>Runs the current build of the example.</summary>
     public StoreProcess(params IEnumerable<string> words)
         : this(Today, null, words)
     {
     }
 
-    /// <summary>Runs today's program or that of another version, with as much heap as it is given, or as the machine has.</summary>
+    /// <summary>Runs the given program, with an optional heap limit.</summary>
     public StoreProcess(FileInfo program, long? heapBytes, IEnumerable<string> words)
     {
         _process = new Process
@@ -38,7 +38,7 @@ internal sealed class StoreProcess : IAsyncDisposable
             },
         };
 
-        // It lives for seconds, and would spend a sixth of its processor time on measuring itself.
+        // The process runs for only seconds and would spend a sixth of its processor time on profiling.
         _process.StartInfo.Environment["DOTNET_TieredPGO"] = "0";
 
         // Only methods that were called 0x800 times are compiled again with optimizations, instead of 30 times.
@@ -55,15 +55,15 @@ internal sealed class StoreProcess : IAsyncDisposable
     /// <summary>The example as it was built with the tests.</summary>
     public static FileInfo Today { get; } = new(Path.Combine(AppContext.BaseDirectory, "KeyValue.dll"));
 
-    /// <summary>The host of <c>tests/Bank</c>, with these files of configuration.</summary>
+    /// <summary>Starts the host of <c>tests/Bank</c> with these configuration files.</summary>
     public static StoreProcess Bank(params IEnumerable<string> files) => new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "Bank.dll")), null, files);
 
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>All that it has said.</summary>
+    /// <summary>All lines of output so far.</summary>
     public IReadOnlyCollection<string> Said => _said;
 
-    /// <summary>Its memory in use, in bytes.</summary>
+    /// <summary>The working set in bytes.</summary>
     public long Memory
     {
         get
@@ -73,11 +73,11 @@ internal sealed class StoreProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns its processor time and its last output, which tell a stuck process from one that gets no processor.</summary>
+    /// <summary>Returns the processor time and the last output, which distinguish a stuck process from a starved one.</summary>
     public string Describe() =>
         $"{(HasEnded ? "has ended" : $"has processor time {_process.TotalProcessorTime}")}:\n{string.Join('\n', _said.TakeLast(20))}";
 
-    /// <summary>Kills it at once: SIGKILL.</summary>
+    /// <summary>Kills the process immediately with SIGKILL.</summary>
     public async Task Kill()
     {
         _process.Kill();
@@ -88,13 +88,13 @@ internal sealed class StoreProcess : IAsyncDisposable
 
     public Task Resume() => Signal("CONT");
 
-    /// <summary>Asks it to leave: SIGTERM, or another signal.</summary>
+    /// <summary>Requests a graceful exit with SIGTERM or another signal.</summary>
     public Task Terminate(string signal = "TERM") => Signal(signal);
 
-    /// <summary>Writes a line to its input.</summary>
+    /// <summary>Writes a line to the standard input of the process.</summary>
     public Task Say(string line) => _process.StandardInput.WriteLineAsync(line);
 
-    /// <summary>Waits until it has ended, and gives its exit code.</summary>
+    /// <summary>Waits until the process exits, and returns its exit code.</summary>
     public async Task<int> Ended(TimeSpan patience)
     {
         try

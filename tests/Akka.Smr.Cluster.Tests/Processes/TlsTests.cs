@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>The example with its nodes connected as a <c>--config</c> file says.</summary>
+/// <summary>Tests the example with TLS enabled by a <c>--config</c> file.</summary>
 [Collection(Lanes.IdleProcesses)]
 public sealed class TlsTests
 {
@@ -13,7 +13,7 @@ public sealed class TlsTests
         using var config = new TemporaryFile(tls.Configuration);
         await using var group = new StoreGroup("--config", config.Path);
 
-        // Akka.NET ends a node that dials another one just as that comes up, or ends, and is cut off: see hocon/tls.conf.
+        // Akka.NET terminates a node whose handshake is interrupted because the peer is just starting or stopping. See hocon/tls.conf.
         foreach (var node in group.All)
             node.MayEndWith = "TLS handshake failed";
         await group.Found();

@@ -31,7 +31,7 @@ public sealed class WitnessTests
         await second.Process.Kill();
         Assert.Equal(first, await group.Agrees([first, witness]));
 
-        // The witness has no state, and its node takes any request all the same.
+        // The witness has no state, but its node still accepts any request.
         Assert.Equal("with the witness", await StoreGroup.Read(witness, "meanwhile"));
 
         group.StartNode(second);

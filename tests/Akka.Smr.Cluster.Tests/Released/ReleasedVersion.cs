@@ -34,7 +34,7 @@ internal sealed class ReleasedVersion : IDisposable
         return program.LinkTarget is null ? program : throw new FileNotFoundException($"The version's program.tgz lacks {current.Name}.");
     }
 
-    /// <summary>Puts the folders of the three nodes that a version has left behind into another one.</summary>
+    /// <summary>Unpacks the data folders of three nodes, as written by a released version, into the given folder.</summary>
     public static void UnpackFolders(string version, string to) => Unpack(version, "folders.tgz", to);
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -8,17 +8,19 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>Nodes of a released version and of today work in one group, so that an upgrade needs no pause.</summary>
+/// <summary>Checks that released and current nodes work in one group, so that an upgrade needs no downtime.</summary>
 [Collection(Lanes.Processes)]
 [Hazard(60)]
 public sealed class RollingUpgradeTests
 {
     private const int MaxAttempts = 5;
 
-    /// <summary>What takes several chunks to send.</summary>
+    /// <summary>A value that takes several chunks to send.</summary>
     private static readonly string Large = new('v', 700_000);
 
-    /// <summary>The example's messages have a serializer of their own. This has them written as the messages of most users are.</summary>
+    /// <summary>
+    /// The example's messages have their own serializer. This setting switches them to JSON, which most users' messages use.
+    /// </summary>
     private const string AsJson = """akka.actor.serialization-bindings."KeyValue.Store.IStoreMessage, KeyValue" = json""";
 
     [Theory]
@@ -39,7 +41,7 @@ public sealed class RollingUpgradeTests
             node.Program = StoreProcess.Today;
             group.StartNode(node);
 
-            // Each side leads the other for a while.
+            // Each version leads the other for a while.
             foreach (var leader in group.Nodes.Where(other => other == node || other.Program != node.Program).Take(2))
             {
                 await group.Lead(leader);
@@ -49,7 +51,7 @@ public sealed class RollingUpgradeTests
             await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
         }
 
-        // 625584f knows no limits of sessions in the log. All read them now, and the leader has the group agree.
+        // 625584f does not support session limits in the log. All members support them now, so the leader commits them.
         await Patience.Until(
             "the limits of sessions are agreed on",
             () => group["n1"].Get("/v1/status"),
@@ -162,7 +164,7 @@ public sealed class RollingUpgradeTests
         Assert.Fail($"{leader.Name} lost its leadership in each of {MaxAttempts} attempts to send its snapshot to {lost.Name}.");
     }
 
-    /// <summary>Every kind of command gets one answer, whichever node it is asked of again, failures included.</summary>
+    /// <summary>Checks that a retry of every kind of command, including a failed one, gets the same reply on every node.</summary>
     private static async Task AnswersAreRepeated(StoreGroup group, string session)
     {
         object[] commands =

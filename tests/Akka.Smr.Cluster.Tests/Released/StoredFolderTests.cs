@@ -4,19 +4,19 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>What a released version has stored opens, whole.</summary>
+/// <summary>Checks that data stored by a released version opens without loss.</summary>
 [Collection(Lanes.IdleProcesses)]
 [Hazard(60)]
 public sealed class StoredFolderTests
 {
-    /// <summary>How the digest of the state begins that was left behind.</summary>
+    /// <summary>The prefix of the stored state's digest.</summary>
     private const string State = "52a1e39c";
 
     [Theory]
     [InlineData("625584f")]
     public async Task The_folders_of_a_released_version_open_with_state_and_sessions_and_go_on(string version)
     {
-        // At other addresses than those that are stored.
+        // The nodes run at addresses that differ from the stored ones.
         await using var group = new StoreGroup();
         ReleasedVersion.UnpackFolders(version, group.Folder);
         await StartAll(group);
@@ -24,7 +24,7 @@ public sealed class StoredFolderTests
         Assert.Equal("v-a v-b v-c 7", await Read(group, "a", "b", "c", "n"));
         await HasState(group, State);
 
-        // The first command that the folders hold of this session comes again.
+        // Retry the first stored command of this session.
         var again = await StoreGroup.Done(group["n2"], new { op = "put", key = "a", value = "again", session = "s1", seq = 1 });
         Assert.Equal(("2", null), (again.Field("index"), again.Result));
         await HasState(group, State);
@@ -45,7 +45,7 @@ public sealed class StoredFolderTests
         await group.Agrees(group.Nodes);
     }
 
-    /// <summary>Reads each key on another node.</summary>
+    /// <summary>Reads each key on a different node.</summary>
     private static async Task<string> Read(StoreGroup group, params string[] keys) =>
         string.Join(' ', await Task.WhenAll(keys.Select((key, i) => StoreGroup.Read(group[$"n{i % 3 + 1}"], key))));
 

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>A group is written into a file while it works, and another one is founded from that.</summary>
+/// <summary>Backs up a running group to a file and bootstraps another group from it.</summary>
 [Collection(Lanes.Systems)]
 public sealed class BackupTests : IDisposable
 {
@@ -40,7 +40,7 @@ public sealed class BackupTests : IDisposable
         var client = restored.All[2].Client;
         Assert.Equal(new Sum(15), (await client.Query<Sum>(new GetSum())).Value);
 
-        // The session was restored, too: what was done in it is not done again, and what is lost is.
+        // The session was restored too: commands in the backup are deduplicated, and the lost command's number is applied again.
         Assert.Equal(first, await client.Execute<Sum>(new Add(10), "order", 1));
         var next = await client.Execute<Sum>(new Add(1), "order", 3);
         Assert.Equal(new Sum(16), next.Value);
@@ -50,7 +50,7 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("restored from a backup", refused.Detail);
         Assert.Equal(new Sum(16), (await client.Query<Sum>(new GetSum(), ReadBound.AtLeast(next.Index))).Value);
 
-        // Who joins has no part of the backup.
+        // A joining member has none of the backup's data.
         restored.Outsider.StartReplica();
         var added = await client.AddMember(restored.Outsider.Name, restored.Outsider.Address);
         Assert.True(added.IsDone, added.Detail);
@@ -176,9 +176,7 @@ public sealed class BackupTests : IDisposable
         }
     }
 
-    /// <summary>
-    /// A cursor whose last entry has another term than the log's is what a reader holds after a new leader replaced entries.
-    /// </summary>
+    /// <summary>A reader holds a cursor whose last term differs from the log's after a new leader has replaced entries.</summary>
     private static async Task AssertStaleCursorIsRefused(TestNode node)
     {
         var replica = node.System.ActorSelection(GroupPaths.ReplicaAt(Address.Parse(node.Address), TestNodes.Group));

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>What was written through one node is read through all others, and through the last one that is left.</summary>
+/// <summary>Checks that a write through one node is readable through all others, including the last surviving node.</summary>
 public sealed class BoundedReadTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -34,7 +34,7 @@ public sealed class BoundedReadTests
         Assert.Equal(new Sum(3), (await last.Client.Query<Sum>(new GetSum(), ReadBound.NoOlderThan(Hour).And(ReadBound.AtLeast(written.Index)))).Value);
         await Task.WhenAll(nodes.Members.Where(node => node != last).Select(node => node.System.Terminate()));
 
-        // What needs a leader waits for one, and holds up nothing else.
+        // Reads that need a leader wait for one without blocking other reads.
         var newest = last.Client.Query<Sum>(new GetSum());
         var newer = last.Client.Query<Sum>(new GetSum(), ReadBound.NoOlderThan(TimeSpan.FromMilliseconds(1)));
         Assert.Equal(new Sum(3), (await last.Client.Query<Sum>(new GetSum(), ReadBound.AtLeast(written.Index))).Value);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>Groups of several actor systems, with Akka's remoting alone and with its cluster.</summary>
+/// <summary>Tests groups of several actor systems, with Akka.Remote alone and with Akka.Cluster.</summary>
 [Collection(Lanes.Systems)]
 public sealed class GroupTests
 {
@@ -204,7 +204,7 @@ public sealed class GroupTests
         "all three are members of one cluster",
         () => nodes.Members.All(node => Akka.Cluster.Cluster.Get(node.System).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up) == 3));
 
-    /// <summary>Adds one, and expects the sum. The client tries as long as its settings say.</summary>
+    /// <summary>Adds one and asserts the sum. The client retries for as long as its settings allow.</summary>
     private static async Task Sums(TestNode node, long expected)
     {
         var result = await node.Client.Execute<Sum>(new Add(1));

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>Two parts of a deployment that did not see each other have each founded a group of one name by expectation.</summary>
+/// <summary>
+/// Tests <c>bootstrap-expect</c>, including two partitions of a deployment that each bootstrap a group with the same name.
+/// </summary>
 [Collection(Lanes.Systems)]
 public sealed class IslandTests
 {
@@ -29,7 +31,7 @@ public sealed class IslandTests
             await Patience.Until("each island writes", () => island[0].Client.Execute<Sum>(new Add(1)), written => written.IsDone);
         }
 
-        // As a node that was an island by mistake: it is started again, and finds the others.
+        // A node that was partitioned by mistake is restarted and finds the other nodes.
         await second[0].System.Terminate();
         Join(second[0], first[0]);
 
@@ -44,7 +46,7 @@ public sealed class IslandTests
             Assert.Contains(second[0].Address, status.Fault, StringComparison.Ordinal);
             Assert.Equal(2, status.Members.Count);
 
-            // Whoever is left of the other island may lead it for a moment: what it was given then is unknown, and nothing else.
+            // A remaining node of the other partition may briefly be its leader. Commands sent in that time have an unknown outcome.
             var refused = await Patience.Until("it is refused", () => node.Client.Execute<Sum>(new Add(1)), result => result.Outcome != SmrOutcome.Unknown);
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
             Assert.Contains("two groups were bootstrapped", refused.Detail, StringComparison.Ordinal);

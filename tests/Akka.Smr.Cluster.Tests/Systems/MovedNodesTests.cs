@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>Nodes that come back, with their disks, under other addresses; the list of members says so where they are.</summary>
+/// <summary>Tests nodes that restart with their storage at new addresses, which the member list provides.</summary>
 [Collection(Lanes.Systems)]
 public sealed class MovedNodesTests
 {
@@ -77,7 +77,7 @@ public sealed class MovedNodesTests
         await Add(nodes.All[0], 10);
         var names = nodes.Members.Select(node => node.Name).ToArray();
 
-        // Shuffled, each finds the name of another one on the list, as containers do that get their addresses in the order of their start.
+        // When shuffled, each node finds another node's name in the list, as happens to containers that get addresses in start order.
         await Move(nodes, areShuffled ? [nodes.All[1].Port, nodes.All[2].Port, nodes.All[0].Port] : FreePorts.Take(3));
 
         for (var i = 0; i < 3; i++)
@@ -121,7 +121,7 @@ public sealed class MovedNodesTests
             node.StartReplica();
     }
 
-    /// <summary>Adds one, or ten to nothing, and looks at the sum.</summary>
+    /// <summary>Adds one, or ten as the first command, and asserts the sum.</summary>
     private static async Task Add(TestNode node, long expected)
     {
         var added = await Patience.Until(
@@ -130,7 +130,7 @@ public sealed class MovedNodesTests
         Assert.Equal(expected, added.Value!.Value);
     }
 
-    /// <summary>Waits until the group's own configuration says where its members are.</summary>
+    /// <summary>Waits until the group's Raft configuration has the members' current addresses.</summary>
     private static async Task HasLearned(TestNodes nodes) => await Patience.Until(
         "the configuration has the new addresses",
         nodes.All[0].Status,

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>What was so in the past is answered through every node.</summary>
+/// <summary>Checks that every node answers point-in-time queries.</summary>
 public sealed class PastStateTests
 {
     [Fact]

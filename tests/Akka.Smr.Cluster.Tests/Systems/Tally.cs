@@ -5,13 +5,13 @@ namespace Akka.Smr.Cluster.Tests.Systems;
 /// <summary>Adds to a sum.</summary>
 public sealed record Add(long Number);
 
-/// <summary>Asks for the sum.</summary>
+/// <summary>Queries the sum.</summary>
 public sealed record GetSum;
 
 /// <summary>The sum.</summary>
 public sealed record Sum(long Value);
 
-/// <summary>A state machine as small as they come. Its messages go through Akka's own JSON serializer.</summary>
+/// <summary>A minimal state machine. Its messages use Akka's default JSON serializer.</summary>
 public sealed class Tally : StateMachineActor
 {
     private long _sum;

@@ -4,20 +4,20 @@ using Akka.Persistence.Sql;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>An actor system of a group: its place, and the system while it runs.</summary>
+/// <summary>A node of a group: its name and address, and its actor system while it runs.</summary>
 internal sealed class TestNode(string name, string protocol, int port, Func<TestNode, Config> configure) : IAsyncDisposable
 {
     private ActorSystem? _system;
 
-    /// <summary>What its configuration calls it; empty for a node without a name, whose host and port stand in for one.</summary>
+    /// <summary>The configured node name. If it is empty, the host and port serve as the name.</summary>
     public string GivenName { get; set; } = name;
 
     public string Name => GivenName.Length > 0 ? GivenName : $"{Host}:{Port}";
 
-    /// <summary>What its disk is called, whatever becomes of its name.</summary>
+    /// <summary>The name of the node's storage folder, which stays the same if the node is renamed.</summary>
     public string Disk { get; } = name;
 
-    /// <summary>As its configuration spells it.</summary>
+    /// <summary>The host name as spelled in the configuration.</summary>
     public string Host { get; set; } = "127.0.0.1";
 
     public int Port { get; set; } = port;
@@ -31,7 +31,7 @@ internal sealed class TestNode(string name, string protocol, int port, Func<Test
     public void Start() => _system = ActorSystem.Create(
         TestNodes.SystemName, configure(this).WithFallback(SqlPersistence.DefaultConfiguration));
 
-    /// <summary>Starts the system and its replica, of a state machine that is a <see cref="Tally"/> unless something else is asked for.</summary>
+    /// <summary>Starts the system and its replica. The default state machine is <see cref="Tally"/>.</summary>
     public IActorRef StartReplica(Props? machine = null)
     {
         Start();
@@ -45,10 +45,10 @@ internal sealed class TestNode(string name, string protocol, int port, Func<Test
         return Smr.Get(System).StartProxy(TestNodes.Group);
     }
 
-    /// <summary>Ends the system as a node that leaves.</summary>
+    /// <summary>Stops the system with a coordinated shutdown.</summary>
     public Task Leave() => CoordinatedShutdown.Get(System).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
-    /// <summary>What its replica says of the group, or null if it says nothing.</summary>
+    /// <summary>Returns the replica's group status, or null if the request is rejected.</summary>
     public async Task<GroupStatus?> Status()
     {
         try

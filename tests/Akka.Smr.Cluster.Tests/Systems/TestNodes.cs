@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>Several actor systems in this process that speak over the loopback. None outlives the test.</summary>
+/// <summary>Several actor systems in this process, connected over loopback. No system outlives the test.</summary>
 internal sealed class TestNodes : IAsyncDisposable
 {
     public const string SystemName = "SystemTests";
@@ -14,9 +14,9 @@ internal sealed class TestNodes : IAsyncDisposable
     private readonly bool _isDurable;
 
     /// <param name="provider">"remote" or "cluster".</param>
-    /// <param name="isDurable">Whether journals and snapshots are in SQLite files; else they are in memory.</param>
+    /// <param name="isDurable">True to store journals and snapshots in SQLite files; false to keep them in memory.</param>
     /// <param name="further">HOCON for all nodes.</param>
-    /// <param name="protocol">What their addresses begin with.</param>
+    /// <param name="protocol">The scheme of the nodes' addresses.</param>
     public TestNodes(string provider, bool isDurable = false, string further = "", string protocol = "akka.tcp")
     {
         _provider = provider;
@@ -26,16 +26,16 @@ internal sealed class TestNodes : IAsyncDisposable
         All = ports.Select((port, i) => new TestNode($"n{i + 1}", protocol, port, Configure)).ToArray();
     }
 
-    /// <summary>Whether the list of members says their names, or only their addresses.</summary>
+    /// <summary>True if the member list includes names; false if it has only addresses.</summary>
     public bool ListsNames { get; set; } = true;
 
-    /// <summary>Three members, and one node more.</summary>
+    /// <summary>Three members and one additional node.</summary>
     public TestNode[] All { get; }
 
-    /// <summary>The founding members.</summary>
+    /// <summary>The initial members.</summary>
     public IEnumerable<TestNode> Members => All.Take(3);
 
-    /// <summary>The node that is no member at first.</summary>
+    /// <summary>The node that is not initially a member.</summary>
     public TestNode Outsider => All[3];
 
     /// <summary>Starts three members and waits until they have a leader.</summary>
@@ -57,7 +57,7 @@ internal sealed class TestNodes : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until some nodes follow one leader, and gives it.</summary>
+    /// <summary>Waits until the given nodes follow one leader, and returns the leader.</summary>
     public async Task<TestNode> Agree(IEnumerable<TestNode> nodes)
     {
         var among = nodes.ToArray();

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>A group whose nodes are connected as <c>hocon/tls.conf</c> says, with a certificate that the test signs itself.</summary>
+/// <summary>Tests a group configured by <c>hocon/tls.conf</c>, with a self-signed certificate.</summary>
 [Collection(Lanes.Systems)]
 public sealed class TlsTests : IDisposable
 {

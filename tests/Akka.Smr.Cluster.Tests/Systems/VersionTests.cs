@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
-/// <summary>Members whose state machines are of two versions: the newer one also takes from the sum.</summary>
+/// <summary>Tests members that run two versions of a state machine. The newer version also supports subtraction.</summary>
 [Collection(Lanes.Systems)]
 [Hazard(65)]
 public sealed class VersionTests
@@ -64,7 +64,7 @@ public sealed class VersionTests
         Assert.Contains(typeof(Take).FullName!, stopped.Fault!, StringComparison.Ordinal);
         Assert.Contains("Install a version that knows it", stopped.Fault!, StringComparison.Ordinal);
 
-        // Others answer for it, and nothing of theirs is held up.
+        // The other members serve the stopped member's requests and are not blocked by it.
         Assert.Equal(new Sum(8), (await nodes.All[0].Client.Execute<Sum>(new Add(1))).Value);
         await AllRead(nodes, 8);
 
@@ -83,7 +83,8 @@ public sealed class VersionTests
             node.StartReplica(Newer);
         await nodes.Agree(nodes.Members);
 
-        // The leader reads it, and the two others try it: the next one to read it does so for good.
+        // The leader deserializes the command, and the two followers check that they support it. The next deserialization is for applying
+        // it.
         Hiccup.FailsAt = 4;
         Assert.Equal(new Sum(1), (await nodes.All[0].Client.Execute<Sum>(new Hiccup(1))).Value);
 
@@ -93,7 +94,9 @@ public sealed class VersionTests
         await Patience.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
     }
 
-    /// <summary>What a proxy believes that the group handles depends on who answered last: it is asked until it lets the command through.</summary>
+    /// <summary>
+    /// A proxy's list of supported commands depends on which member replied last. Retries until the proxy forwards the command.
+    /// </summary>
     private static Task<SmrResult<Sum>> Take(TestNode node, long number) => Patience.Until(
         "the proxy has heard of the command",
         () => node.Client.Execute<Sum>(new Take(number)),
@@ -106,10 +109,10 @@ public sealed class VersionTests
     }
 }
 
-/// <summary>Takes from the sum.</summary>
+/// <summary>Subtracts from the sum.</summary>
 public sealed record Take(long Number);
 
-/// <summary>Adds to the sum. For one of those who read it there is no memory.</summary>
+/// <summary>Adds to the sum. One of its deserializations fails with an out-of-memory error.</summary>
 public sealed class Hiccup
 {
     private static int _read;
@@ -121,7 +124,7 @@ public sealed class Hiccup
         Number = number;
     }
 
-    /// <summary>Which reading fails; the making of the first one does not count.</summary>
+    /// <summary>The number of the deserialization that fails. Constructing the original command does not count.</summary>
     public static int FailsAt { get; set; }
 
     public static int Read => _read;
@@ -129,7 +132,7 @@ public sealed class Hiccup
     public long Number { get; }
 }
 
-/// <summary>A later version of <see cref="Tally"/>, which restores its snapshots.</summary>
+/// <summary>A later version of <see cref="Tally"/> that can restore its snapshots.</summary>
 public sealed class NewerTally : StateMachineActor
 {
     private long _sum;

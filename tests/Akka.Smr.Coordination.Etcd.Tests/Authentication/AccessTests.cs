@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
 
-/// <summary>Who is let in.</summary>
+/// <summary>Tests client authentication by token and by certificate.</summary>
 public sealed class AccessTests : IDisposable
 {
     private readonly Papers _papers = new();

@@ -17,7 +17,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
 
-/// <summary>In an application's own server.</summary>
+/// <summary>Tests the etcd API hosted in an application's own web server.</summary>
 public class ApplicationTests
 {
     [Theory]
@@ -78,7 +78,7 @@ public class ApplicationTests
     [Fact]
     public async Task A_node_that_would_let_anybody_in_does_not_start()
     {
-        // An address for examples, that no machine has.
+        // A documentation address that no machine has.
         var refused = Assert.Throws<ConfigurationException>(() => EtcdNode.Start("hostname = 192.0.2.1"));
         Assert.Contains("tls.certificate must name", refused.Message, StringComparison.Ordinal);
 

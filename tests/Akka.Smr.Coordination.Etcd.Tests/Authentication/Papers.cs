@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
 
-/// <summary>An authority, and the certificates that it gives, as PEM files in a folder of their own.</summary>
+/// <summary>A certificate authority and the certificates that it issues, as PEM files in a temporary folder.</summary>
 internal sealed class Papers : IDisposable
 {
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
@@ -29,10 +29,10 @@ internal sealed class Papers : IDisposable
 
     public string PathOf(string file) => Path.Combine(_folder, file);
 
-    /// <summary>As HOCON names a file.</summary>
+    /// <summary>Returns a file's path, quoted for HOCON.</summary>
     public string Quoted(string file) => $"\"{PathOf(file).Replace("\\", "\\\\", StringComparison.Ordinal)}\"";
 
-    /// <summary>The client's, with its key.</summary>
+    /// <summary>Returns the client certificate with its private key.</summary>
     public X509Certificate2 Client()
     {
         using var read = X509Certificate2.CreateFromPemFile(PathOf("client.pem"), PathOf("client.key"));

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
-/// <summary>etcdctl prints the same, whether etcd answers it or this.</summary>
+/// <summary>Checks that etcdctl prints the same output for this server as for a real etcd.</summary>
 [Collection(Rivals.Name)]
 public class CommandTests(Rivals rivals)
 {

@@ -3,7 +3,8 @@ using Xunit;
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
 /// <summary>
-/// A test beside a real etcd. Without etcd and etcdctl on PATH it is skipped, and says so; what etcd was seen to answer is tested without them.
+/// A test that runs against a real etcd. It is skipped with a reason if etcd or etcdctl is not on PATH. Other tests check etcd's recorded
+/// replies without those programs.
 /// </summary>
 public sealed class EtcdFactAttribute : FactAttribute
 {

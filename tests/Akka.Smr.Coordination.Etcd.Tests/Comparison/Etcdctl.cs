@@ -12,8 +12,8 @@ internal sealed class Etcdctl : IAsyncDisposable
     private readonly StringBuilder _errors = new();
     private readonly Task _reading;
 
-    /// <param name="server">Which.</param>
-    /// <param name="arguments">The command, and before it options of all commands.</param>
+    /// <param name="server">The server's address.</param>
+    /// <param name="arguments">Global options, followed by the command.</param>
     public Etcdctl(Uri server, params string[] arguments)
     {
         _process = Process.Start(new ProcessStartInfo(Programs.Etcdctl!, ["--endpoints", server.GetLeftPart(UriPartial.Authority), "--command-timeout=30s", .. arguments])
@@ -28,7 +28,7 @@ internal sealed class Etcdctl : IAsyncDisposable
             Read(_process.StandardError, _errors, static line => line.StartsWith("Error:", StringComparison.Ordinal)));
     }
 
-    /// <summary>What it has printed so far, errors last, without what its log says.</summary>
+    /// <summary>The output so far, with errors last and without log lines.</summary>
     public string Output
     {
         get
@@ -38,8 +38,8 @@ internal sealed class Etcdctl : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs a command to its end.</summary>
-    /// <returns>What it has printed, and its exit code.</returns>
+    /// <summary>Runs a command to completion.</summary>
+    /// <returns>The output and the exit code.</returns>
     public static async Task<string> Run(Uri server, string[] arguments, string input = "")
     {
         await using var run = new Etcdctl(server, arguments);
@@ -48,19 +48,19 @@ internal sealed class Etcdctl : IAsyncDisposable
         return await run.End();
     }
 
-    /// <summary>Writes to its standard input.</summary>
+    /// <summary>Writes to the standard input of etcdctl.</summary>
     public async Task Say(string input)
     {
         await _process.StandardInput.WriteAsync(input);
         await _process.StandardInput.FlushAsync();
     }
 
-    /// <summary>Waits until it has printed something.</summary>
+    /// <summary>Waits until the output contains the text.</summary>
     public Task<string> Until(string text) =>
         Patience.Until($"etcdctl prints {text}", () => Task.FromResult(Output), output => output.Contains(text, StringComparison.Ordinal));
 
-    /// <summary>Waits until it has ended.</summary>
-    /// <returns>What it has printed, and its exit code.</returns>
+    /// <summary>Waits until the process exits.</summary>
+    /// <returns>The output and the exit code.</returns>
     public async Task<string> End()
     {
         using var patience = new CancellationTokenSource(Patience.Long);
@@ -69,7 +69,7 @@ internal sealed class Etcdctl : IAsyncDisposable
         return $"{Output}[{_process.ExitCode}]\n";
     }
 
-    /// <summary>Asks it to end, as Ctrl-C does.</summary>
+    /// <summary>Interrupts the process, as Ctrl-C does.</summary>
     public void Interrupt()
     {
         using var kill = Process.Start("kill", ["-INT", $"{_process.Id}"]);

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
-/// <summary>As <see cref="CommandTests"/>, for commands that go on until somebody ends them.</summary>
+/// <summary>Like <see cref="CommandTests"/>, but for commands that run until they are interrupted.</summary>
 [Collection(Rivals.Name)]
 public class InteractiveTests(Rivals rivals)
 {
@@ -73,12 +73,12 @@ public class InteractiveTests(Rivals rivals)
         await keeper.Until("keepalived");
         await Etcdctl.Run(server, ["lease", "revoke", lease]);
 
-        // How often it says that it is alive depends on when it is asked.
+        // The number of keep-alive lines depends on timing.
         return granted + string.Join('\n', (await keeper.End()).Split('\n').Distinct());
     });
 
-    /// <summary>Talks with both in the same way, and compares what came of it.</summary>
-    /// <param name="talk">It is given a server, and the revision that the next change there makes.</param>
+    /// <summary>Runs the same scenario against both servers and compares the output.</summary>
+    /// <param name="talk">The scenario. Receives a server and the revision that the next change on it will create.</param>
     private async Task Both(Func<Uri, long, Task<string>> talk)
     {
         var revision = await rivals.Align();

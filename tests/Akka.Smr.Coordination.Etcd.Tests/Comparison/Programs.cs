@@ -1,12 +1,12 @@
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
-/// <summary>etcd's own programs, where they are installed.</summary>
+/// <summary>Locates the etcd executables, if they are installed.</summary>
 internal static class Programs
 {
-    /// <summary>The client's file; null if there is none.</summary>
+    /// <summary>The path of the client, or null if it is not installed.</summary>
     public static string? Etcdctl { get; } = Find("etcdctl");
 
-    /// <summary>The server's file; null if there is none.</summary>
+    /// <summary>The path of the server, or null if it is not installed.</summary>
     public static string? Etcd { get; } = Find("etcd");
 
     private static string? Find(string name) =>

@@ -3,7 +3,7 @@ using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
-/// <summary>A real etcd with a folder of its own, on ports of its own on the loopback.</summary>
+/// <summary>A real etcd process with its own folder and its own loopback ports.</summary>
 internal sealed class RealEtcd : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("smr-etcd-").FullName;

@@ -12,7 +12,10 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
-/// <summary>A real etcd, where it is installed, and a node that stands in for it. They are given the same to do, so their tests run one by one.</summary>
+/// <summary>
+/// A real etcd, if installed, and a node that serves the same API. Both receive the same requests, so the tests that use them run
+/// sequentially.
+/// </summary>
 [CollectionDefinition(Name)]
 public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollectionFixture<Rivals>
 {
@@ -21,13 +24,13 @@ public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollecti
     private readonly EtcdNode _node = new();
     private RealEtcd? _real;
 
-    /// <summary>For tests of what each of them answers: that the node does so is tested everywhere, that etcd does where it is.</summary>
+    /// <summary>The server names for tests that check both servers. The node is always tested; etcd only if it is installed.</summary>
     public static TheoryData<string> Each { get; } = Programs.Etcd is null || Programs.Etcdctl is null ? ["the node"] : ["the node", "etcd"];
 
-    /// <summary>Where both are, the real one first.</summary>
+    /// <summary>The addresses of both servers, with the real etcd first.</summary>
     public Uri[] Servers => [_real!.Address, _node.Server.Address];
 
-    /// <summary>The node that stands in.</summary>
+    /// <summary>The node that serves the etcd API.</summary>
     public EtcdNode Node => _node;
 
     /// <summary>A connection to one of <see cref="Each"/>.</summary>
@@ -52,8 +55,8 @@ public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollecti
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     /// <summary>
-    /// Gives both the same commands, a line each, and holds what they print against each other. A line that ends with &lt;&lt; has what follows, up to such
-    /// a line, for its input; <c>$LEASE</c> stands for the last lease that was granted.
+    /// Runs the same commands, one per line, on both servers and compares the output. A line that ends with &lt;&lt; takes the following
+    /// lines, up to a line with only &lt;&lt;, as its input. <c>$LEASE</c> is replaced by the lease that was granted last.
     /// </summary>
     public async Task Compare(string script)
     {
@@ -62,7 +65,7 @@ public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollecti
         Assert.Equal(transcripts[0], transcripts[1]);
     }
 
-    /// <summary>Has both at the same revision, so that what they print of revisions can be equal.</summary>
+    /// <summary>Brings both servers to the same revision, so that the printed revisions are comparable.</summary>
     /// <returns>The revision.</returns>
     public async Task<long> Align()
     {
@@ -76,7 +79,7 @@ public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollecti
         return revisions.Max();
     }
 
-    /// <summary>Waits until so many keys with a prefix are there.</summary>
+    /// <summary>Waits until the given number of keys has the prefix.</summary>
     public static async Task UntilThere(Uri server, string prefix, int count)
     {
         using var channel = GrpcChannel.ForAddress(server);
@@ -84,7 +87,7 @@ public sealed partial class Rivals : IAsyncLifetime, IAsyncDisposable, ICollecti
         await Patience.Until($"{count} keys begin with {prefix}", async () => await new KV.KVClient(channel).RangeAsync(all), there => there.Kvs.Count == count);
     }
 
-    /// <summary>Replaces what differs from run to run: numbers of leases and members get their place in the text for a name.</summary>
+    /// <summary>Masks values that vary between runs. Lease and member ids are numbered in order of appearance.</summary>
     public static string Anonymize(string text)
     {
         var names = new Dictionary<string, string>(StringComparer.Ordinal);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Nodes;
 
-/// <summary>An actor system in this process that keeps a store of its own and serves etcd's clients, as an application's node would.</summary>
+/// <summary>An in-process actor system that hosts its own store and serves etcd clients, as an application's node would.</summary>
 public sealed class EtcdNode : IAsyncLifetime, IAsyncDisposable
 {
     private readonly ActorSystem _system;
@@ -31,7 +31,7 @@ public sealed class EtcdNode : IAsyncLifetime, IAsyncDisposable
 
     internal GrpcChannel Channel { get; }
 
-    /// <summary>Starts an actor system with these settings, on any port of the loopback unless they say otherwise.</summary>
+    /// <summary>Starts an actor system with these settings. By default it listens on a free loopback port.</summary>
     public static ActorSystem Start(string settings, string extensions = "\"Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd\"") =>
         ActorSystem.Create("served", ConfigurationFactory.ParseString($$"""
             akka {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
-/// <summary>What etcdctl can't ask for.</summary>
+/// <summary>Tests KV requests that etcdctl cannot send.</summary>
 [Collection(Rivals.Name)]
 public class KvTests(Rivals rivals)
 {
@@ -42,7 +42,7 @@ public class KvTests(Rivals rivals)
         var outer = new TxnRequest { Success = { new RequestOp { RequestPut = Put("n/a", "1") }, new RequestOp { RequestTxn = inner } } };
         var store = new KV.KVClient(channel);
 
-        // All conditions are judged before anything is done: the first time there is no such key.
+        // All conditions are evaluated before any operation runs, so the key does not exist the first time.
         Assert.False((await store.TxnAsync(outer)).Responses[1].ResponseTxn.Succeeded);
         var done = await store.TxnAsync(outer);
         Assert.True(done.Succeeded && done.Responses[1].ResponseTxn.Succeeded);

@@ -25,7 +25,7 @@ public class LeaderTests
         await watch.RequestStream.WriteAsync(new WatchRequest { Create = new WatchCreateRequest() });
         Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));
 
-        // One of two is no majority.
+        // One of two members is not a majority.
         await leaving.Terminate();
         var ended = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None));
         Assert.True(ended.Status is { StatusCode: StatusCode.Unavailable, Detail: "etcdserver: no leader" }, ended.ToString());

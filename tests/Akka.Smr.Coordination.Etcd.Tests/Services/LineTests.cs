@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
-/// <summary>Locks and elections by etcd's services for them.</summary>
+/// <summary>Tests etcd's Lock and Election services.</summary>
 [Collection(Rivals.Name)]
 public class LineTests(Rivals rivals)
 {

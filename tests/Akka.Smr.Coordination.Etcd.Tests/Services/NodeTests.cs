@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
-/// <summary>What a node says of itself and its group.</summary>
+/// <summary>Tests the status and member list that a node reports.</summary>
 [Collection(Rivals.Name)]
 public class NodeTests(Rivals rivals)
 {

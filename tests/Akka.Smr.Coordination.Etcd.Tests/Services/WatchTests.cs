@@ -154,7 +154,7 @@ public class WatchTests(Rivals rivals)
         await talk.Create(new WatchCreateRequest { Key = Bytes("idle/a") });
         await talk.Create(new WatchCreateRequest { Key = Bytes("idle/done") });
 
-        // More than a replica keeps of compacted revisions. The second watch shows that the server has seen them all.
+        // More than the compacted revisions that a replica retains. The second watch shows that the server has seen them all.
         for (var i = 0; i < 50; i++)
             await talk.Put("idle/other", new string('x', 100_000));
         var revision = await talk.Put("idle/done", "");
@@ -175,7 +175,7 @@ public class WatchTests(Rivals rivals)
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
-    /// <summary>A client with one stream of watches.</summary>
+    /// <summary>A client with one watch stream.</summary>
     private sealed class Conversation : IDisposable
     {
         private readonly GrpcChannel _channel;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Caching;
 
-/// <summary>Caches are never old, whatever befalls their nodes: in virtual time.</summary>
+/// <summary>Checks in virtual time that caches never return stale data, whatever faults their nodes suffer.</summary>
 [Trait("Category", "Slow")]
 public sealed class CacheTests
 {
@@ -42,7 +42,7 @@ public sealed class CacheTests
         foreach (var cache in caches)
             Assert.Equal(["1", "2"], nodes.Await(cache.List().AsTask()).Entries.Select(entry => entry.Text));
 
-        // What was written a while ago comes into memory again.
+        // The cache loads the written keys again after a while.
         Hold(world, nodes, "one");
         Assert.Equal("2", AtOnce(caches[0].Get("settings/b"))!.Text);
         Assert.Equal(2, nodes.Await(nodes["three"].Keys.Delete(Settings)));
@@ -103,7 +103,7 @@ public sealed class CacheTests
                 }
                 catch (Exception unknown) when (unknown is SmrRejectedException or SmrUnknownOutcomeException)
                 {
-                    // It may be there, or not.
+                    // The write may or may not have been applied.
                 }
             }
         }
@@ -123,7 +123,7 @@ public sealed class CacheTests
                 }
                 catch (Exception failed) when (failed is SmrRejectedException or SmrUnknownOutcomeException)
                 {
-                    // Nobody could be asked.
+                    // The group was unreachable.
                 }
 
                 await nodes[node].Time.Delay(TimeSpan.FromMilliseconds(20), CancellationToken.None);

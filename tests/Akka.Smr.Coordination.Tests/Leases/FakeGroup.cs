@@ -2,22 +2,22 @@ using Akka.Smr.Coordination.Leases;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>A group as leases see it, in memory. It answers, refuses, falls silent, or does what it is told without a word.</summary>
+/// <summary>An in-memory lease store. It can reply, reject a call, never reply, or apply a call and lose the reply.</summary>
 internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
 {
     private readonly Dictionary<string, (LeaseOwner Owner, FakeSession Session)> _leases = [];
     private readonly List<(string Lease, long Token, TaskCompletionSource Overtaken)> _watches = [];
     private long _revision;
 
-    /// <summary>What becomes of a call before anything is done.</summary>
+    /// <summary>A hook that runs before a call is applied.</summary>
     public Func<CancellationToken, Task> Before { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>What becomes of its answer.</summary>
+    /// <summary>A hook that runs after a call is applied and before it returns.</summary>
     public Func<CancellationToken, Task> After { get; set; } = _ => Task.CompletedTask;
 
     public List<FakeSession> Sessions { get; } = [];
 
-    /// <summary>Never answers.</summary>
+    /// <summary>A hook that never completes unless it is cancelled.</summary>
     public static Task Silence(CancellationToken patience) => Task.Delay(Timeout.Infinite, patience);
 
     public static Task NoLeader(CancellationToken patience) => throw new SmrRejectedException(SmrRejection.NoLeader, "Nobody leads.");
@@ -51,7 +51,7 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
         return _watches[^1].Overtaken.Task.WaitAsync(patience);
     }
 
-    /// <summary>As an operator does by hand.</summary>
+    /// <summary>Deletes a lease, as an operator would do manually.</summary>
     public void Delete(string lease)
     {
         _leases.Remove(lease);
@@ -75,13 +75,13 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
     }
 }
 
-/// <summary>A session that lives until it is closed, or has not been heard for its time.</summary>
+/// <summary>A session that is alive until it is closed or its time to live passes without a keep-alive.</summary>
 internal sealed class FakeSession(TimeProvider clock, TimeSpan timeToLive, TimeSpan timeToStop) : ILeaseSession, IDisposable
 {
     private readonly CancellationTokenSource _ended = new();
     private long _heard = clock.GetTimestamp();
 
-    /// <summary>Whether the group has it no more, nor what was claimed by it.</summary>
+    /// <summary>True if the group has removed the session and the leases claimed with it.</summary>
     public bool IsGone => IsClosed || clock.GetElapsedTime(_heard) >= timeToLive + timeToStop;
 
     public bool IsClosed { get; private set; }
@@ -90,12 +90,12 @@ internal sealed class FakeSession(TimeProvider clock, TimeSpan timeToLive, TimeS
 
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>What becomes of the wish to close it.</summary>
+    /// <summary>A hook that runs before the session is closed.</summary>
     public Func<Task> Closing { get; set; } = () => Task.CompletedTask;
 
     public void Hear() => _heard = clock.GetTimestamp();
 
-    /// <summary>The process notices what <see cref="IsAlive"/> says.</summary>
+    /// <summary>Signals <see cref="Ended"/>, as the process does when it detects that <see cref="IsAlive"/> is false.</summary>
     public void Notice() => _ended.Cancel();
 
     public async Task Close()

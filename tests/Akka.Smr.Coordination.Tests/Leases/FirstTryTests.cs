@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>What a node says on its first day if it could have no lease.</summary>
+/// <summary>Tests the start-up probe, which logs why a node would be unable to acquire a lease.</summary>
 [Hazard(76)]
 public sealed class FirstTryTests
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>What a lease says in which case, in time that the test passes.</summary>
+/// <summary>Tests the results of acquiring, releasing and losing a lease, with a manual clock.</summary>
 public sealed class HoldingTests
 {
     private const string Lease = "bank-akka-sbr";
@@ -81,7 +81,7 @@ public sealed class HoldingTests
         var acquiring = one.Acquire(_losses.Add);
         await PassUntil(() => acquiring.IsCompleted);
 
-        // Akka's resolver never wakes from a task that was cancelled.
+        // Akka's split brain resolver never resumes after a cancelled task.
         Assert.True(acquiring.IsFaulted);
         var fault = await Assert.ThrowsAsync<LeaseTimeoutException>(() => acquiring);
         Assert.Contains(isSilent ? "No answer came" : "Nobody leads", fault.Message, StringComparison.Ordinal);
@@ -214,7 +214,7 @@ public sealed class HoldingTests
         var fault = await Assert.ThrowsAsync<LeaseException>(() => releasing);
         Assert.Contains("15 s", fault.Message, StringComparison.Ordinal);
 
-        // Wanted again, it is had by another session, and what is still under way does it no harm.
+        // A new acquisition uses a new session, so the pending close does not affect it.
         Assert.True(await one.Acquire(_losses.Add));
         closing.SetResult();
         Assert.Equal("n1:1", _group.OwnerOf(Lease));
@@ -233,7 +233,7 @@ public sealed class HoldingTests
 
         Assert.True(after.Token > first);
 
-        // If the one before is not dead after all, it learns that its time is over.
+        // If the previous incarnation is still running, it is notified that it has lost the lease.
         await PassUntil(() => _losses.Count == 1);
         Assert.False(before.IsHeld);
         Assert.True(after.IsHeld);
@@ -277,7 +277,7 @@ public sealed class HoldingTests
         }
     }
 
-    /// <summary>Goes from one thing that is due to the next, as soon as nothing else goes on.</summary>
+    /// <summary>Advances the clock from timer to timer, yielding in between, until the condition holds.</summary>
     private Task PassUntil(Func<bool> isSo) => Until(() =>
     {
         if (!isSo() && _time.Next is { } next)

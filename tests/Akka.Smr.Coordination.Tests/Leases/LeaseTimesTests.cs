@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>What the keys of a lease's section become.</summary>
+/// <summary>Tests how a lease's configuration section maps to its timeouts.</summary>
 public sealed class LeaseTimesTests
 {
     private const string Resolver = "akka.cluster.split-brain-resolver { active-strategy = lease-majority, stable-after = 10 s }";

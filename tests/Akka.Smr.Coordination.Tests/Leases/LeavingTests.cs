@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>A node that leaves: its singletons and shards stop late, and give back their leases all the same.</summary>
+/// <summary>
+/// The singletons and shards of a leaving node stop late in the shutdown. They must still be able to release their leases.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class LeavingTests : IAsyncLifetime
 {

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>Time that passes when it is told to. What is due then is done on the thread of who tells it, in its order.</summary>
+/// <summary>A clock that advances only on request. Due timers fire in order on the thread that advances it.</summary>
 internal sealed class ManualTime : TimeProvider
 {
     private readonly List<Due> _timers = [];
@@ -10,7 +10,7 @@ internal sealed class ManualTime : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>When the next thing is due, counted from now; null if nothing is.</summary>
+    /// <summary>The time until the next timer is due, or null if there is no timer.</summary>
     public TimeSpan? Next
     {
         get
@@ -31,7 +31,7 @@ internal sealed class ManualTime : TimeProvider
 
     public void Pass(TimeSpan time)
     {
-        // What waits for this goes on within it, and not on another thread that time could overtake.
+        // Run continuations inline. On another thread they would race with the advancing clock.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         var until = _now + time.Ticks;

@@ -2,7 +2,7 @@ using Akka.Event;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>A log that can be read.</summary>
+/// <summary>A logging adapter that records its messages for inspection.</summary>
 internal sealed class Notes : ILoggingAdapter
 {
     public List<(LogLevel Level, string Text)> Lines { get; } = [];

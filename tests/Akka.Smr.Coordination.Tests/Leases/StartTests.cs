@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;
 
-/// <summary>The lease in a real actor system, which makes it while its cluster starts.</summary>
+/// <summary>Tests the lease in a real actor system, which creates it during cluster start-up.</summary>
 [Trait("Category", "Slow")]
 public sealed class StartTests
 {

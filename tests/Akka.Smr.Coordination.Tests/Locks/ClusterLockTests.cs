@@ -65,7 +65,7 @@ public sealed class ClusterLockTests
         Assert.NotNull(world.Await(world["n1"].Lock("x/").TryAcquire()));
     });
 
-    /// <summary>What <c>etcdctl lock</c> does by hand.</summary>
+    /// <summary>Creates a key manually, in the same way as <c>etcdctl lock</c>.</summary>
     [Fact]
     public void Its_keys_are_those_of_etcds_clients() => CoordinationWorld.Run(5, world =>
     {
@@ -93,7 +93,7 @@ public sealed class ClusterLockTests
         TransactionResult Write(string value) => world.Await(world["n1"].Keys.Transact([held.StillHeld], [KeyOperation.Put("y", value)]));
     });
 
-    /// <summary>The one between two others gives up: whoever waits for it must go on waiting, for the one before it.</summary>
+    /// <summary>A waiter in the middle of the queue cancels. Its successor must keep waiting for the holder.</summary>
     [Fact]
     public void Who_gives_up_lets_nobody_past() => CoordinationWorld.Run(7, world =>
     {
@@ -112,7 +112,9 @@ public sealed class ClusterLockTests
         world.Await(third);
     });
 
-    /// <summary>Hazard 76: said to be held before it is, or held by nobody, when the caller gives up at any moment.</summary>
+    /// <summary>
+    /// Hazard 76: cancelling at any moment must neither report the lock as held too early nor leave it held without an owner.
+    /// </summary>
     [Fact]
     public void Cancelled_at_any_moment_it_leaves_nothing_behind() => CoordinationWorld.Run(8, world =>
     {
@@ -141,7 +143,7 @@ public sealed class ClusterLockTests
         Assert.True(held > 5 && cancelled > 5, $"{held} were held, and {cancelled} cancelled.");
     });
 
-    /// <summary>What was sent and lost is sent again, and may be done after whatever was sent later: also after the place was given up.</summary>
+    /// <summary>A lost command is retried and may be applied after later commands, even after the queue entry was removed.</summary>
     [Fact]
     public void What_is_done_late_leaves_nothing_behind() => CoordinationWorld.Run(13, world =>
     {
@@ -160,7 +162,7 @@ public sealed class ClusterLockTests
             else
                 cancelled++;
 
-            // Less than a spare session lives, with which the key would go.
+            // Shorter than the lifetime of a spare session, whose expiry would also delete the key.
             world.World.RunFor(TimeSpan.FromSeconds(5));
             Assert.Empty(world.Keys("x/"));
         }
@@ -168,7 +170,7 @@ public sealed class ClusterLockTests
         Assert.True(cancelled > 5, $"{cancelled} were cancelled.");
     });
 
-    /// <summary>The leader dies at any moment of an acquisition, so that some commands are known by nobody to be done.</summary>
+    /// <summary>The client loses contact with the leader during an acquisition, so the outcome of some commands is unknown.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -20,7 +20,7 @@ public sealed class ClusterSemaphoreTests
         world.AwaitKeys("x.permits/", 5);
         world.ExpectToWait(Task.WhenAny(fourth, fifth));
 
-        // Whoever goes first makes room, and not only the one who came first.
+        // Any holder's release frees a permit, not only that of the oldest holder.
         world.Await(held[1].DisposeAsync());
         Assert.True(world.Await(fourth).Token > held[2].Token);
         world.ExpectToWait(fifth);
@@ -38,7 +38,7 @@ public sealed class ClusterSemaphoreTests
         Assert.Equal("The semaphore x is in use with a count of 1, but this caller specified 2. All concurrent users must specify the same count.", wrong.Message);
         Assert.Throws<InvalidOperationException>(() => world.Await(world["n2"].Semaphore("x", 2).TryAcquire()));
 
-        // Also behind one who waits, when the holder has gone.
+        // The count is also checked when there is a waiter in the queue.
         var waiting = world["n1"].Semaphore("x", 1).Acquire();
         world.AwaitKeys("x.permits/", 2);
         Assert.Throws<InvalidOperationException>(() => world.Await(world["n2"].Semaphore("x", 2).Acquire()));

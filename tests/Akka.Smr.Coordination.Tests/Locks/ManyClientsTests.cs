@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Locks;
 
-/// <summary>Clients that come, go, give up and die, on nodes that are killed, stopped for a while and cut off. One seed decides all of it.</summary>
+/// <summary>
+/// Clients acquire, release and cancel on nodes that are killed, paused and partitioned. One seed determines the whole run.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class ManyClientsTests
 {
@@ -40,7 +42,7 @@ public sealed class ManyClientsTests
             world.Await(Task.WhenAll(_clients.Values));
             Assert.All(_all, client => Assert.Null(client.Exception));
 
-            // The dead have left keys, which go with their sessions. Nobody else has left anything.
+            // Only killed clients may have left keys. Those are deleted when their sessions expire.
             world.AwaitKeys("x", 0);
             Assert.True(_lock.Taken > 20 && _semaphore.Taken > 20 && _gaveUp > 10, $"{_lock.Taken} locks, {_semaphore.Taken} permits, {_gaveUp} gave up.");
         }
@@ -94,7 +96,7 @@ public sealed class ManyClientsTests
             }
             catch (ObjectDisposedException)
             {
-                // It has what it wanted.
+                // The attempt has already finished.
             }
         }
     }

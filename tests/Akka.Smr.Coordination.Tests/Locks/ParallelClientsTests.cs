@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Locks;
 
-/// <summary>On real threads, which a simulated world does not have.</summary>
+/// <summary>Tests the lock on real threads, which the simulation does not cover.</summary>
 [Collection(SharedNodes.Name)]
 [Trait("Category", "Slow")]
 public sealed class ParallelClientsTests(CoordinationNodes nodes)
@@ -24,7 +24,7 @@ public sealed class ParallelClientsTests(CoordinationNodes nodes)
         {
             for (var round = 0; round < 3; round++)
             {
-                // One in four gives up at about the time at which it gets its turn.
+                // One client in four cancels at about the time when it would acquire the lock.
                 using var givesUp = new CancellationTokenSource();
                 if (client % 4 == 0)
                     givesUp.CancelAfter(client * 5);

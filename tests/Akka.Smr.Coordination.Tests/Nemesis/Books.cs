@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>All that clients have asked for and were told, and what must be true of it.</summary>
+/// <summary>Records all client requests and results, and checks their invariants.</summary>
 internal sealed class Books
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -17,10 +17,13 @@ internal sealed class Books
 
     public GuardedStorage Storage { get; } = new();
 
-    /// <summary>Waits until the store is at rest and all who watch have seen the end, once nobody asks for anything any more. Gives the last revision.</summary>
+    /// <summary>
+    /// Waits until the store is idle and all watchers have seen its last revision, then returns that revision. Call it after the clients
+    /// have stopped.
+    /// </summary>
     public async Task<long> Close(Coordination coordination, IReadOnlyCollection<Watcher> watchers)
     {
-        // Those who have died have left keys, which go with their sessions. Nobody else has left anything.
+        // Only killed clients may have left keys. Those are deleted when their sessions expire.
         var keys = coordination.Keys;
         var list = await keys.List(KeyRange.All);
         for (var end = coordination.Time.Now + Patience; list.Entries.FirstOrDefault(entry => entry.Session != 0) is { } left; list = await keys.List(KeyRange.All))
@@ -33,7 +36,7 @@ internal sealed class Books
         return last;
     }
 
-    /// <param name="last">What <see cref="Close"/> has given.</param>
+    /// <param name="last">The revision returned by <see cref="Close"/>.</param>
     public void Judge(long last)
     {
         Chronicle.Judge(last);

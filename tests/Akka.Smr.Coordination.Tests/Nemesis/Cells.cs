@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>What some keys hold that are changed together: a number each, and 0 for one that is not there.</summary>
+/// <summary>The values of the keys that transactions change together: one number per key, or 0 if the key is missing.</summary>
 internal readonly record struct Cells(int First, int Second, int Third)
 {
     public const int Count = 3;

@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
 /// <summary>
-/// What has happened to all keys, revision by revision, put together from what those were told who watch all of them; and what everybody was told, to be
-/// held against it. Any thread may write in it.
+/// The history of all keys by revision, reconstructed from the watches that cover every key. Also records the results of all clients, to
+/// check them against that history. Thread-safe.
 /// </summary>
 internal sealed class Chronicle
 {
@@ -16,10 +16,10 @@ internal sealed class Chronicle
     private readonly List<(string Prefix, KeyList List)> _lists = [];
     private readonly List<string> _contradictions = [];
 
-    /// <summary>Up to here all revisions are known. The first change of a store makes revision 2.</summary>
+    /// <summary>All revisions up to this one are known. The first change to a store creates revision 2.</summary>
     public long Complete { get; private set; } = 1;
 
-    /// <summary>How many watches were told that what was next for them is compacted.</summary>
+    /// <summary>The number of watches that ended because their next revision was compacted.</summary>
     public int Compacted { get; private set; }
 
     public WatchRecord Begin(string who, string prefix, long from)
@@ -30,19 +30,19 @@ internal sealed class Chronicle
         return watch;
     }
 
-    /// <summary>A watch was told something.</summary>
+    /// <summary>Records a change that a watch received.</summary>
     public void Add(WatchRecord watch, Told told)
     {
         lock (_lock)
         {
-            // Of a revision everything is told once something comes of a later one.
+            // A revision is complete once a change of a later revision arrives.
             if (watch.Prefix.Length == 0 && watch.Last >= watch.From && told.Revision > watch.Last)
                 Finish(watch.Last, watch.OfLast);
             watch.Add(told);
         }
     }
 
-    /// <summary>A watch was told that the history begins later than it would go on.</summary>
+    /// <summary>Records that a watch ended because its next revision was compacted.</summary>
     public void EndsCompacted(WatchRecord watch, long firstLeft)
     {
         lock (_lock)
@@ -53,21 +53,21 @@ internal sealed class Chronicle
         }
     }
 
-    /// <summary>Somebody was told that his transaction has made a revision, and put these values.</summary>
+    /// <summary>Records an acknowledged transaction with its revision and the values that it wrote.</summary>
     public void Wrote(long revision, IEnumerable<(string Key, string Text)> written)
     {
         lock (_lock)
             _written.AddRange(written.Select(one => (revision, one.Key, one.Text)));
     }
 
-    /// <summary>Somebody has read all keys with a prefix.</summary>
+    /// <summary>Records the result of listing all keys with a prefix.</summary>
     public void Listed(string prefix, KeyList list)
     {
         lock (_lock)
             _lists.Add((prefix, list));
     }
 
-    /// <summary>Judges all that was told of the revisions before one that everybody has seen who still watches.</summary>
+    /// <summary>Verifies all results for revisions before <paramref name="end"/>, which every active watch must have seen.</summary>
     public void Judge(long end)
     {
         lock (_lock)
@@ -82,7 +82,9 @@ internal sealed class Chronicle
         }
     }
 
-    /// <summary>Goes through all changes: each must follow on what the key was, and what was read must be what the changes come to.</summary>
+    /// <summary>
+    /// Replays all changes. Each must follow from the previous state of its key, and each listing must equal the replayed state.
+    /// </summary>
     private void JudgeLists(List<Told> happened)
     {
         var keys = new SortedDictionary<string, Told>(StringComparer.Ordinal);

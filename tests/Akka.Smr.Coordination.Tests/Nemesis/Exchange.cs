@@ -1,11 +1,13 @@
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>A transaction over the cells: if all that are expected to hold a number do, others get one. It is answered with what all hold after it.</summary>
-/// <param name="Expected">Cells and what they are to hold.</param>
-/// <param name="Written">Cells and what they get; 0 deletes the key.</param>
+/// <summary>
+/// A transaction over the cells. If all expected values match, it writes the new values. It returns the resulting values of all cells.
+/// </summary>
+/// <param name="Expected">The cells to compare, with their expected values.</param>
+/// <param name="Written">The cells to write, with their new values. 0 deletes the key.</param>
 internal sealed record Exchange(IReadOnlyList<(int Cell, int Number)> Expected, IReadOnlyList<(int Cell, int Number)> Written)
 {
-    /// <summary>What it does, in its plainest form.</summary>
+    /// <summary>Applies the transaction to the sequential reference model.</summary>
     public static (Cells Next, ExchangeAnswer Answer) Do(Cells cells, Exchange exchange)
     {
         if (exchange.Expected.Any(expected => cells[expected.Cell] != expected.Number))

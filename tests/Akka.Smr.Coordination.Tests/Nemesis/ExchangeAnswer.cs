@@ -1,6 +1,6 @@
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>What is told of an <see cref="Exchange"/>.</summary>
-/// <param name="Succeeded">Whether all was as expected.</param>
-/// <param name="After">What the cells hold after it.</param>
+/// <summary>The result of a <see cref="Exchange"/>.</summary>
+/// <param name="Succeeded">True if all expected values matched.</param>
+/// <param name="After">The values of the cells after the transaction.</param>
 internal readonly record struct ExchangeAnswer(bool Succeeded, Cells After);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>What all clients have asked of the cells and were told. Any thread may write in it.</summary>
+/// <summary>The history of all clients' cell transactions and their results. Thread-safe.</summary>
 internal sealed class ExchangeBook
 {
     private readonly CallHistory<Cells, Exchange, ExchangeAnswer> _history = new(default, Exchange.Do);
@@ -19,7 +19,9 @@ internal sealed class ExchangeBook
         }
     }
 
-    /// <summary>A number that no cell has held before: so whoever has seen it knows the revision that wrote it.</summary>
+    /// <summary>
+    /// Returns a number that no cell has held before, so a client that has read it also knows the revision that wrote it.
+    /// </summary>
     public int NewNumber() => Interlocked.Increment(ref _lastNumber);
 
     public Call<Cells> Invoked(Exchange exchange)
@@ -40,7 +42,7 @@ internal sealed class ExchangeBook
             _history.Refused(call);
     }
 
-    /// <summary>Holds the answers against a plain model that does one transaction after the other.</summary>
+    /// <summary>Checks that the history is linearizable with respect to the sequential model.</summary>
     public void Judge()
     {
         var verdict = _history.Judge();

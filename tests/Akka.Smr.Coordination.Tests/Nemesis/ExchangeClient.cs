@@ -4,7 +4,7 @@ using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>Does transactions over the cells, one after the other, most of them on what it has seen last.</summary>
+/// <summary>Runs cell transactions one at a time. Most are conditional on the values that the client last read.</summary>
 internal sealed class ExchangeClient(Coordination coordination, ExchangeBook book, Chronicle chronicle, SeededRandom chance)
 {
     private KeyList _seen = new([], 0, 0);
@@ -30,7 +30,7 @@ internal sealed class ExchangeClient(Coordination coordination, ExchangeBook boo
             }
             catch (SmrUnknownOutcomeException)
             {
-                // It may have happened, or may still.
+                // The transaction may have been applied, or may be applied later.
             }
         }
     }
@@ -61,7 +61,7 @@ internal sealed class ExchangeClient(Coordination coordination, ExchangeBook boo
             [all]);
     }
 
-    // The same thing said in two ways, as each number is written once.
+    // The two conditions are equivalent because each number is written only once.
     private KeyCondition Expect(string key, int number) =>
         number == 0 ? KeyCondition.Missing(key)
             : chance.Chance(0.5) ? KeyCondition.HasValue(key, $"{number}")

@@ -2,16 +2,16 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>The storage itself, for one user at a time.</summary>
+/// <summary>The in-memory storage that checks fencing tokens. Not thread-safe.</summary>
 internal sealed class GuardedStorage : IGuardedStorage
 {
     private long _number;
     private long _written;
 
-    /// <summary>The greatest token that it has seen.</summary>
+    /// <summary>The highest token seen so far.</summary>
     public long Token { get; private set; }
 
-    /// <summary>How often somebody came too late.</summary>
+    /// <summary>The number of requests rejected for a stale token.</summary>
     public int Refused { get; private set; }
 
     public Task<long?> Read(long token) => Task.FromResult<long?>(Accept(token) ? _number : null);
@@ -24,7 +24,9 @@ internal sealed class GuardedStorage : IGuardedStorage
         return Task.FromResult(true);
     }
 
-    /// <summary>Everybody writes one more than he has read. Had it taken two holders at once, one of them would have overwritten the other.</summary>
+    /// <summary>
+    /// Checks for lost updates. Every client increments the value that it read, so two concurrent holders would overwrite each other.
+    /// </summary>
     public void Judge() => Assert.True(_number == _written, $"The storage was written {_written} times, and {_number} of them are left.");
 
     private bool Accept(long token)

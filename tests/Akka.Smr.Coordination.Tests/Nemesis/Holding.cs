@@ -2,13 +2,13 @@ using Akka.Smr.Coordination.Locks;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>A lock that somebody has got, in whatever way.</summary>
-/// <param name="Token">Greater than that of everybody before.</param>
-/// <param name="IsHeld">Whether he may still think that it is his; once it is false it stays so.</param>
-/// <param name="GiveBack">Releases it.</param>
+/// <summary>An acquired lock, independent of how it was acquired.</summary>
+/// <param name="Token">The fencing token, which is greater than those of all earlier holders.</param>
+/// <param name="IsHeld">Returns true while the client may assume that it holds the lock. Once false, it stays false.</param>
+/// <param name="GiveBack">Releases the lock.</param>
 internal sealed record Holding(long Token, Func<bool> IsHeld, Func<ValueTask> GiveBack)
 {
-    /// <summary>Takes a lock as users do.</summary>
+    /// <summary>Acquires a lock through the public API.</summary>
     public static async Task<Holding?> Of(ClusterLock taken)
     {
         var held = await taken.Acquire();

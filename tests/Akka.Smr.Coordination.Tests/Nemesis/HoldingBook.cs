@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>Who thought to hold a lock, and when.</summary>
+/// <summary>Records which client believed that it held the lock, and when.</summary>
 internal sealed class HoldingBook
 {
     private readonly SortedDictionary<long, Belief> _beliefs = [];
@@ -10,10 +10,12 @@ internal sealed class HoldingBook
 
     public int Taken => _beliefs.Count;
 
-    /// <summary>Who has taken the lock last; null if nobody ever did.</summary>
+    /// <summary>The node that acquired the lock last, or null if it was never acquired.</summary>
     public string? Last => _beliefs.Count > 0 ? _beliefs.Values.Last().Who : null;
 
-    /// <summary>Asks everybody who has taken the lock whether he thinks to have it at this moment, and one who has just come.</summary>
+    /// <summary>
+    /// Registers the given holder if it is new, then records every holder that currently believes that it holds the lock.
+    /// </summary>
     public void Look(TimeSpan now, string who, Holding holding)
     {
         if (!_holders.Exists(one => one.Holding == holding))
@@ -23,7 +25,7 @@ internal sealed class HoldingBook
             Saw(one.Who, one.Holding.Token, now);
     }
 
-    /// <summary>Somebody thought to hold it.</summary>
+    /// <summary>Records that a client believed that it held the lock at the given time.</summary>
     public void Saw(string who, long token, TimeSpan at)
     {
         var belief = _beliefs.GetValueOrDefault(token) ?? new Belief(who, token, at, at);
@@ -31,7 +33,9 @@ internal sealed class HoldingBook
         _beliefs[token] = belief with { First = at < belief.First ? at : belief.First, Last = at > belief.Last ? at : belief.Last };
     }
 
-    /// <summary>Each must have ceased to think so before the next began, who must have a greater token.</summary>
+    /// <summary>
+    /// Checks that each holder stopped believing that it held the lock before the holder with the next greater token started.
+    /// </summary>
     public void Judge()
     {
         foreach (var (before, after) in _beliefs.Values.Zip(_beliefs.Values.Skip(1)))

@@ -1,11 +1,13 @@
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>A number that only the holder of a lock is to change. The storage knows nothing of locks: it refuses a token that is smaller than one before.</summary>
+/// <summary>
+/// A number that only the lock holder may change. The storage is unaware of locks: it rejects any token lower than one that it has seen.
+/// </summary>
 internal interface IGuardedStorage
 {
-    /// <summary>Reads the number; null if the token came too late.</summary>
+    /// <summary>Reads the number. Returns null if the token is stale.</summary>
     Task<long?> Read(long token);
 
-    /// <summary>Writes the number; false if the token came too late.</summary>
+    /// <summary>Writes the number. Returns false if the token is stale.</summary>
     Task<bool> Write(long token, long number);
 }

@@ -3,12 +3,14 @@ using Akka.Smr.Coordination.Sessions;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>A lock as etcd's clients have it: a key with a session of its own each, and the one that was created first holds it.</summary>
+/// <summary>
+/// A lock implemented as in etcd's clients: each contender creates a key with its own session, and the oldest key holds the lock.
+/// </summary>
 internal sealed class LockByHand(Coordination coordination, string name, SessionOptions options)
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Null if the session has ended while it waited.</summary>
+    /// <summary>Acquires the lock. Returns null if the session ended while waiting.</summary>
     public async Task<Holding?> Acquire()
     {
         var session = await coordination.OpenSession(options);

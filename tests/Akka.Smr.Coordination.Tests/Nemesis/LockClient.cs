@@ -3,12 +3,15 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>Takes a lock again and again, and changes under it what a storage guards by tokens. It never looks whether it still has the lock.</summary>
-/// <param name="coordination">The node's service.</param>
-/// <param name="acquire">Takes the lock; null if it was lost on the way.</param>
-/// <param name="storage">What is changed under it.</param>
-/// <param name="look">Is told now and then that this client has something.</param>
-/// <param name="chance">What decides how long it takes.</param>
+/// <summary>
+/// Repeatedly acquires a lock and updates a storage that checks fencing tokens. It never checks before an update that it still holds the
+/// lock.
+/// </summary>
+/// <param name="coordination">The node's coordination service.</param>
+/// <param name="acquire">Acquires the lock. Returns null if the session was lost while waiting.</param>
+/// <param name="storage">The storage to update under the lock.</param>
+/// <param name="look">Called periodically while this client works under the lock.</param>
+/// <param name="chance">The source of random delays.</param>
 internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>> acquire, IGuardedStorage storage, Action<Holding> look, SeededRandom chance)
 {
     public async Task Run(Func<bool> isOver)
@@ -25,7 +28,7 @@ internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>>
             }
             catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException or StoreRefusedException)
             {
-                // Nobody leads, or the session has died.
+                // There is no leader, or the session has expired.
             }
         }
     }
@@ -49,7 +52,7 @@ internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>>
             ExpectLost(holding);
     }
 
-    // It was refused before this asks: who has it now has had it all the time.
+    // The rejection precedes this check. If the lock is held now, it was also held at the time of the rejection.
     private static void ExpectLost(Holding holding) =>
         Assert.False(holding.IsHeld(), $"Who holds the lock by {holding.Token} was refused, as another one came before with a greater token.");
 

@@ -5,8 +5,9 @@ using Akka.Smr.TestKit;
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
 /// <summary>
-/// Three members of the store's group and a node that only asks them, all with clients, in virtual time. While troubles befall the nodes, clients do
-/// transactions, open sessions, take a lock and watch; then all is healed, and what they were told is judged. One seed decides all of it.
+/// One simulated run with three members and one client-only node, all with clients. Under injected faults, the clients run transactions,
+/// open sessions, acquire a lock and watch keys. Then all faults are healed and the results are verified. One seed determines the whole
+/// run.
 /// </summary>
 internal sealed class NemesisRun
 {
@@ -37,8 +38,8 @@ internal sealed class NemesisRun
 
     public Books Books { get; } = new();
 
-    /// <summary>Runs a seed, and judges it.</summary>
-    /// <exception cref="SimulationException">A promise was broken.</exception>
+    /// <summary>Runs one seed and verifies the results.</summary>
+    /// <exception cref="SimulationException">An invariant was violated.</exception>
     public static NemesisRun Of(ulong seed) => SimulatedWorld.Run(() =>
     {
         var run = new NemesisRun(new SimulatedWorld(seed));
@@ -86,11 +87,11 @@ internal sealed class NemesisRun
             Add(new ExchangeClient(coordination, Books.Exchanges, Books.Chronicle, ChanceOf($"exchange {i}")).Run(IsOver));
         Add(new SessionClient(coordination, ShortLife, ChanceOf("session")).Run(IsOver));
 
-        // etcd's clients stand in one line with this package's own.
+        // etcd-style clients share one wait queue with this package's clients.
         AddHolder("lock by hand", new LockByHand(coordination, LockName, ShortLife).Acquire);
         AddHolder("lock", () => Holding.Of(coordination.Lock(LockName, ShortLife)));
 
-        // Who watches goes on where he was when his node died.
+        // A watcher resumes at the revision that it had reached when its node died.
         foreach (var prefix in Watched)
         {
             var from = _watchers.GetValueOrDefault((node.Name, prefix))?.Record?.GoesOnAt ?? 1;
@@ -108,7 +109,7 @@ internal sealed class NemesisRun
         SeededRandom ChanceOf(string client) => _world.RandomOf($"{node.Name} {_world.Now.Ticks} {client}");
     }
 
-    /// <summary>Who was on a node that has died says nothing any more.</summary>
+    /// <summary>Removes the clients of nodes that are down, because their tasks never complete.</summary>
     private void Bury() => _clients.RemoveAll(client => client.Node.State == NodeState.Down);
 
     private void Complain()
@@ -117,7 +118,7 @@ internal sealed class NemesisRun
             working.GetAwaiter().GetResult();
     }
 
-    /// <summary>Compacts what is known in full already, and may still be new to some.</summary>
+    /// <summary>Compacts revisions that the checker already knows in full, but that some watchers may not have seen yet.</summary>
     private void Compact()
     {
         var node = _chance.Pick(_world.Nodes);

@@ -4,14 +4,14 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>The coordination service under the nemesis, in virtual time.</summary>
+/// <summary>Tests the coordination service under injected faults, in virtual time.</summary>
 [Trait("Category", "Slow")]
 public sealed class NemesisTests(ITestOutputHelper output)
 {
-    /// <summary>How many seeds are run in place of the default.</summary>
+    /// <summary>The environment variable that overrides the number of seeds.</summary>
     public const string Count = "SMR_COORDINATION_SEEDS";
 
-    /// <summary>The first of them.</summary>
+    /// <summary>The environment variable that sets the first seed.</summary>
     public const string First = "SMR_COORDINATION_FROM";
 
     private const int RegularSeeds = 4;
@@ -27,7 +27,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var from = (ulong)(Soak.Number(First) ?? 1);
         var (done, taken, refused, compacted) = (0L, 0L, 0L, 0L);
 
-        // A regular run goes on until it has covered every outcome.
+        // A regular run continues until it has covered every outcome.
         for (var played = 0; played < seeds || (needsCoverage && played < SoakSeeds && !IsCovered()); played++)
         {
             var run = NemesisRun.Of(from + (ulong)played);
@@ -39,7 +39,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
         output.WriteLine($"{done} transactions, {taken} times locked, {refused} times refused by the storage, {compacted} watches were told of a compaction");
 
-        // What never came about proves nothing.
+        // The run proves nothing about outcomes that never occurred.
         if (needsCoverage)
             Assert.True(IsCovered());
 

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>Opens sessions, each with a key, which must be there for as long as the session lives, and gone when it was closed.</summary>
+/// <summary>
+/// Opens sessions with one key each. The key must exist while its session is alive, and be gone after the session is closed.
+/// </summary>
 internal sealed class SessionClient(Coordination coordination, SessionOptions options, SeededRandom chance)
 {
     public const string Prefix = "here/";
@@ -21,7 +23,7 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
             }
             catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException or StoreRefusedException)
             {
-                // Nobody leads, or the session has died.
+                // There is no leader, or the session has expired.
             }
         }
     }
@@ -43,7 +45,7 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
             await session.DisposeAsync();
         }
 
-        // Where nobody leads for long, it is given up, and goes by itself once time goes on for the group.
+        // After a long time without a leader the client abandons the close. The session then expires once the group's clock advances.
         var isKnown = coordination.Time.Now < session.EndsAt + session.TimeToLive;
         Assert.True(await coordination.Keys.Get(key) is null || !isKnown, $"{key} has outlived its session, which was closed.");
     }

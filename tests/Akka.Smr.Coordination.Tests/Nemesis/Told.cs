@@ -2,12 +2,12 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>A change as a watch has told it, in a form that knows its equals.</summary>
-/// <param name="Revision">The revision that made it.</param>
+/// <summary>A change that a watch delivered, with value equality.</summary>
+/// <param name="Revision">The revision of the change.</param>
 /// <param name="Key">The key.</param>
-/// <param name="Text">Its value; null if it was deleted.</param>
+/// <param name="Text">The value, or null if the key was deleted.</param>
 /// <param name="CreateRevision">The revision that created the key; 0 if it was deleted.</param>
-/// <param name="Version">How often it was put; 0 if it was deleted.</param>
+/// <param name="Version">The number of puts to the key; 0 if it was deleted.</param>
 internal sealed record Told(long Revision, string Key, string? Text, long CreateRevision, long Version)
 {
     public static Told Of(KeyChange change) => change.IsDeletion ? new Told(change.Entry.ModRevision, change.Entry.Key, null, 0, 0) : Of(change.Entry);

@@ -2,10 +2,10 @@ using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>The troubles of a run, drawn from its seed.</summary>
+/// <summary>Injects the faults of a run, chosen by its seed.</summary>
 /// <param name="world">The world.</param>
 /// <param name="start">Starts a node that is down, and its clients.</param>
-/// <param name="holder">The name of the node that had a lock last: to stop that one is what tokens are for.</param>
+/// <param name="holder">Returns the node that held the lock last. Pausing that node exercises the fencing tokens.</param>
 internal sealed class Turmoil(SimulatedWorld world, Action<SimulatedNode> start, Func<string> holder)
 {
     private static readonly Latency QuickDisk = Latency.LongTail(TimeSpan.FromMicroseconds(150), TimeSpan.FromMicroseconds(100));
@@ -14,10 +14,10 @@ internal sealed class Turmoil(SimulatedWorld world, Action<SimulatedNode> start,
     private readonly SeededRandom _chance = world.RandomOf("turmoil");
     private readonly List<Action<SimulatedNode, string>> _deck = [];
 
-    /// <summary>How long the world is left alone now.</summary>
+    /// <summary>Returns the time until the next fault.</summary>
     public TimeSpan Pause() => _chance.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
-    /// <summary>Something befalls a node, or it recovers from what did.</summary>
+    /// <summary>Injects a fault on a random node, or recovers that node if it is down or paused.</summary>
     public void Strike()
     {
         var node = _chance.Pick(world.Nodes);
@@ -30,7 +30,7 @@ internal sealed class Turmoil(SimulatedWorld world, Action<SimulatedNode> start,
                 node.Resume();
                 break;
             default:
-                // As from a deck of cards: every trouble comes once before any comes again.
+                // Draw without replacement, so that every fault occurs once before any repeats.
                 if (_deck.Count == 0)
                     _deck.AddRange([.. Processes(), .. Network(), .. Disks()]);
                 var trouble = _chance.Pick(_deck);
@@ -40,7 +40,7 @@ internal sealed class Turmoil(SimulatedWorld world, Action<SimulatedNode> start,
         }
     }
 
-    /// <summary>All that can be mended is mended, and everybody runs.</summary>
+    /// <summary>Heals all faults and gets every node running.</summary>
     public void Heal()
     {
         HealNetwork();

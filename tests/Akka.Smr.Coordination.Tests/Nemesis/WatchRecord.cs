@@ -1,9 +1,9 @@
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>What one watch has told, from its beginning until its node died, or until it was told that what is next is compacted.</summary>
-/// <param name="who">Who watches.</param>
-/// <param name="prefix">For which keys; empty for all.</param>
-/// <param name="from">The first revision that it is to tell of.</param>
+/// <summary>The changes that one watch delivered, from its start until its node died or its next revision was compacted.</summary>
+/// <param name="who">The name of the watcher.</param>
+/// <param name="prefix">The key prefix; empty for all keys.</param>
+/// <param name="from">The first revision to deliver.</param>
 internal sealed class WatchRecord(string who, string prefix, long from)
 {
     private readonly List<Told> _told = [];
@@ -12,18 +12,21 @@ internal sealed class WatchRecord(string who, string prefix, long from)
 
     public long From => from;
 
-    /// <summary>The last revision of which it has told something.</summary>
+    /// <summary>The revision of the last delivered change.</summary>
     public long Last => _told.Count > 0 ? _told[^1].Revision : from - 1;
 
-    /// <summary>Whoever goes on after this watch begins here. The last revision may not have been told to its end.</summary>
+    /// <summary>The revision at which a successor of this watch starts. The last revision may have been delivered only in part.</summary>
     public long GoesOnAt => _told.Count > 0 ? Last : from;
 
     public void Add(Told told) => _told.Add(told);
 
-    /// <summary>What was told of the last revision.</summary>
+    /// <summary>The delivered changes of the last revision.</summary>
     public IReadOnlyList<Told> OfLast => [.. _told.AsEnumerable().Reverse().TakeWhile(told => told.Revision == Last).Reverse()];
 
-    /// <summary>What differs between what it has told and what has happened from its beginning on; null if it is the same as far as it goes.</summary>
+    /// <summary>
+    /// Describes the first difference between the delivered and the actual changes. Returns null if the delivered changes are a prefix of
+    /// the actual ones.
+    /// </summary>
     public string? Difference(IEnumerable<Told> happened)
     {
         var next = 0;

@@ -2,19 +2,21 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
 
-/// <summary>Follows keys on one node over every failure. Where it comes too late for the history, it reads what there is and goes on from there.</summary>
-/// <param name="coordination">The node's service.</param>
-/// <param name="chronicle">Where it writes down what it is told.</param>
-/// <param name="who">Its name.</param>
-/// <param name="prefix">For which keys; empty for all.</param>
+/// <summary>
+/// Watches keys on one node across all failures. If its next revision is compacted, it lists the current keys and resumes from there.
+/// </summary>
+/// <param name="coordination">The node's coordination service.</param>
+/// <param name="chronicle">Records the received changes.</param>
+/// <param name="who">The name of the watcher.</param>
+/// <param name="prefix">The key prefix; empty for all keys.</param>
 internal sealed class Watcher(Coordination coordination, Chronicle chronicle, string who, string prefix)
 {
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>What it is told at present.</summary>
+    /// <summary>The record of the current watch.</summary>
     public WatchRecord? Record { get; private set; }
 
-    /// <param name="from">The first revision to tell of.</param>
+    /// <param name="from">The first revision to deliver.</param>
     public async Task Run(long from)
     {
         while (true)

@@ -47,7 +47,7 @@ public sealed class ClusterQueueTests
         Assert.Equal(("a", lost.Id), (again.Text, again.Id));
         Assert.True(again.Token > lost.Token);
 
-        // Given back, it stands before those that came later.
+        // A released item keeps its position ahead of later items.
         world.Await(second.DisposeAsync());
         Assert.Equal("b", world.Await(world["n3"].Queue("x").Take()).Text);
     });

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Queues;
 
-/// <summary>Workers that die, stand still and are cut off with an item in their hands. One seed decides all of it.</summary>
+/// <summary>Workers are killed, paused and partitioned while they hold an item. One seed determines the whole run.</summary>
 [Trait("Category", "Slow")]
 public sealed class ManyWorkersTests
 {
@@ -55,7 +55,7 @@ public sealed class ManyWorkersTests
                 }
                 catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException)
                 {
-                    // It may be there or not, and whoever takes it does no harm.
+                    // The item may or may not have been added. Processing it is harmless.
                 }
             }
         }

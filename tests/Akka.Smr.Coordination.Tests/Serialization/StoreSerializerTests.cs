@@ -12,10 +12,10 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Serialization;
 
-/// <summary>Messages become bytes, and messages again.</summary>
+/// <summary>Tests the serialization of the store's messages.</summary>
 public sealed class StoreSerializerTests : IDisposable
 {
-    // Akka.Remote has a serializer of its own for whatever protobuf has made.
+    // Akka.Remote binds its own serializer to all protobuf messages.
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("bytes", ConfigurationFactory.ParseString("""
         akka.actor {
           serializers.proto = "Akka.Remote.Serialization.ProtobufSerializer, Akka.Remote"
@@ -43,7 +43,9 @@ public sealed class StoreSerializerTests : IDisposable
         });
     }
 
-    /// <summary>Logs and snapshots hold these bytes: a changed line here is data that can't be read any more.</summary>
+    /// <summary>
+    /// Logs and snapshots contain these bytes. Changing an expected value here means that existing data becomes unreadable.
+    /// </summary>
     [Fact]
     public void Stored_bytes_stay_readable()
     {
@@ -56,7 +58,7 @@ public sealed class StoreSerializerTests : IDisposable
     [Fact]
     public void What_a_newer_version_has_added_is_kept()
     {
-        // Field 100, which nobody knows yet, with the number 5.
+        // Unknown field 100 with the value 5.
         byte[] newer = [.. new PutRequest { Key = LoneBytes("k") }.ToByteArray(), 0xA0, 0x06, 0x05];
         var read = Assert.IsType<PutRequest>(_serializer.FromBinary(newer, "p"));
         Assert.Equal(newer, _serializer.ToBinary(read));

@@ -86,7 +86,7 @@ public sealed class ServiceDirectoryTests
         var next = services.FindNext("shop", known.Revision, TimeSpan.FromMinutes(1), Healthy);
         world.ExpectToWait(next);
 
-        // Neither another service nor one that was not asked for makes a difference.
+        // Neither another service nor an instance that the query excludes changes the list.
         Register(world, "n1", service: "other");
         var second = Register(world, "n3", health: ServiceHealth.Critical);
         world.ExpectToWait(next);
@@ -94,13 +94,13 @@ public sealed class ServiceDirectoryTests
         var changed = world.Await(next);
         Assert.Equal(["n1", "n3"], changed.Instances.Select(one => one.Id));
 
-        // What has changed since is told at once, and nothing is told after the time.
+        // An earlier change is returned immediately. Without a change, the same list is returned after the timeout.
         Assert.Equal(2, world.Await(services.FindNext("shop", known.Revision, TimeSpan.FromMinutes(1), Healthy)).Instances.Count);
         var asked = world.World.Now;
         Assert.Equal(2, world.Await(services.FindNext("shop", changed.Revision, TimeSpan.FromSeconds(10), Healthy)).Instances.Count);
         Assert.True(world.World.Now - asked >= TimeSpan.FromSeconds(10));
 
-        // A revision of which nothing is left is no reason to wait.
+        // A compacted revision returns immediately.
         world.Await(first.DisposeAsync());
         world.Await(world["n1"].Keys.Compact(world.Await(services.Find("shop")).Revision));
         Assert.Single(world.Await(services.FindNext("shop", known.Revision, TimeSpan.FromMinutes(1), Healthy)).Instances);

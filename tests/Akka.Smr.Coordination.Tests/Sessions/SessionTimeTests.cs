@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Sessions;
 
-/// <summary>When sessions end, in virtual time.</summary>
+/// <summary>Tests session expiry in virtual time.</summary>
 public sealed class SessionTimeTests
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
@@ -84,7 +84,7 @@ public sealed class SessionTimeTests
         var before = LastIndex();
         world.RunFor(TimeSpan.FromMinutes(1));
 
-        // The store looks now and then which have died.
+        // The store's periodic expiry check adds some entries.
         Assert.InRange(LastIndex() - before, 17, 30);
         Assert.All(sessions, session => Assert.True(session.IsAlive));
 

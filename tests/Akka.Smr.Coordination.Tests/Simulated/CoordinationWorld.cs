@@ -5,17 +5,17 @@ using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 
-/// <summary>Three nodes that keep the coordination service, and one that only asks it, in virtual time and under one seed.</summary>
+/// <summary>A seeded simulation of three nodes that host the coordination service and one client-only node.</summary>
 internal sealed class CoordinationWorld
 {
-    /// <summary>In virtual time, which costs next to nothing.</summary>
+    /// <summary>The timeout for waits. It is in virtual time, so a long value is cheap.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public static readonly IReadOnlyList<string> Members = ["n1", "n2", "n3"];
 
     private static readonly Config Settings = ConfigurationFactory.ParseString("akka.smr.coordination.zone = east");
 
-    /// <summary>Is no member, so that it can be lost without any harm to the group.</summary>
+    /// <summary>The client-only node. Losing it does not affect the group.</summary>
     public const string Guest = "guest";
 
     private readonly SimulatedNodes _nodes;
@@ -26,7 +26,7 @@ internal sealed class CoordinationWorld
 
     public SimulatedWorld World { get; }
 
-    /// <summary>The coordination of a node, as it was last started.</summary>
+    /// <summary>The coordination service of a node's current incarnation.</summary>
     public Coordination this[string node] => _nodes[node];
 
     public static void Run(ulong seed, Action<CoordinationWorld> script) => SimulatedWorld.Run(seed, world => script(new CoordinationWorld(world)));
@@ -41,14 +41,14 @@ internal sealed class CoordinationWorld
 
     public void Await(Func<bool> condition) => World.RunUntil(condition, Patience);
 
-    /// <summary>Lets a client on a node wait for so many milliseconds and one, by that node's clock: one that stands still waits for longer.</summary>
+    /// <summary>Waits for the given milliseconds plus one on the node's own clock, so a paused node waits longer.</summary>
     public Task Rest(string node, int milliseconds) => this[node].Time.Delay(TimeSpan.FromMilliseconds(1 + milliseconds), CancellationToken.None);
 
-    /// <summary>The names of the keys that there are, as the whole group knows them.</summary>
+    /// <summary>Returns the names of the keys with a prefix, using a linearizable read.</summary>
     public IReadOnlyList<string> Keys(string prefix, string node = "n1") =>
         [.. Await(this[node].Keys.List(KeyRange.Prefix(prefix))).Entries.Select(entry => entry.Key)];
 
-    /// <summary>Waits until there are so many keys, as of those who stand in a line.</summary>
+    /// <summary>Waits until the given number of keys has the prefix, for example the entries of a wait queue.</summary>
     public void AwaitKeys(string prefix, int count)
     {
         var end = World.Now + Patience;
@@ -59,7 +59,7 @@ internal sealed class CoordinationWorld
         }
     }
 
-    /// <summary>Lets something wait that must not come to its end, and says that it has not.</summary>
+    /// <summary>Runs the simulation for five seconds and asserts that the task has not completed.</summary>
     public void ExpectToWait(Task task)
     {
         World.RunFor(TimeSpan.FromSeconds(5));

@@ -2,15 +2,15 @@ using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 
-/// <summary>Kills nodes, stops them for a while, cuts them off, and has them come back, as one seed decides.</summary>
+/// <summary>Kills, pauses, partitions and recovers nodes, as determined by the seed.</summary>
 /// <param name="world">The world.</param>
-/// <param name="enter">Lets clients work on a node that has just started. What ran on it before never goes on.</param>
-/// <param name="judge">Is asked whenever a process goes on that stood still.</param>
+/// <param name="enter">Starts the clients on a node that has just started. Tasks of its previous incarnation never resume.</param>
+/// <param name="judge">Called whenever a paused node resumes.</param>
 internal sealed class Hardship(CoordinationWorld world, Action<string> enter, Action judge)
 {
     private readonly SeededRandom _chance = world.World.RandomOf("hardship");
 
-    /// <summary>Goes on for so many strokes of fate, of one to eight seconds each, and leaves all nodes well.</summary>
+    /// <summary>Runs the given number of fault steps, one to eight seconds apart, and then heals all nodes.</summary>
     public void Play(int strokes)
     {
         foreach (var node in CoordinationWorld.Nodes)

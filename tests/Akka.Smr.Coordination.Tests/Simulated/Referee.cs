@@ -3,15 +3,15 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 
-/// <summary>Sees who holds something, on all nodes at once, and judges whether so many may.</summary>
+/// <summary>Tracks the holders of a resource on all nodes and checks that their number stays within the limit.</summary>
 /// <param name="world">The world.</param>
-/// <param name="most">How many may hold it at once.</param>
+/// <param name="most">The maximum number of concurrent holders.</param>
 internal sealed class Referee(CoordinationWorld world, int most)
 {
     private readonly List<(string Node, long Token, Func<bool> IsHeld)> _holders = [];
     private long _lastToken;
 
-    /// <summary>How often it was taken.</summary>
+    /// <summary>The number of acquisitions.</summary>
     public int Taken { get; private set; }
 
     public void Took(string node, long token, Func<bool> isHeld)
@@ -20,7 +20,7 @@ internal sealed class Referee(CoordinationWorld world, int most)
         _holders.Add((node, token, isHeld));
         Judge();
 
-        // Of several holders, the later one may hear of it first.
+        // With several permits, a later holder may receive its reply first.
         if (most == 1)
             Assert.True(token > _lastToken, $"{node} got the token {token}, and {_lastToken} was there before.");
         _lastToken = Math.Max(_lastToken, token);
@@ -28,7 +28,9 @@ internal sealed class Referee(CoordinationWorld world, int most)
 
     public void GaveBack(long token) => _holders.RemoveAll(one => one.Token == token);
 
-    /// <summary>Also to be asked when a process goes on that stood still: at once it must know that it holds nothing any more.</summary>
+    /// <summary>
+    /// Checks the limit. Also call it when a paused node resumes: that node must know immediately that it no longer holds the resource.
+    /// </summary>
     public void Judge()
     {
         Assert.Distinct(_holders.Select(one => one.Token));

@@ -3,10 +3,13 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 
-/// <summary>Which seeds are played: some by default, others by the same variables as for the plugin's own simulation.</summary>
+/// <summary>Selects the seeds to run. The environment variables of the plugin's own simulation override the default.</summary>
 internal static class Seeds
 {
-    /// <summary>So many from 1 on, unless <c>SMR_SEED</c> names one, or <c>SMR_PLUGIN_SEEDS</c> and <c>SMR_PLUGIN_FROM</c> say how many, and from where on.</summary>
+    /// <summary>
+    /// Returns <paramref name="count"/> seeds starting at 1. <c>SMR_SEED</c> selects a single seed; <c>SMR_PLUGIN_SEEDS</c> and
+    /// <c>SMR_PLUGIN_FROM</c> set the count and the first seed.
+    /// </summary>
     public static TheoryData<ulong> Of(int count)
     {
         if (Number("SMR_SEED") is { } one)

@@ -5,7 +5,7 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>Nobody changes what a living session has cached.</summary>
+/// <summary>Checks that keys cannot change while a live session caches them.</summary>
 public sealed class CacheTests
 {
     private readonly LoneStore _store = new();

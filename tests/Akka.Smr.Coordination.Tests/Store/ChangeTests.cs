@@ -5,14 +5,14 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>What has changed after a revision, and how long that is kept.</summary>
+/// <summary>Tests reading the changes after a revision, and their retention.</summary>
 public sealed class ChangeTests
 {
     private readonly LoneStore _store = new();
 
     /// <summary>
-    /// Hazard 77: a watch that was away while history was compacted missed what had been deleted meanwhile, and was not told. It is told that what is
-    /// next is gone, and where history begins.
+    /// Hazard 77: a watch that is disconnected during a compaction must not silently miss deletions. The reply reports that the next
+    /// revision is compacted, and where the history starts.
     /// </summary>
     [Fact]
     public void A_watch_that_comes_too_late_is_told_so()
@@ -28,7 +28,7 @@ public sealed class ChangeTests
         Assert.Equal(["5 c="], _store.Changes(after: 4));
     }
 
-    /// <summary>Hazard 77: the deletion that stands at the compacted revision itself is still told.</summary>
+    /// <summary>Hazard 77: a deletion at exactly the compacted revision is still delivered.</summary>
     [Fact]
     public void A_deletion_at_the_compacted_revision_is_told()
     {

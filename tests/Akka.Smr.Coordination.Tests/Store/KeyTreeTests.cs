@@ -6,7 +6,7 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>The tree of keys holds what a sorted dictionary does, and stays flat.</summary>
+/// <summary>Checks that the key tree behaves like a sorted dictionary and stays balanced.</summary>
 public sealed class KeyTreeTests
 {
     [Fact]
@@ -50,7 +50,7 @@ public sealed class KeyTreeTests
         Assert.DoesNotContain(after.All, kept.Contains);
     }
 
-    /// <summary>Each level costs a node with every change, so what a change allocates says how many there are.</summary>
+    /// <summary>Every change allocates one node per level, so the allocated bytes indicate the depth.</summary>
     [Fact]
     public void Keys_that_come_in_order_make_no_list_of_it()
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>The store's state by itself, with a clock that the test turns.</summary>
+/// <summary>The store's state without replication, with a manual clock.</summary>
 internal sealed class LoneStore
 {
     private long _index;
@@ -21,7 +21,7 @@ internal sealed class LoneStore
 
     public static KeySpan Span(string key, string end = "") => new() { Key = Bytes(key), RangeEnd = Bytes(end) };
 
-    /// <summary>Does a command, and returns its answer or its error.</summary>
+    /// <summary>Applies a command and returns its reply or error.</summary>
     public object Do(IMessage command)
     {
         _index++;
@@ -51,10 +51,10 @@ internal sealed class LoneStore
         return reply;
     }
 
-    /// <summary>Does a command that is to succeed.</summary>
+    /// <summary>Applies a command that must succeed.</summary>
     public T Do<T>(IMessage command) => Assert.IsType<T>(Do(command));
 
-    /// <summary>Does a command that is to be refused, and returns the code.</summary>
+    /// <summary>Applies a command that must be rejected, and returns the error code.</summary>
     public string Refusal(IMessage command)
     {
         var before = State;
@@ -67,14 +67,14 @@ internal sealed class LoneStore
     public long Put(string key, string value = "", long session = 0) =>
         Do<PutResponse>(new PutRequest { Key = Bytes(key), Value = Bytes(value), Lease = session }).Header.Revision;
 
-    /// <summary>Deletes keys, and returns how many there were.</summary>
+    /// <summary>Deletes keys and returns their number.</summary>
     public long Delete(string key, string end = "") => Do<DeleteRangeResponse>(new DeleteRangeRequest { Key = Bytes(key), RangeEnd = Bytes(end) }).Deleted;
 
-    /// <summary>Keys with their values as text, as <c>key=value</c>.</summary>
+    /// <summary>Returns keys and their values as <c>key=value</c>.</summary>
     public string[] Read(string key, string end = "", long revision = 0) =>
         [.. Do<RangeResponse>(new RangeRequest { Key = Bytes(key), RangeEnd = Bytes(end), Revision = revision }).Kvs.Select(Text)];
 
-    /// <summary>What has changed, as <c>revision key=value</c> or <c>revision -key</c>.</summary>
+    /// <summary>Returns the changes after a revision as <c>revision key=value</c> or <c>revision -key</c>.</summary>
     public string[] Changes(long after) =>
         [.. Do<Changes>(new ReadChanges { AfterRevision = after, Spans = { Span("\0", "\0") } }).Events.Select(Text)];
 
@@ -83,7 +83,7 @@ internal sealed class LoneStore
     public static string Text(Protos.Event change) =>
         change.Type == Protos.Event.Types.EventType.Put ? $"{change.Kv.ModRevision} {Text(change.Kv)}" : $"{change.Kv.ModRevision} -{change.Kv.Key.ToStringUtf8()}";
 
-    /// <summary>Goes on with what a snapshot has kept.</summary>
+    /// <summary>Replaces the state with the result of a snapshot round trip.</summary>
     public void Restore() =>
         State = StoreParts.Take(State).Select(part => StorePart.Parser.ParseFrom(part.ToByteArray())).Aggregate(StoreState.Initial, StoreParts.Add);
 }

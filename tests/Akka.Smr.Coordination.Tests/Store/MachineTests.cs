@@ -8,7 +8,7 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>The state machine, with whatever makes replicas of it.</summary>
+/// <summary>Tests the store as a replicated state machine.</summary>
 public sealed class MachineTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>The store does what <see cref="NaiveStore"/> does, whatever it is told.</summary>
+/// <summary>Checks that the store behaves like <see cref="NaiveStore"/> for random commands.</summary>
 public sealed class ModelTests
 {
     private const int Seeds = 150;
@@ -55,7 +55,7 @@ public sealed class ModelTests
         }
     }
 
-    // What the model builds has no term, and says of sessions only which there are.
+    // The model's replies have no Raft term, and only the ids of sessions.
     private static object Comparable(object reply)
     {
         switch (reply)
@@ -84,7 +84,10 @@ public sealed class ModelTests
         return Convert.ToHexString(bytes.WrittenSpan);
     }
 
-    /// <summary>Follows the changes page by page from some revision on: none missed, none twice, and no revision cut that fits a page.</summary>
+    /// <summary>
+    /// Reads the changes page by page from a random revision. None may be missing or repeated, and a revision that fits a page must not be
+    /// split.
+    /// </summary>
     private static void CheckChanges(Random random, LoneStore store, NaiveStore model, KeySpan span)
     {
         var after = random.NextInt64(Math.Max(0, model.Revision - 15), model.Revision + 1);

@@ -6,7 +6,7 @@ using static Akka.Smr.Coordination.Protos.RangeRequest.Types;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>Rules for <see cref="NaiveStore"/> that depend on nothing but a message and some keys.</summary>
+/// <summary>The stateless rules of <see cref="NaiveStore"/>, which depend only on a message and some keys.</summary>
 internal static class NaiveRules
 {
     public static bool IsIn(string key, string from, string end) =>
@@ -67,7 +67,7 @@ internal static class NaiveRules
     private static IEnumerable<RequestOp> AllIn(TxnRequest txn) =>
         txn.Success.Concat(txn.Failure).SelectMany(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn ? AllIn(operation.RequestTxn) : [operation]);
 
-    /// <summary>All lists of operations that could come to be done, whatever the conditions say.</summary>
+    /// <summary>Returns every sequence of operations that the transaction could execute, for any outcome of its conditions.</summary>
     private static IEnumerable<RequestOp[]> Ways(TxnRequest txn) => Ways([.. txn.Success]).Concat(Ways([.. txn.Failure]));
 
     private static IEnumerable<RequestOp[]> Ways(RequestOp[] operations)

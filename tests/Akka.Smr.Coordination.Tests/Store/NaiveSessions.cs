@@ -3,7 +3,7 @@ using Akka.Smr.Coordination.Protos;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>Sessions for <see cref="NaiveStore"/>: a list of who they are, and when they die and end.</summary>
+/// <summary>The sessions of <see cref="NaiveStore"/>: a list of ids with their expiry times and lock delays.</summary>
 internal sealed class NaiveSessions
 {
     private readonly List<(long Id, long TimeToLive, long LockDelay, long DiesAt)> _all = [];
@@ -19,7 +19,7 @@ internal sealed class NaiveSessions
         return null;
     }
 
-    /// <summary>Those that are still alive, in the order in which they were named.</summary>
+    /// <summary>Renews the requested sessions that are still alive and returns their ids in request order.</summary>
     public long[] KeepAlive(KeepAlive request, long ticks)
     {
         long[] living = [.. request.Ids.Where(id => IsAlive(id, ticks))];
@@ -34,7 +34,7 @@ internal sealed class NaiveSessions
 
     public long? Close(long id) => _all.RemoveAll(session => session.Id == id) == 1 ? id : null;
 
-    /// <summary>The one whose keys are to go first; null if none is due.</summary>
+    /// <summary>Removes and returns the session whose keys are due for deletion first, or null if none is due.</summary>
     public long? TakeDue(long ticks)
     {
         var due = _all.Where(session => session.DiesAt + session.LockDelay <= ticks).OrderBy(session => (session.DiesAt + session.LockDelay, session.Id)).ToList();

@@ -4,7 +4,9 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>What the store should do, written down as plainly as can be: lists that are gone through, and a copy of everything for each revision.</summary>
+/// <summary>
+/// The reference model of the store, kept as simple as possible: linear scans, and a full copy of the keys for each revision.
+/// </summary>
 internal sealed class NaiveStore
 {
     private readonly NaiveSessions _sessions = new();
@@ -14,12 +16,12 @@ internal sealed class NaiveStore
 
     public long Revision { get; private set; } = 1;
 
-    /// <summary>The store compacts by itself, too: then it is told here.</summary>
+    /// <summary>The compacted revision. The test sets it when the real store compacts automatically.</summary>
     public long Compacted { get; set; }
 
     public List<Protos.Event> Changes { get; } = [];
 
-    /// <summary>Does a command, and returns its answer, or the code of its refusal.</summary>
+    /// <summary>Applies a command and returns its reply or error code.</summary>
     public object Do(IMessage command, long ticks)
     {
         (_changing, _keys) = ([], [.. _past[Revision]]);
@@ -39,7 +41,7 @@ internal sealed class NaiveStore
         return answer;
     }
 
-    /// <summary>Ends the sessions whose time is over, one after the other.</summary>
+    /// <summary>Ends the expired sessions one by one.</summary>
     public void EndDue(long ticks)
     {
         while (_sessions.TakeDue(ticks) is { } id)

@@ -5,12 +5,12 @@ using static Akka.Smr.Coordination.Protos.RangeRequest.Types;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>Commands of all kinds for few keys, so that they meet.</summary>
+/// <summary>Generates commands of all kinds on a few keys, so that they conflict.</summary>
 internal sealed class RandomCommands(Random random)
 {
     private static readonly string[] Keys = ["a", "aa", "b", "b\0", "c", "d", "\u00e9"];
 
-    /// <param name="revision">The last one, around which those that are asked for lie.</param>
+    /// <param name="revision">The current revision. Requested revisions are chosen near it.</param>
     public IMessage Next(long revision) => random.Next(20) switch
     {
         < 6 => Put(),
@@ -42,7 +42,7 @@ internal sealed class RandomCommands(Random random)
             CountOnly = random.Next(8) == 0,
         };
 
-        // Where only the limit is given, etcd takes the first by key, and then sorts: that has a test of its own.
+        // With a limit but no sort order, etcd applies the limit in key order and then sorts. A separate test covers that.
         request.SortOrder = request.SortTarget == SortTarget.Key ? (SortOrder)random.Next(3) : (SortOrder)random.Next(1, 3);
         request.Limit = random.Next(4);
         if (random.Next(3) != 0)

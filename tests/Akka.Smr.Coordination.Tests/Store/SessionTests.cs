@@ -5,7 +5,7 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>Sessions open, die and end, and their keys with them.</summary>
+/// <summary>Tests the opening, expiry and removal of sessions and their keys.</summary>
 public sealed class SessionTests
 {
     private readonly LoneStore _store = new();

@@ -8,7 +8,7 @@ using static Akka.Smr.Coordination.Tests.Store.LoneStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
-/// <summary>What is particular about etcd's transactions and ranges. The rest is held against <see cref="NaiveStore"/>.</summary>
+/// <summary>Tests special cases of etcd's transactions and ranges. Everything else is compared with <see cref="NaiveStore"/>.</summary>
 public sealed class TransactionTests
 {
     private readonly LoneStore _store = new();

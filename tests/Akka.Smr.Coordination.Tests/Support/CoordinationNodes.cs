@@ -7,14 +7,15 @@ using Xunit;
 namespace Akka.Smr.Coordination.Tests.Support;
 
 /// <summary>
-/// Three members of the store's group, and a node that only asks them, in this process. What members have stored is kept while they are down. Classes that
-/// end no node share one of these by <c>[Collection(SharedNodes.Name)]</c>, and call their keys by <see cref="NewPrefix"/>; others make their own.
+/// Three members of the store's group and one client-only node, all in this process. A member's storage survives its restart. Test classes
+/// that stop no node share one instance through <c>[Collection(SharedNodes.Name)]</c> and prefix their keys with <see cref="NewPrefix"/>.
+/// Other classes start their own.
 /// </summary>
 public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
 {
     public const int Members = 3;
 
-    /// <summary>How long to wait for what should be soon. Generous, for machines that do much else.</summary>
+    /// <summary>The timeout for waits. It is generous, to allow for busy machines.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly string _config;
@@ -28,16 +29,16 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
     {
     }
 
-    /// <param name="config">What else the nodes are configured with. It has precedence.</param>
+    /// <param name="config">Additional configuration, which takes precedence.</param>
     private CoordinationNodes(string config) => _config = config;
 
     /// <summary>The node without a replica.</summary>
     public Coordination Outside => this[Members];
 
-    /// <summary>The service on a node: on the members 0, 1 and 2, and on the one outside.</summary>
+    /// <summary>The coordination service of a node: 0 to 2 are the members, and 3 is the client-only node.</summary>
     public Coordination this[int node] => Coordination.Get(_systems[node]);
 
-    /// <summary>Starts nodes of one's own, and waits until they work.</summary>
+    /// <summary>Starts a separate set of nodes and waits until they serve requests.</summary>
     public static async Task<CoordinationNodes> Start(string config = "")
     {
         var nodes = new CoordinationNodes(config);
@@ -47,10 +48,10 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
 
     public ActorSystem System(int node) => _systems[node];
 
-    /// <summary>A beginning of keys that nobody else has.</summary>
+    /// <summary>Returns a unique key prefix.</summary>
     public string NewPrefix() => $"test-{Interlocked.Increment(ref _prefixes)}/";
 
-    /// <summary>The member that leads. It may be another one soon.</summary>
+    /// <summary>Returns the index of the current leader, which may change at any time.</summary>
     public async Task<int> Leader()
     {
         for (var deadline = Environment.TickCount64 + (long)Patience.TotalMilliseconds; Environment.TickCount64 < deadline;)
@@ -65,10 +66,10 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
         throw new TimeoutException("Nobody leads.");
     }
 
-    /// <summary>Ends a node without a word to the others.</summary>
+    /// <summary>Terminates a node without notifying the others.</summary>
     public Task Kill(int node) => _systems[node].Terminate();
 
-    /// <summary>Starts a node again that was killed, with what it has stored.</summary>
+    /// <summary>Restarts a killed node with its stored data.</summary>
     public void Restart(int node)
     {
         _systems[node] = Create(node);

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Support;
 
-/// <summary>The nodes that all classes share which end none of them.</summary>
+/// <summary>The collection of test classes that share one set of nodes and stop none of them.</summary>
 [CollectionDefinition(Name)]
 public sealed class SharedNodes : ICollectionFixture<CoordinationNodes>
 {

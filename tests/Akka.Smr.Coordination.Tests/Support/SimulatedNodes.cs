@@ -4,8 +4,8 @@ using Akka.Smr.TestKit;
 namespace Akka.Smr.Coordination.Tests.Support;
 
 /// <summary>
-/// Three members of the store's group, n1 to n3, and others that only ask them, in a simulated world. The clients' tasks go on within the loop, so that
-/// code which awaits them is simulated, too.
+/// Three members of the store's group, n1 to n3, and optional client-only nodes in a simulated world. The clients' tasks continue on the
+/// event loop, so code that awaits them is also simulated.
 /// </summary>
 internal sealed class SimulatedNodes
 {
@@ -15,21 +15,21 @@ internal sealed class SimulatedNodes
     private readonly SimulatedWorld _world;
     private readonly Func<string, Config> _config;
 
-    /// <summary>Starts them all.</summary>
+    /// <summary>Starts all nodes.</summary>
     /// <param name="world">The world.</param>
-    /// <param name="outside">The names of those that have no replica.</param>
+    /// <param name="outside">The names of the nodes without a replica.</param>
     public SimulatedNodes(SimulatedWorld world, params string[] outside)
         : this(world, Config.Empty, outside)
     {
     }
 
-    /// <summary>Starts them all, with a configuration that has precedence.</summary>
+    /// <summary>Starts all nodes with a configuration that takes precedence.</summary>
     public SimulatedNodes(SimulatedWorld world, Config config, params string[] outside)
         : this(world, _ => config, outside)
     {
     }
 
-    /// <summary>Starts them all, each with its own configuration.</summary>
+    /// <summary>Starts all nodes, each with its own configuration.</summary>
     public SimulatedNodes(SimulatedWorld world, Func<string, Config> config, params string[] outside)
     {
         (_world, _config) = (world, config);
@@ -39,16 +39,16 @@ internal sealed class SimulatedNodes
             Start(node.Name);
     }
 
-    /// <summary>The service on a node that runs.</summary>
+    /// <summary>The coordination service of a running node.</summary>
     public Coordination this[string node] => Coordination.Get(_world[node].System);
 
     /// <summary>Starts a node.</summary>
     public void Start(string node) => Coordination.Get(_world[node].Start());
 
-    /// <summary>Lets the world run until a task has ended, and gives its result.</summary>
+    /// <summary>Runs the simulation until the task completes, and returns its result.</summary>
     public T Await<T>(Task<T> task) => _world.RunUntil(task, Patience);
 
-    /// <summary>Lets the world run until a task has ended.</summary>
+    /// <summary>Runs the simulation until the task completes.</summary>
     public void Await(Task task) => _world.RunUntil(task, Patience);
 
     private Config ConfigurationOf(string name) => _config(name).WithFallback(ConfigurationFactory.ParseString($$"""

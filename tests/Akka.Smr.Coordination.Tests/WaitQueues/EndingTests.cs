@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.WaitQueues;
 
-/// <summary>What becomes of all that a node holds when it ends, in good order or not.</summary>
+/// <summary>Tests what happens to a node's locks and registrations when it shuts down, gracefully or not.</summary>
 public sealed class EndingTests(CoordinationNodes nodes) : IClassFixture<CoordinationNodes>
 {
     private static readonly ServiceInstance Shop = new() { Service = "shop", Id = "a", Address = "a:80" };
@@ -21,7 +21,7 @@ public sealed class EndingTests(CoordinationNodes nodes) : IClassFixture<Coordin
         nodes.Restart(CoordinationNodes.Members);
     }
 
-    /// <summary>Some applications end their actor system first, and tidy up behind it.</summary>
+    /// <summary>Some applications terminate their actor system first and dispose of their resources afterwards.</summary>
     [Fact]
     public async Task Nobody_waits_for_ever_when_the_actor_system_has_ended()
     {

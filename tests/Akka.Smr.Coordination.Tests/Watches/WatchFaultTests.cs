@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Watches;
 
-/// <summary>Watches while nodes crash, restart and are cut off, in virtual time.</summary>
+/// <summary>Tests watches in virtual time while nodes crash, restart and are partitioned.</summary>
 public sealed class WatchFaultTests
 {
     private const string Prefix = "counted/";
@@ -73,7 +73,7 @@ public sealed class WatchFaultTests
         var watch = new Watcher(nodes["n1"].Keys);
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        // It hears the two others no more, and they not it; but whoever asks nobody is told nothing by its own replica.
+        // Partition n1 from the other two members. Its own replica then has no changes to deliver to the watch.
         world.Network.Across(["n1", "outside"], ["n2", "n3"]).Partition();
         world.RunFor(TimeSpan.FromSeconds(30));
         nodes.Await(nodes["n2"].Keys.Put(Prefix, "x"));
@@ -82,7 +82,7 @@ public sealed class WatchFaultTests
         world.RunUntil(() => watch.Seen.Count == 1, TimeSpan.FromMinutes(1));
     });
 
-    /// <summary>Keeps the revisions that it was told.</summary>
+    /// <summary>Records the revisions that a watch delivers.</summary>
     private sealed class Watcher
     {
         public Watcher(KeyStore keys) => _ = Follow(keys.Watch(KeyRange.Prefix(Prefix)));

@@ -67,7 +67,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
         var first = slow.MoveNextAsync();
         var quick = Take(Keys.Watch(KeyRange.Prefix(_prefix)), 400);
 
-        // Several times as much as the node keeps for all watches.
+        // Several times the size of the node's shared watch buffer.
         var large = new byte[16 * 1024];
         for (var i = 0; i < 400; i += 20)
             await Task.WhenAll(Enumerable.Range(i, 20).Select(n => Keys.Put($"{_prefix}{n:D3}", large)));
@@ -88,7 +88,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
     [Fact]
     public async Task More_than_fits_one_answer_comes_all_the_same()
     {
-        // The deletion of all of them is one revision, and has more changes than fit an answer.
+        // Deleting all keys creates one revision with more changes than fit in one reply.
         var large = new byte[1000];
         await Task.WhenAll(Enumerable.Range(0, 50).Select(i => Keys.Transact(
             [], [.. Enumerable.Range(0, 60).Select(n => KeyOperation.Put($"{_prefix}{i:D2}{n:D2}{new string('x', 30)}", large))])));

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>Who is let in, and which changes are taken.</summary>
+/// <summary>Tests the dashboard's authorization and its protection against forged requests.</summary>
 public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
 {
     [Fact]
@@ -69,7 +69,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
                 services.AddAuthentication("Cookies").AddCookie();
                 services.AddAuthorizationBuilder().AddPolicy("operators", static policy => policy.RequireRole("operator"));
             });
-        // So that it is told a status, and not sent to sign in.
+        // This header yields a status code instead of a redirect to the sign-in page.
         site.Http.DefaultRequestHeaders.Add("X-Requested-With", "XMLHttpRequest");
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await site.Http.GetAsync("ops")).StatusCode);

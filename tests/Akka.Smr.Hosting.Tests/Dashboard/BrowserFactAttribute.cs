@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
 /// <summary>
-/// A test in a real browser: Chromium, which SMR_CHROMIUM or PATH leads to. Without one the test is skipped, and says so; all that needs no
-/// browser is tested without.
+/// A test that runs in Chromium, located through SMR_CHROMIUM or PATH. It is skipped with a reason if no browser is found. Other tests
+/// cover everything that needs no browser.
 /// </summary>
 public sealed class BrowserFactAttribute : FactAttribute
 {
@@ -17,14 +17,17 @@ public sealed class BrowserFactAttribute : FactAttribute
             Skip = "No browser is installed here: install chromium, or name its file in SMR_CHROMIUM.";
     }
 
-    /// <summary>Its file; null if there is none.</summary>
+    /// <summary>The path of the browser, or null if there is none.</summary>
     public static string? Browser { get; } = Environment.GetEnvironmentVariable("SMR_CHROMIUM") is { Length: > 0 } named
         ? named
         : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .SelectMany(static folder => Names.Select(name => Path.Combine(folder, name)))
             .FirstOrDefault(static file => File.Exists(file) && Answers(file));
 
-    /// <summary>Some distributions have a file of that name that only says where to find a browser. On Windows there is none, and asking would open a window.</summary>
+    /// <summary>
+    /// Some distributions install a stub that only explains how to get a browser. Windows has no such stub, and the check would open a
+    /// window there.
+    /// </summary>
     private static bool Answers(string file)
     {
         if (OperatingSystem.IsWindows())

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>The page as operators see and use it.</summary>
+/// <summary>Tests the dashboard in a browser, as an operator would use it.</summary>
 [Trait("Category", "Slow")]
 public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThree>, IAsyncLifetime
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>Figures of the last minute.</summary>
+/// <summary>Tests the statistics over the last minute.</summary>
 public class DurationWindowTests
 {
     private readonly Clock _clock = new();

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>A group with one member, for tests that need any.</summary>
+/// <summary>A single-member group, for tests that work with any group.</summary>
 public sealed class GroupOfOne : IAsyncLifetime
 {
     private Nodes _nodes = null!;

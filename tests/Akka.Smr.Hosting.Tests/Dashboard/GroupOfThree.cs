@@ -2,10 +2,10 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>A group with three members, and the address for a fourth. Whatever a test does to it, it leaves three that are well.</summary>
+/// <summary>A group with three members and a spare address for a fourth. Every test must leave it with three healthy members.</summary>
 public sealed class GroupOfThree : IAsyncLifetime
 {
-    // Where much else is done, a leader that is silent for a second still leads; and whoever is to be added may be late to say who it is.
+    // Long timeouts for busy machines: a leader may be silent for a second, and a joining node may be slow to report its identity.
     private const string Patient = """
         smr.group { request-timeout = 60 s, raft { election-timeout-min = 3 s, election-timeout-max = 4 s, leadership-transfer-timeout = 30 s } }
         """;

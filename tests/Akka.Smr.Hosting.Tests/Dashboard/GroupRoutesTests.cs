@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>What scripts get and order.</summary>
+/// <summary>Tests the JSON API for status queries and admin requests.</summary>
 [Trait("Category", "Slow")]
 public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOne>, IAsyncLifetime
 {
@@ -99,7 +99,7 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    /// <summary>What is wrong, as people would read it.</summary>
+    /// <summary>Asserts that a request is rejected with the given status, and returns the error and its detail.</summary>
     private async Task<string> Refused(string path, string body, HttpStatusCode status)
     {
         var answer = await _site.Change("smr/store", path, body);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>One node shows the whole group.</summary>
+/// <summary>Checks that a single node shows the state of the whole group.</summary>
 [Trait("Category", "Slow")]
 public sealed class MembersTests : IAsyncLifetime
 {
@@ -24,7 +24,7 @@ public sealed class MembersTests : IAsyncLifetime
         Assert.Equal(("n3", 0), ((string?)view["node"], (int)view["may_fail"]!));
         Assert.Null((string?)(await site.Get("smr/groups"))["groups"]![0]!["role"]);
 
-        // A learner that is gone can't catch up, so that its promotion stays under way.
+        // A stopped learner cannot catch up, so its promotion stays pending.
         _nodes.Start("n4");
         await Patience.Until(
             "n4 is added", () => site.Change("smr/store", "members", $$$"""{"add":{"name":"n4","address":"{{{_nodes.AddressOf("n4")}}}"}}"""), answer => answer.IsSuccessStatusCode);

@@ -4,7 +4,7 @@ using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>Actor systems in this process, with a group called "store" that the first of them have founded.</summary>
+/// <summary>Actor systems in this process. The first ones bootstrap a group called "store".</summary>
 internal sealed class Nodes : IAsyncDisposable
 {
     private readonly int[] _ports;
@@ -22,7 +22,10 @@ internal sealed class Nodes : IAsyncDisposable
 
     public ActorSystem this[string name] => _running[name];
 
-    /// <summary>Starts the founders, and waits until a command is done. There are addresses for some more nodes, and a test may have settings of its own.</summary>
+    /// <summary>
+    /// Starts the initial members and waits until a command succeeds. Optionally reserves addresses for spare nodes and applies additional
+    /// settings.
+    /// </summary>
     public static async Task<Nodes> Found(int founders, int spare = 0, string settings = "")
     {
         var nodes = new Nodes(founders, spare, settings);
@@ -30,10 +33,10 @@ internal sealed class Nodes : IAsyncDisposable
         return nodes;
     }
 
-    /// <summary>Host and port.</summary>
+    /// <summary>Returns a node's host and port.</summary>
     public string AddressOf(string name) => $"127.0.0.1:{_ports[name[^1] - '1']}";
 
-    /// <summary>Starts a node, as a rule with a replica; that of one that is no founder waits to be added.</summary>
+    /// <summary>Starts a node, by default with a replica. The replica of a spare node waits to be added.</summary>
     public ActorSystem Start(string name, bool hasReplica = true)
     {
         var members = Enumerable.Range(1, _founders).Select(node => $"\"n{node}=akka.tcp://store@{AddressOf($"n{node}")}\"");

@@ -2,7 +2,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>A text that is kept.</summary>
+/// <summary>A state machine that stores one text.</summary>
 public sealed class Register : StateMachineActor
 {
     private Text _text = new("");

@@ -8,14 +8,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>An application with the page, on a free port of the loopback.</summary>
+/// <summary>A web application that hosts the dashboard on a free loopback port.</summary>
 internal sealed class Site(WebApplication app) : IAsyncDisposable
 {
     public HttpClient Http { get; } = new() { BaseAddress = new Uri(app.Urls.First()), Timeout = TimeSpan.FromMinutes(1) };
 
     public string Url => Http.BaseAddress!.ToString();
 
-    /// <summary>Starts it, with the page open to all unless a test maps something else.</summary>
+    /// <summary>Starts the application. By default it maps the dashboard with anonymous access.</summary>
     public static async Task<Site> Start(ActorSystem system, Action<WebApplication>? map = null, Action<IServiceCollection>? add = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -31,7 +31,7 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
 
     public async Task<JsonObject> Get(string path) => (await Http.GetFromJsonAsync<JsonObject>(path))!;
 
-    /// <summary>Posts as curl does, with a token as a script would fetch it.</summary>
+    /// <summary>Fetches a token and posts an admin request, as a script that uses curl would.</summary>
     public async Task<HttpResponseMessage> Change(string group, string path, string body)
     {
         var token = await Get($"{group}/token");

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 
-/// <summary>A page in a browser of its own. Whatever the browser complains of fails the test when the tab is closed.</summary>
+/// <summary>A page in its own browser. Console errors and warnings fail the test when the tab is disposed.</summary>
 internal sealed class Tab : IAsyncDisposable
 {
     private const int PatienceMilliseconds = 120_000;
@@ -39,13 +39,15 @@ internal sealed class Tab : IAsyncDisposable
     /// <summary>Ignores console messages that start with this text.</summary>
     public void Tolerate(string complaint) => _tolerated = complaint;
 
-    /// <summary>Waits until the page has a text.</summary>
+    /// <summary>Waits until the page shows the text.</summary>
     public async Task Shows(string text) => await Page.GetByText(text).First.WaitForAsync();
 
-    /// <summary>Presses a button by its whole name.</summary>
+    /// <summary>Clicks the button with exactly this name.</summary>
     public Task Press(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true }).ClickAsync();
 
-    /// <summary>Does something that the page then tells of. Its news goes by itself, and so is waited for from before.</summary>
+    /// <summary>
+    /// Runs an action and waits for its notification. Notifications disappear automatically, so the wait starts before the action.
+    /// </summary>
     public async Task Hear(string news, Func<Task> after)
     {
         var told = Shows(news);

@@ -2,14 +2,16 @@ using System.Globalization;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
-/// <summary>The storage of the process that has started this one, asked by standard output and answered by standard input, one question at a time.</summary>
+/// <summary>
+/// A proxy for the storage in the parent process. Sends one request at a time on standard output and reads the reply from standard input.
+/// </summary>
 /// <param name="answers">Standard input.</param>
 internal sealed class DistantStorage(TextReader answers) : IGuardedStorage
 {
     public const string Refusal = "refused";
     public const string Last = "last ";
 
-    /// <summary>Whether it was said that this is to be the last time.</summary>
+    /// <summary>True if the parent process has marked this iteration as the last.</summary>
     public bool IsOver { get; private set; }
 
     public async Task<long?> Read(long token) =>
@@ -21,7 +23,7 @@ internal sealed class DistantStorage(TextReader answers) : IGuardedStorage
     {
         Console.WriteLine(question);
 
-        // Without an answer there is nobody left for whom this process should run.
+        // End of input means that the parent process is gone.
         if (await answers.ReadLineAsync() is not { } answer)
         {
             Environment.Exit(1);

@@ -3,19 +3,21 @@ using System.Globalization;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
-/// <summary>Has the storage that the processes change under their lock, and hears who thinks to hold it.</summary>
+/// <summary>
+/// Serves the storage that the child processes update under their lock, and records which process believes that it holds the lock.
+/// </summary>
 internal sealed class LockReferee(Books books)
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource<(NodeProcess, long)>? _pausing;
 
-    /// <summary>Whether whoever has the lock is to give it back and take it no more.</summary>
+    /// <summary>If true, the holder is told to release the lock and not to acquire it again.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>What else the processes have said: that a promise was broken.</summary>
+    /// <summary>All other output of the processes, which reports violated invariants.</summary>
     public ConcurrentQueue<string> Complaints { get; } = [];
 
-    /// <summary>The greatest token that the storage has seen.</summary>
+    /// <summary>The highest token that the storage has seen.</summary>
     public long Token
     {
         get
@@ -34,7 +36,10 @@ internal sealed class LockReferee(Books books)
         }
     }
 
-    /// <summary>Pauses the next process that has read what it is to change, before it can. Gives it, and the token under which it will try when it goes on.</summary>
+    /// <summary>
+    /// Pauses the next process that reads the storage, before it can write. Returns that process and the token that it will use when it
+    /// resumes.
+    /// </summary>
     public Task<(NodeProcess Process, long Token)> PauseHolder()
     {
         lock (_lock)
@@ -44,7 +49,7 @@ internal sealed class LockReferee(Books books)
         }
     }
 
-    /// <summary>A process has said something.</summary>
+    /// <summary>Handles a line of output from a process.</summary>
     public void Hear(string name, NodeProcess process, string line)
     {
         var words = line.Split(' ');

@@ -8,8 +8,8 @@ internal sealed class NodeProcess : IAsyncDisposable
 {
     private readonly Process _process;
 
-    /// <param name="arguments">Of the program.</param>
-    /// <param name="heard">Is given every line that it says.</param>
+    /// <param name="arguments">The program's arguments.</param>
+    /// <param name="heard">Called for every line of standard output.</param>
     public NodeProcess(IEnumerable<string> arguments, Action<NodeProcess, string> heard)
     {
         _process = new Process
@@ -29,7 +29,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         _process.BeginOutputReadLine();
     }
 
-    /// <summary>Kills it at once: SIGKILL.</summary>
+    /// <summary>Kills the process immediately with SIGKILL.</summary>
     public async Task Kill()
     {
         _process.Kill();
@@ -40,7 +40,7 @@ internal sealed class NodeProcess : IAsyncDisposable
 
     public void Resume() => Signal("CONT");
 
-    /// <summary>Writes a line to its input.</summary>
+    /// <summary>Writes a line to the standard input of the process.</summary>
     public void Say(string line)
     {
         try
@@ -49,7 +49,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         }
         catch (IOException)
         {
-            // It was killed after it had asked.
+            // The process was killed after it sent its request.
         }
     }
 

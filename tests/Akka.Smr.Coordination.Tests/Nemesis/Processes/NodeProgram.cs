@@ -9,15 +9,16 @@ using Akka.Smr.TestKit;
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
 /// <summary>
-/// A member of the store's group as a process of its own, with a client that takes a lock again and again. Its arguments are the member's number, the ports of
-/// all members, and its folder. It says <c>held TOKEN TICKS</c> whenever it has thought to hold the lock, and <c>broken WHY</c> if a promise was.
+/// Runs a member of the store's group in its own process, with a client that repeatedly acquires a lock. The arguments are the member's
+/// number, the ports of all members, and the data folder. Prints <c>held TOKEN TICKS</c> whenever the client believes that it holds the
+/// lock, and <c>broken WHY</c> if an invariant is violated.
 /// </summary>
 internal static class NodeProgram
 {
     public const string SystemName = "coordinated";
     public const string LockName = "lock";
 
-    /// <summary>So that a holder's death costs a test little.</summary>
+    /// <summary>A short time to live, so that tests do not wait long after killing a holder.</summary>
     public static readonly SessionOptions ShortLife = new() { TimeToLive = TimeSpan.FromSeconds(2) };
 
     public static async Task Run(string[] arguments)
@@ -36,7 +37,7 @@ internal static class NodeProgram
         using var answers = new StreamReader(Console.OpenStandardInput());
         var storage = new DistantStorage(answers);
 
-        // One of them as etcd's clients do, in one line with the others.
+        // One process locks as etcd's clients do, in the same wait queue as the others.
         Func<Task<Holding?>> acquire = number == 0
             ? new LockByHand(coordination, LockName, ShortLife).Acquire
             : () => Holding.Of(coordination.Lock(LockName, ShortLife));
@@ -53,7 +54,7 @@ internal static class NodeProgram
         await system.WhenTerminated;
     }
 
-    /// <summary>That of any node, with a replica or without.</summary>
+    /// <summary>Returns the configuration of a node, with or without a replica.</summary>
     public static Config ConfigurationOf(int port, IEnumerable<int> members) => ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = OFF
@@ -68,7 +69,7 @@ internal static class NodeProgram
         }
         """);
 
-    // The clock is one for all processes. It is read first: who holds the lock after that has held it then, too.
+    // All processes share this clock. Read it first: if the lock is held afterwards, it was also held at that time.
     private static void Say(Holding holding)
     {
         var now = Stopwatch.GetElapsedTime(0).Ticks;

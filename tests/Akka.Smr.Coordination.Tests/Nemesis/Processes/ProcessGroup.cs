@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
-/// <summary>Three processes that keep the store, and clients in this one, which has no replica. None of the processes outlives the test.</summary>
+/// <summary>
+/// Three child processes that host the store, plus clients in the test process, which has no replica. No child process outlives the test.
+/// </summary>
 internal sealed class ProcessGroup : IAsyncDisposable
 {
     public const int Members = 3;
@@ -47,7 +49,7 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     public Task Kill(int member) => _processes[member]!.Kill();
 
-    /// <summary>Waits until transactions were done and the lock has changed hands.</summary>
+    /// <summary>Waits until more transactions have completed and the lock has changed hands.</summary>
     public async Task Progress()
     {
         var (done, token) = (Books.Exchanges.Done, Referee.Token);
@@ -55,7 +57,7 @@ internal sealed class ProcessGroup : IAsyncDisposable
         await Patience.Until("the lock changes hands", () => Referee.Token > token, TimeSpan.FromMinutes(1));
     }
 
-    /// <summary>Has the clients end, and judges all that they were told.</summary>
+    /// <summary>Stops the clients and verifies all their results.</summary>
     public async Task Judge()
     {
         _isOver = Referee.IsOver = true;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
 
-/// <summary>The coordination service as three processes that are killed, stopped and started again.</summary>
+/// <summary>Tests the coordination service in three processes that are killed, paused and restarted.</summary>
 [Trait("Category", "Slow")]
 public sealed class ProcessTests
 {
@@ -21,7 +21,7 @@ public sealed class ProcessTests
             group.Start(member);
             await group.Progress();
 
-            // Whoever holds the lock sleeps until another one has it, and is too late then.
+            // Pause the holder until another process has the lock. Its write must then be rejected.
             var refused = group.Referee.Refused;
             var (process, token) = await group.Referee.PauseHolder().WaitAsync(TimeSpan.FromMinutes(1));
             await Patience.Until("another one has the lock", () => group.Referee.Token > token, TimeSpan.FromMinutes(1));
