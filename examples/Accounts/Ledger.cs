@@ -21,7 +21,7 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
     {
         _terms = terms;
         Command<Open>((accounts, open) => accounts.ContainsKey(open.Account)
-            ? (accounts, Fail($"There is an account {open.Account} already."))
+            ? (accounts, Fail($"Account {open.Account} already exists."))
             : (accounts.Add(open.Account, 0), new Balance(open.Account, 0)));
         Command<Deposit>((accounts, deposit) => Move(accounts, deposit.Amount, to: deposit.Account));
         Command<Withdraw>((accounts, withdraw) => Move(accounts, withdraw.Amount, from: withdraw.Account));
@@ -36,7 +36,7 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
         ImmutableSortedDictionary<string, decimal> accounts, decimal amount, string? from = null, string? to = null)
     {
         if (amount <= 0)
-            return (accounts, Fail("An amount is more than nothing."));
+            return (accounts, Fail("The amount must be positive."));
         foreach (var account in new[] { from, to })
         {
             if (account is not null && !accounts.ContainsKey(account))

@@ -23,7 +23,7 @@ public sealed class Order : Aggregate<OrderState>
     /// <summary>Declares the command and event handlers.</summary>
     public Order()
     {
-        Command<Place>((state, place) => place.Cents <= 0 ? Refuse("An order costs something.")
+        Command<Place>((state, place) => place.Cents <= 0 ? Refuse("The price of an order must be positive.")
             : state.Cents > 0 ? Reply(state.Cents)
             : Persist(new Placed(place.Cents)).Reply(placed => placed.Cents));
         Command<Cancel>((state, _) => state.Cents == 0 ? Refuse("There is no such order.")

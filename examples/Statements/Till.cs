@@ -25,7 +25,7 @@ public sealed class Till : StateMachineActor
         Command<Pay>(pay =>
         {
             if (pay.Cents <= 0)
-                return Fail("An amount is more than nothing.");
+                return Fail("The amount must be positive.");
             _cents[pay.From] = _cents.GetValueOrDefault(pay.From) - pay.Cents;
             _cents[pay.To] = _cents.GetValueOrDefault(pay.To) + pay.Cents;
             Publish(new MoneyMoved(pay.From, pay.To, pay.Cents));

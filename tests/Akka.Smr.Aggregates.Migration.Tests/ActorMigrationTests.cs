@@ -77,7 +77,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
 
         // The old system goes on, and forgets what the new one has not seen.
         var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Ask<decimal>("ann", new Deposit(1)));
-        Assert.Contains("still being moved", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("still being imported", refused.Message, StringComparison.Ordinal);
         await PutIn(ann, times: 5);
         await PutIn(bob, times: 4);
         await Ask(bob, new CleanUp());
@@ -109,7 +109,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await Ask<decimal>("bob", new Deposit(1));
         await PutIn(Start("bob"), times: 1);
         var begun = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Copy("account-bob"));
-        Assert.Contains("has begun here", begun.Message, StringComparison.Ordinal);
+        Assert.Contains("already created in this region", begun.Message, StringComparison.Ordinal);
     }
 
     [Fact]

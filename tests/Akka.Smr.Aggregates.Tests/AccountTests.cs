@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>What an aggregate can do.</summary>
+/// <summary>Tests the features of a single aggregate.</summary>
 public sealed class AccountTests
 {
     private readonly AggregateTest _account = AggregateTest.Of<Account>("ann");
@@ -24,7 +24,7 @@ public sealed class AccountTests
         Assert.Empty(_account.Calls);
         Assert.Empty(_account.Pass(TimeSpan.FromHours(1)));
 
-        // Nor does it change anything when the next command succeeds.
+        // The failed command also has no effect after the next command succeeds.
         Assert.Equal(0, _account.When(new ReleaseAll()).Reply);
         Assert.Equal(5, _account.Ask(new GetBalance()).Reply);
     }
@@ -85,7 +85,7 @@ public sealed class AccountTests
     {
         var misused = AggregateTest.Of<Misused>();
         Assert.Equal("no", misused.Ask(new IsHeld("refuse")).Refusal);
-        Assert.Contains("decided", misused.Ask(new IsHeld("persist")).Refusal, StringComparison.Ordinal);
+        Assert.Contains("returned a Decision", misused.Ask(new IsHeld("persist")).Refusal, StringComparison.Ordinal);
         Assert.Contains("in a query", misused.Ask(new IsHeld("timer")).Refusal, StringComparison.Ordinal);
     }
 
@@ -97,9 +97,9 @@ public sealed class AccountTests
         Assert.Contains("declare Command<GetBalance>", misused.When(new Withdraw(1)).Refusal, StringComparison.Ordinal);
         Assert.Contains("Declare Command<EffectGivenUp>", misused.When(new Remind("")).Refusal, StringComparison.Ordinal);
         Assert.Contains("return a Reply", misused.When(new ReleaseAll()).Refusal, StringComparison.Ordinal);
-        Assert.Contains("ends with an event", misused.When(new Close()).Refusal, StringComparison.Ordinal);
+        Assert.Contains("End requires an event", misused.When(new Close()).Refusal, StringComparison.Ordinal);
         Assert.Contains("declared in the constructor", misused.When(new Release("")).Refusal, StringComparison.Ordinal);
-        Assert.Contains("has returned nothing", misused.When(new Explode("")).Refusal, StringComparison.Ordinal);
+        Assert.Contains("returned null", misused.When(new Explode("")).Refusal, StringComparison.Ordinal);
     }
 
     [Fact]

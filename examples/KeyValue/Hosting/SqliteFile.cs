@@ -31,7 +31,7 @@ internal static class SqliteFile
         catch (SqliteException failure)
         {
             throw IsDamage(failure)
-                ? new StorageException(ExitCode.StorageDamaged, $"{connectionString} is damaged: {failure.Message} {StorageException.Rejoin}")
+                ? new StorageException(ExitCode.StorageDamaged, $"{connectionString} is corrupt: {failure.Message} {StorageException.Rejoin}")
                 : new StorageException(ExitCode.DiskFault, $"{connectionString}: {failure.Message}");
         }
     }
@@ -41,11 +41,11 @@ internal static class SqliteFile
     {
         try
         {
-            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok" ? null : $"{connectionString} is damaged: SQLite's quick_check failed.";
+            return Scalar(connectionString, "PRAGMA quick_check(1)") is "ok" ? null : $"{connectionString} is corrupt: SQLite's quick_check failed.";
         }
         catch (SqliteException failure)
         {
-            return IsDamage(failure) ? $"{connectionString} is damaged: {failure.Message}" : null;
+            return IsDamage(failure) ? $"{connectionString} is corrupt: {failure.Message}" : null;
         }
     }
 

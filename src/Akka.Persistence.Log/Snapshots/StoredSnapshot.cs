@@ -67,7 +67,7 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     }
 
     private static InvalidDataException Damage(string path, string what) =>
-        new($"The snapshot {path} is damaged: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the events since that snapshot still exist.");
+        new($"The snapshot {path} is corrupt: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)
     {

@@ -88,7 +88,7 @@ internal sealed class Database : IDisposable
 
     /// <summary>The error for a corrupt file.</summary>
     public static InvalidDataException Damage(string file, string what) =>
-        new($"{file} is damaged: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an empty journal.");
+        new($"{file} is corrupt: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an empty journal.");
 
     public void Dispose()
     {

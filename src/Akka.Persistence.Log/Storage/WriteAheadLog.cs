@@ -26,7 +26,7 @@ internal static class WriteAheadLog
         var sum = Sum(default, log[..24], isBigEndian);
         var pageBytes = Word(log, 8);
         if ((magic & ~1u) != Magic || sum != SumAt(log, 24) || pageBytes is < MinPageBytes or > MaxPageBytes || !uint.IsPow2(pageBytes))
-            return "the header of its write-ahead log is broken";
+            return "the header of its write-ahead log is invalid";
 
         var frameBytes = FrameHeaderBytes + (int)pageBytes;
         var frames = (log.Length - HeaderBytes) / frameBytes;
@@ -36,7 +36,7 @@ internal static class WriteAheadLog
             sum = SumOf(frame, sum, isBigEndian);
             if (IsOf(frame, log) && sum == SumAt(frame, 16))
                 continue;
-            return HasLaterTransaction(log, i, frameBytes, sum, isBigEndian) ? $"frame {i + 1} of its write-ahead log is broken, and good ones follow" : null;
+            return HasLaterTransaction(log, i, frameBytes, sum, isBigEndian) ? $"frame {i + 1} of its write-ahead log is invalid, but valid frames follow it" : null;
         }
 
         return null;

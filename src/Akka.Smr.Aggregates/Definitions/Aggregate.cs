@@ -111,7 +111,7 @@ public abstract class Aggregate<TState> : AggregateBase
         object[] happened = [.. events];
         return happened.Length > 0 && !happened.Contains(null)
             ? new Decision<TState> { Events = happened }
-            : throw new InvalidOperationException("Persist is given the events that have happened, none of them null. If nothing has, return a Reply.");
+            : throw new InvalidOperationException("Persist requires at least one event, and no event may be null. If there is nothing to persist, return a Reply.");
     }
 
     /// <summary>Replies without persisting an event. The reply may be null.</summary>

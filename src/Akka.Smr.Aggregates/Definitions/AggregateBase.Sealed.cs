@@ -9,10 +9,10 @@ namespace Akka.Smr.Aggregates;
 public abstract partial class AggregateBase
 {
     private const string NoSender = "An aggregate's command comes from the log, on every replica and again on replay, and has no sender: return a Reply.";
-    private const string NoSelf = "An aggregate can't send to itself, since each replica would do so at another time: do all of it in this command, or have another one run by Timers.";
-    private const string NoContext = "An aggregate has no context: no children, scheduler or other actors, since each replica would use its own. What is to happen later runs by Timers, what is to be done outside by Effects.";
-    private const string NoBecome = "An aggregate has one behaviour, declared in its constructor: keep in the state what decides, and test it in the handler.";
-    private const string NoTimeout = "An aggregate hears nothing but commands: have one run by Timers when it is time.";
+    private const string NoSelf = "An aggregate cannot send messages to itself, because each replica would receive them at a different time. Do all the work in this command, or schedule another command with Timers.";
+    private const string NoContext = "An aggregate has no context: no children, scheduler or other actors, because each replica would use its own. Use Timers for delayed commands and Effects for side effects.";
+    private const string NoBecome = "An aggregate has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
+    private const string NoTimeout = "An aggregate has no receive timeout. Schedule a command with Timers instead.";
 
     /// <summary>Throws: return a reply from the handler.</summary>
     [Obsolete(NoSender)]

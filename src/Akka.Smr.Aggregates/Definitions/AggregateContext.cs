@@ -20,11 +20,11 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     // The timers and effects of imported events have already run in the source system, so they are not started again.
     private bool _isOfPast;
 
-    public string Id => _id ?? throw new InvalidOperationException("An aggregate has an id while its command or query is handled, and at no other time.");
+    public string Id => _id ?? throw new InvalidOperationException("An aggregate's Id is available only while a command or a query is handled.");
 
-    public ApplyContext Apply => _apply ?? throw new InvalidOperationException("Apply can be used in the handlers of an aggregate that was started.");
+    public ApplyContext Apply => _apply ?? throw new InvalidOperationException("Apply can be used only in the handlers of a started aggregate.");
 
-    public ReplicatedEffects Effects => _effects ?? throw new InvalidOperationException("Effects can be used in the handlers of an aggregate that was started.");
+    public ReplicatedEffects Effects => _effects ?? throw new InvalidOperationException("Effects can be used only in the handlers of a started aggregate.");
 
     /// <summary>The aggregate's pending timers and effects. Handlers change it.</summary>
     public AggregateMetadata Metadata { get; private set; }
@@ -43,7 +43,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(message.GetType()) is not { IsQuery: false })
-            throw new InvalidOperationException($"A timer runs a command: declare Command<{message.GetType().Name}>(...) in the constructor.");
+            throw new InvalidOperationException($"Cannot start the timer: its message has no command handler. Declare Command<{message.GetType().Name}>(...) in the constructor.");
         if (_isOfPast)
             return;
         var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
@@ -79,7 +79,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
-            throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType().Name}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
+            throw new InvalidOperationException($"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (_isOfPast)
             return;
         Shard.StartEffect(new AggregateCall(Id, message, Metadata.Born));
@@ -87,7 +87,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     }
 
     private StateMachineApi Shard =>
-        _shard ?? throw new InvalidOperationException("Timers and Effects can be used in the handlers of an aggregate that was started.");
+        _shard ?? throw new InvalidOperationException("Timers and Effects can be used only in the handlers of a started aggregate.");
 
     // The length prefix separates the id from the key, whatever characters they contain.
     private static string TimerName(string id, string key) => $"{id.Length}:{id}{key}";

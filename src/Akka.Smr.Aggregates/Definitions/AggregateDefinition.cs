@@ -72,7 +72,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         if (_byConcreteType.TryGetValue(type, out var known))
             return known;
         var found = _events.Find(handling => handling.Type.IsAssignableFrom(type))
-            ?? throw new InvalidOperationException($"What does {type.Name} do to the state? Declare Event<{type.Name}>(...) in the constructor.");
+            ?? throw new InvalidOperationException($"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");
         _byConcreteType.Add(type, found);
         return found;
     }
@@ -115,6 +115,6 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     private void ThrowIfClosed()
     {
         if (_isClosed)
-            throw new InvalidOperationException("Commands, events, queries and tags are declared in the constructor, and nowhere else.");
+            throw new InvalidOperationException("Commands, events, queries and tags must be declared in the constructor.");
     }
 }

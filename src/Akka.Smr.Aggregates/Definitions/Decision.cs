@@ -32,7 +32,7 @@ public sealed record Decision<TState> : IDecision
     public Decision<TState> Reply(Func<TState, object?> reply)
     {
         if (reply is null)
-            throw new ArgumentNullException(nameof(reply), "To answer with null, leave Reply out.");
+            throw new ArgumentNullException(nameof(reply), "The reply must not be null. To reply with null, omit Reply.");
         return Refusal is null ? this with { _reply = reply } : throw Refused();
     }
 
@@ -50,9 +50,9 @@ public sealed record Decision<TState> : IDecision
     /// <exception cref="InvalidOperationException">The decision has no event from which readers could learn of the end.</exception>
     public Decision<TState> End() => Events.Count > 0
         ? this with { IsEnd = true }
-        : throw new InvalidOperationException("An aggregate ends with an event, by which others hear of it: Persist(new Closed()).End().");
+        : throw new InvalidOperationException("End requires an event, so that event readers learn that the aggregate has ended. For example: Persist(new Closed()).End().");
 
     object? IDecision.ReplyTo(object? state) => _reply?.Invoke((TState)state!);
 
-    private static InvalidOperationException Refused() => new("Who is refused gets no reply but the reason.");
+    private static InvalidOperationException Refused() => new("Reply cannot be combined with Refuse: the caller of a refused command receives only the reason.");
 }

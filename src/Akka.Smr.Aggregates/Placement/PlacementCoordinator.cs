@@ -63,9 +63,9 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     {
         var group = state.Plan.Find(order.Group);
         var why = group is null ? $"there is no group {order.Group}"
-            : group.IsMoving ? $"group {order.Group} is on the move already"
-            : !group.Members.Contains(order.From) ? $"{order.From} is no member of it; {string.Join(", ", group.Members)} are"
-            : group.Members.Contains(order.To) ? $"{order.To} is a member of it already"
+            : group.IsMoving ? $"group {order.Group} already has a move in progress"
+            : !group.Members.Contains(order.From) ? $"{order.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
+            : group.Members.Contains(order.To) ? $"{order.To} is already a member of the group"
             : state.Plan.Find(order.To) is null ? $"the region has no node {order.To}"
             : null;
         if (why is not null)
@@ -150,7 +150,7 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         {
             AddReplica bring => (bring.Group, bring.Node),
             RemoveReplica send => (send.Group, send.Node),
-            _ => throw new InvalidOperationException($"No call of this machine: {call.GetType()}."),
+            _ => throw new InvalidOperationException($"The placement coordinator has no effect of type {call.GetType()}."),
         };
         if (state.Plan.Find(number) is not { } group || (call is AddReplica ? group.Joining : group.Leaving) != node)
             return state;

@@ -39,13 +39,13 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     public string? WhyNoSplit(int shard) => WhyNone() ?? WhyNot(shard)
         ?? (Plan.SlicesOf(shard).Count < 2 ? "it has fewer than two slices"
             : Spare() is not null ? null
-            : Plan.Groups.Count > Slices.Count ? "the region has as many shards as slices, and none that is empty has all its members"
-            : NodesHere().Count < Math.Min(Plan.Replicas, Plan.Find(shard)!.Members.Count) ? "too few nodes are there for another shard"
+            : Plan.Groups.Count > Slices.Count ? "the region has as many shards as slices, and no empty shard has all its members"
+            : NodesHere().Count < Math.Min(Plan.Replicas, Plan.Find(shard)!.Members.Count) ? "too few nodes are available for another shard"
             : null);
 
     /// <summary>Returns the reason why a shard cannot merge; null if it can.</summary>
     public string? WhyNoMerge(int shard, int into) => WhyNone() ?? WhyNot(shard) ?? WhyNot(into)
-        ?? (shard == into ? "that is the same one" : Plan.Slices.Contains(shard) ? null : "it has no slices");
+        ?? (shard == into ? "the source and the target are the same shard" : Plan.Slices.Contains(shard) ? null : "it has no slices");
 
     /// <summary>
     /// Starts a split. Ids hash evenly, so half of the slices carry half of the load. If one aggregate carries most of the load, its half
@@ -105,13 +105,13 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         };
     }
 
-    private string? WhyNone() => !Plan.IsFounded ? "the region has not begun"
+    private string? WhyNone() => !Plan.IsFounded ? "the region is not initialized yet"
         : Plan.Nodes.FirstOrDefault(node => state.Growth?.Able.Contains(node.Name) != true) is { } silent
-            ? $"{silent.Name} has not weighed its shards yet. Try again when it has started, and all nodes run this version of Akka.Smr"
+            ? $"{silent.Name} has not reported the load of its shards yet. Try again when it has started, and all nodes run this version of Akka.Smr"
             : null;
 
     private string? WhyNot(int shard) => shard < 1 || Plan.Find(shard) is null ? $"there is no shard {shard}"
-        : Plan.IsHandingOver(shard) ? $"slices are on their way to or from shard {shard} already"
+        : Plan.IsHandingOver(shard) ? $"a handover to or from shard {shard} is already in progress"
         : null;
 
     /// <summary>Returns the number of non-empty shards after all current handovers complete.</summary>

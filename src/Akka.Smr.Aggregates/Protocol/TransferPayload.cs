@@ -37,7 +37,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Leg, ShardPart
                 sessions = reader.Bytes();
         }
 
-        return new TransferPayload(version, leg ?? throw ProtoReader.Malformed("a cargo is of no leg"), aggregates, sessions);
+        return new TransferPayload(version, leg ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
     }
 
     public byte[] Write()

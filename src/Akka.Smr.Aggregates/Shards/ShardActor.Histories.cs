@@ -20,7 +20,7 @@ internal sealed partial class ShardActor
             if (history.Snapshot is { } snapshot && history.After > sequence)
             {
                 if (!_definition.StateType.IsInstanceOfType(snapshot))
-                    throw new InvalidOperationException($"The snapshot of {id} has become a {snapshot.GetType().Name}, and the state of {_aggregate.GetType().Name} is a {_definition.StateType.Name}.");
+                    throw new InvalidOperationException($"The snapshot of {id} was converted to a {snapshot.GetType().Name}, but the state of {_aggregate.GetType().Name} is a {_definition.StateType.Name}.");
                 (_aggregate.State, sequence) = (snapshot, history.After);
             }
 
@@ -49,6 +49,6 @@ internal sealed partial class ShardActor
     /// </summary>
     private static object? Compare(string id, AggregateRecord life, ImportEvents history) =>
         history.After + history.Events.Count <= life.Metadata.Arrived ? life.Metadata.Arrived
-        : life.Metadata.Arrived == 0 ? Fail($"{id} has begun here, so that nothing can be moved to it.")
-        : Fail($"{id} was whole with event {life.Metadata.Arrived}, and something has happened to it elsewhere since.");
+        : life.Metadata.Arrived == 0 ? Fail($"Cannot import events into {id}: the aggregate was already created in this region.")
+        : Fail($"The import of {id} was completed at event {life.Metadata.Arrived}, but events have been persisted elsewhere since.");
 }

@@ -135,13 +135,13 @@ internal sealed partial class ShardActor : StateMachineBase
 
         var life = _store.Find(id);
         if (life is { Metadata.IsArriving: true })
-            return Fail($"{id} is still being moved here.");
+            return Fail($"{id} is still being imported.");
         var plans = life?.Metadata ?? new AggregateMetadata(Apply.Index, 0, null);
         Begin(id, life, plans);
         try
         {
             var decision = _definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
-                ?? throw new InvalidOperationException($"The handler of {message.GetType().Name} has returned nothing: return Persist, Reply or Refuse.");
+                ?? throw new InvalidOperationException($"The handler of {message.GetType().Name} returned null. Return Persist, Reply or Refuse.");
             if (decision.Refusal is { } refusal)
                 return Fail(refusal);
             var sequence = life?.Sequence ?? 0;
@@ -185,7 +185,7 @@ internal sealed partial class ShardActor : StateMachineBase
             return _definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
             {
                 IDecision { Refusal: { } refusal } => Fail(refusal),
-                IDecision => throw new InvalidOperationException($"The query {query.Message.GetType().Name} has decided something: return the answer itself, or Refuse."),
+                IDecision => throw new InvalidOperationException($"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
                 var answer => answer,
             };
         }
@@ -224,7 +224,7 @@ internal sealed partial class ShardActor : StateMachineBase
 
     private object? GiveUp(EffectGivenUp givenUp) => givenUp.Message is AggregateCall call
         ? TakeAnswer(call.Id, call.Born, givenUp with { Message = call.Message })
-        : throw new InvalidOperationException($"{givenUp.Message.GetType().Name} was asked for by no aggregate.");
+        : throw new InvalidOperationException($"The effect {givenUp.Message.GetType().Name} was not started by an aggregate.");
 
     private void Take(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
     {

@@ -59,10 +59,10 @@ internal sealed record StoreError(string Code, string Sentence)
     private static readonly SearchValues<char> CodeLetters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz-");
 
     /// <summary>See <see cref="EmptyKey"/>.</summary>
-    public static StoreError OfEmptyKey { get; } = new(EmptyKey, "A key has at least one byte.");
+    public static StoreError OfEmptyKey { get; } = new(EmptyKey, "The key must not be empty.");
 
     /// <summary>See <see cref="SessionNotFound"/>.</summary>
-    public static StoreError OfMissingSession(long id) => new(SessionNotFound, $"There is no living session {id}.");
+    public static StoreError OfMissingSession(long id) => new(SessionNotFound, $"Session {id} does not exist or has expired.");
 
     /// <summary>Parses the text of a refusal. Returns false if the failure did not come from the store.</summary>
     /// <param name="text">The failure message as received.</param>

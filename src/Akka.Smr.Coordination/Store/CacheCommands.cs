@@ -22,9 +22,9 @@ internal static class CacheCommands
             return (state, StoreError.OfEmptyKey);
         var bounds = KeyBounds.Of(request.Span);
         if (state.Caches.IsRecalled(bounds, now.Ticks))
-            return (state, new StoreError(StoreError.Recalled, "Somebody is about to write there."));
+            return (state, new StoreError(StoreError.Recalled, "The range cannot be cached: a write to it is pending."));
         if (!state.Caches.HasRoomFor(request.Session, bounds))
-            return (state, new StoreError(StoreError.TooMany, "No more spans can be cached."));
+            return (state, new StoreError(StoreError.TooMany, "The limit on the number of cached ranges has been reached."));
 
         var read = new RangeRequest { Key = request.Span.Key, RangeEnd = request.Span.RangeEnd };
         var budget = RequestBudget.ForCommand(state);
@@ -39,7 +39,7 @@ internal static class CacheCommands
         foreach (var span in request.Spans)
         {
             if (caches.IsFullOfRecalls)
-                return (state, new StoreError(StoreError.TooMany, "No more spans can be recalled."));
+                return (state, new StoreError(StoreError.TooMany, "The limit on the number of recalled ranges has been reached."));
             var bounds = KeyBounds.Of(span);
             foreach (var own in caches.Of(request.Session))
                 caches = own.Intersects(bounds) ? caches.Return(request.Session, own) : caches;
@@ -88,7 +88,7 @@ internal static class CacheCommands
             foreach (var holder in state.Caches.HoldersOf(change.Kv.Key))
             {
                 if (state.Sessions.IsAlive(holder, now.Ticks))
-                    return new StoreError(StoreError.Cached, $"Session {holder} has a key cached that this would change: recall it.");
+                    return new StoreError(StoreError.Cached, $"Session {holder} has cached a key that this request would change. Recall the key first.");
             }
         }
 

@@ -63,7 +63,7 @@ internal static class KeyCommands
         var number = (state.Revision + 1).ToString("D20", CultureInfo.InvariantCulture);
         var key = ByteString.CopyFrom([.. request.Prefix.Span, .. Encoding.ASCII.GetBytes(number)]);
         if (state.Keys.Find(key) is not null)
-            return (state, new StoreError(StoreError.DuplicateKey, $"Somebody has put the key {number} by its name, before it was its turn."));
+            return (state, new StoreError(StoreError.DuplicateKey, $"Cannot create the sequential key {number}: a key with that name was already written directly."));
 
         var draft = new WriteBatch(state);
         var entry = draft.Put(key, request.Value, request.Lease, before: null);
@@ -74,7 +74,7 @@ internal static class KeyCommands
     public static (StoreState Next, object Reply) Compact(StoreState state, CompactionRequest request, in CommandContext now)
     {
         if (request.Revision <= state.Compacted)
-            return (state, new StoreError(StoreError.Compacted, $"Revision {request.Revision} is compacted already."));
+            return (state, new StoreError(StoreError.Compacted, $"Revision {request.Revision} is already compacted."));
         if (state.Check(request.Revision) is { } error)
             return (state, error);
         return (state.Compact(request.Revision), new CompactionResponse { Header = now.Header(state.Revision) });

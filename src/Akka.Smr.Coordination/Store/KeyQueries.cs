@@ -19,6 +19,6 @@ internal static class KeyQueries
     /// <summary>Runs a read-only transaction at one revision.</summary>
     public static object Transact(StoreState state, ReadTxn request, in CommandContext now) =>
         request.Txn is null || !TransactionRules.IsReadOnly(request.Txn)
-            ? new StoreError(StoreError.Invalid, "Only a transaction that can't change anything is a query.")
+            ? new StoreError(StoreError.Invalid, "A transaction that is sent as a query must be read-only.")
             : Transaction.Run(new WriteBatch(state), request.Txn, RequestBudget.ForQuery(state, request.Txn.Limits), now);
 }

@@ -28,12 +28,12 @@ internal static class SessionCommands
     public static (StoreState Next, object Reply) Open(StoreState state, OpenSession request, in CommandContext now)
     {
         if (request.TimeToLiveMs > LongestTimeToLiveMs || request.LockDelayMs > LongestTimeToLiveMs)
-            return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"{LongestTimeToLiveMs} ms is the longest."));
+            return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"The time to live and the lock delay must not exceed {LongestTimeToLiveMs} ms."));
 
         // The log index is unique, even across a restore, so a generated id is never reused.
         var id = request.Id != 0 ? request.Id : OwnIds + now.Index;
         if (state.Sessions.Find(id) is not null)
-            return (state, new StoreError(StoreError.SessionExists, $"There is a session {id} already."));
+            return (state, new StoreError(StoreError.SessionExists, $"Session {id} already exists."));
         var (timeToLive, lockDelay) = (Math.Max(request.TimeToLiveMs, ShortestTimeToLiveMs), Math.Max(request.LockDelayMs, 0));
         var session = new StoreSession(id, timeToLive, lockDelay, DiesAt: 0, EndsAt: 0, StoreSession.NoKeys).Heard(now.Ticks);
         return (state with { Sessions = state.Sessions.Set(session) }, Answer(state, [session], now));

@@ -10,7 +10,7 @@ internal static class StoreCommands
     public static (StoreState Next, object Reply) Limit(StoreState state, LimitHistory request, in CommandContext now)
     {
         if (request.MaxRevisions < 0 || request.MaxBytes < 0)
-            return (state, new StoreError(StoreError.Invalid, "A limit is not negative."));
+            return (state, new StoreError(StoreError.Invalid, "A history limit must not be negative."));
         var limits = new HistoryLimits(
             request.MaxRevisions > 0 ? request.MaxRevisions : state.Limits.Revisions, request.MaxBytes > 0 ? request.MaxBytes : state.Limits.Bytes);
         var next = (state with { Limits = limits }).Trim();

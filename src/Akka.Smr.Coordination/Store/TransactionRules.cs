@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Store;
 /// <summary>Validates a transaction independently of the store's state. As in etcd, both branches are checked.</summary>
 internal static class TransactionRules
 {
-    private static readonly StoreError Duplicate = new(StoreError.DuplicateKey, "A transaction changes no key twice.");
+    private static readonly StoreError Duplicate = new(StoreError.DuplicateKey, "A transaction must not change the same key twice.");
 
     /// <summary>Returns an error if the transaction is invalid; otherwise null.</summary>
     public static StoreError? Check(TxnRequest txn) =>
@@ -36,7 +36,7 @@ internal static class TransactionRules
             if (condition.Key.IsEmpty)
                 return StoreError.OfEmptyKey;
             if (!Enum.IsDefined(condition.Result) || !Enum.IsDefined(condition.Target))
-                return new StoreError(StoreError.Invalid, "A condition compares in a way that is unknown here.");
+                return new StoreError(StoreError.Invalid, "A condition uses a comparison that this version does not support.");
         }
 
         return CheckMessages(txn.Success) ?? CheckMessages(txn.Failure);
@@ -52,7 +52,7 @@ internal static class TransactionRules
                 RequestOp.RequestOneofCase.RequestPut => PutRules.Check(operation.RequestPut),
                 RequestOp.RequestOneofCase.RequestDeleteRange => operation.RequestDeleteRange.Key.IsEmpty ? StoreError.OfEmptyKey : null,
                 RequestOp.RequestOneofCase.RequestTxn => CheckMessage(operation.RequestTxn),
-                _ => new StoreError(StoreError.KeyNotFound, "An operation is empty, or unknown here."),
+                _ => new StoreError(StoreError.KeyNotFound, "An operation is empty, or this version does not support it."),
             };
             if (error is not null)
                 return error;
@@ -84,7 +84,7 @@ internal static class TransactionRules
             }
 
             if (touched.IsTooMuch)
-                return new StoreError(StoreError.TooMany, "The transaction deletes too many spans.");
+                return new StoreError(StoreError.TooMany, "The transaction deletes too many ranges.");
             if (!isFirst)
                 return Duplicate;
         }

@@ -148,7 +148,7 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
                 return new IOException("the write failed");
             case WriteFault.FailsButLands:
                 TryApply(write, null);
-                return new IOException("the write failed, or so it seems");
+                return new IOException("the write was reported as failed");
             case WriteFault.Unknown:
                 LandPerhaps(write);
                 return new IOException("the outcome of the write is unknown");

@@ -65,7 +65,7 @@ public sealed class ApplyContext
         get
         {
             if (Inside._phase != Phase.Command)
-                throw new InvalidOperationException("A query has no chance of its own: draw in a command, and keep what was drawn in the state.");
+                throw new InvalidOperationException("A query cannot generate random values. Generate them in a command, and keep them in the state.");
             return _random ??= new ReplicatedRandom(_at.Index.Value, _at.Term.Value, _hash);
         }
     }
@@ -86,7 +86,7 @@ public sealed class ApplyContext
 
     private ApplyContext Inside => _phase != Phase.Outside
         ? this
-        : throw new InvalidOperationException("Apply can be used while a command or a query is handled, and at no other time.");
+        : throw new InvalidOperationException("Apply can be used only while a command or a query is handled.");
 
     /// <summary>
     /// Returns a version 4 GUID drawn from <see cref="Random"/>. Each call returns a new value, and every replica gets the same values.

@@ -42,7 +42,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             if (message is null)
                 return "its serializer returns null";
             return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
-                ? $"it comes back as another type, and {invalid}" : null;
+                ? $"it is deserialized as another type, and {invalid}" : null;
         }
         catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
         {

@@ -155,7 +155,7 @@ internal sealed class CommandRunner(
         UserPayload.Encode(serialization, Finished(reply), PayloadUse.Reply, UserPayload.FormOf(request), limitDepth);
 
     private static object? Finished(object? reply) => reply is Task
-        ? throw new InvalidOperationException("A handler returned a task. Handlers run to their end at once: what takes time belongs in the caller.")
+        ? throw new InvalidOperationException("A handler returned a task. Handlers must be synchronous. Do asynchronous work in the caller or in an effect.")
         : reply;
 }
 

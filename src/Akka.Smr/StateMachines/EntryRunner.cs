@@ -118,7 +118,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             Sessions.Adopt(agreed);
         return entry.Kind == EntryKind.Noop || entry.Kind == EntryKind.Configuration
             ? NothingToDo(entry)
-            : CommandRunner.Said(ReplyKind.Invalid, entry.Id, $"Entries of {entry.Kind} are unknown here.");
+            : CommandRunner.Said(ReplyKind.Invalid, entry.Id, $"This version does not support entries of kind {entry.Kind}.");
     }
 
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
@@ -177,7 +177,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     private Outcome RunInSession(Entry entry, object? read)
     {
         if (!SessionCommand.TryDecode(entry.Payload, out var command))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is no session's command.");
+            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is not a valid session command.");
 
         // A caller-named session moves with its entity, so this table must not be consulted for it. A proxy's session stays and records the
         // redirect, so that a late duplicate is not run if the entity moves back.
@@ -201,13 +201,13 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         return verdict switch
         {
             SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
-            SessionVerdict.Forgotten => CommandRunner.Said(ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer remembered; see sessions.max-reply-bytes."),
-            SessionVerdict.FailureForgotten => CommandRunner.Said(ReplyKind.Failed, at, "It had no effect, but why is no longer remembered; see sessions.max-reply-bytes."),
+            SessionVerdict.Forgotten => CommandRunner.Said(ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
+            SessionVerdict.FailureForgotten => CommandRunner.Said(ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
             SessionVerdict.Stale => Judged(ReplyKind.StaleSequence),
             SessionVerdict.Expired => Judged(ReplyKind.SessionExpired),
             SessionVerdict.OutsideWindow => Judged(ReplyKind.OutsideWindow),
             SessionVerdict.TableFull => Judged(ReplyKind.SessionTableFull),
-            SessionVerdict.Invalid => CommandRunner.Said(ReplyKind.Invalid, at, "The session's name, or the number in it, breaks a rule."),
+            SessionVerdict.Invalid => CommandRunner.Said(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
             _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
         };
 
@@ -218,13 +218,13 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     {
         SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
         SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
-        _ => CommandRunner.Said(ReplyKind.Invalid, entry.Id, "A session of this number is open already."),
+        _ => CommandRunner.Said(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
     };
 
     private Outcome Close(Entry entry)
     {
         if (!SessionClosing.TryDecode(entry.Payload.Span, out var session))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload names no session.");
+            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload contains no session id.");
         return Sessions.Close(session)
             ? new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload)
             : new Outcome(ReplyKind.SessionExpired, entry.Id, ReadOnlyMemory<byte>.Empty);

@@ -39,7 +39,7 @@ internal sealed class Feed
     public void Publish(byte[] payload)
     {
         if (payload.Length > EventBytes.MostPayload)
-            throw new InvalidOperationException($"An event of {payload.Length} bytes can't be published: {EventBytes.MostPayload} are the most. Publish where to find it.");
+            throw new InvalidOperationException($"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MostPayload}. Publish a reference to the data instead.");
         _published.Add(payload);
     }
 
@@ -53,7 +53,7 @@ internal sealed class Feed
         }
 
         if (string.IsNullOrEmpty(order.Subscription) || Encoding.UTF8.GetByteCount(order.Subscription) > MostNameBytes)
-            return new CommandFailure($"The name of a subscription has 1 to {MostNameBytes} bytes.");
+            return new CommandFailure($"The name of a subscription must have 1 to {MostNameBytes} bytes.");
         var subscriptions = State.Subscriptions;
         var isKnown = subscriptions.TryGetValue(order.Subscription, out var passed);
         if (!isKnown)
@@ -65,7 +65,7 @@ internal sealed class Feed
         }
 
         if (!isKnown && subscriptions.Count >= MostSubscriptions)
-            return new CommandFailure($"There are {MostSubscriptions} subscriptions already, which are the most.");
+            return new CommandFailure($"Cannot add a subscription: the limit of {MostSubscriptions} subscriptions has been reached.");
         if (order.Action == FeedAction.Commit)
         {
             if (order.Sequence > State.Last)

@@ -95,6 +95,6 @@ internal sealed class MachineDefinition
     private void ThrowIfClosed()
     {
         if (_isClosed)
-            throw new InvalidOperationException("Commands, queries, snapshot and digest are declared in the constructor, and nowhere else.");
+            throw new InvalidOperationException("Commands, queries, snapshot and digest must be declared in the constructor.");
     }
 }

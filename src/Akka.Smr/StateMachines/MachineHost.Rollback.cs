@@ -94,4 +94,4 @@ internal sealed partial class MachineHost
 /// it and rolls back only to the state that it started with.
 /// </summary>
 internal sealed class UselessCheckpointException(LogIndex at, Exception cause)
-    : Exception($"It could not restore its own state as of {at}: {cause.Message}", cause);
+    : Exception($"The state machine could not restore its own state as of {at}: {cause.Message}", cause);

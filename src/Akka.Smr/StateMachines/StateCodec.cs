@@ -39,7 +39,7 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             var part = UserPayload.Decode(serialization, bytes);
             if (part is null ? !type.IsValueType || Nullable.GetUnderlyingType(type) is not null : type.IsInstanceOfType(part))
                 return part;
-            trouble = $"it comes back as {part?.GetType().ToString() ?? "nothing"}";
+            trouble = $"it is deserialized as {part?.GetType().ToString() ?? "nothing"}";
         }
         catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
         {
@@ -74,6 +74,6 @@ internal sealed class UnreadablePartException(Type type, string trouble, Excepti
 
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string OnceItIsStored =
-        "The stored state is not damaged and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
+        "The stored state is not corrupt and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
         "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }

@@ -9,10 +9,10 @@ namespace Akka.Smr.StateMachines;
 public abstract partial class StateMachineBase
 {
     private const string NoSender = "A command comes from the log, on every replica and again on replay, and has no sender: return the reply from the handler.";
-    private const string NoSelf = "A state machine can't send to itself, since each replica would do so at another time: do all of it in this command, or have another one run by Timers.";
-    private const string NoContext = "A state machine has no context: no children, scheduler or other actors, since each replica would use its own. What is to happen later runs by Timers, what is to be done outside by Effects.";
-    private const string NoBecome = "A state machine has one behaviour, declared in its constructor: keep in the state what decides, and test it in the handler.";
-    private const string NoTimeout = "A state machine hears nothing but commands: have one run by Timers when it is time.";
+    private const string NoSelf = "A state machine cannot send messages to itself, because each replica would receive them at a different time. Do all the work in this command, or schedule another command with Timers.";
+    private const string NoContext = "A state machine has no context: no children, scheduler or other actors, because each replica would use its own. Use Timers for delayed commands and Effects for side effects.";
+    private const string NoBecome = "A state machine has one behaviour, declared in its constructor. Keep the current mode in the state, and check it in the handler.";
+    private const string NoTimeout = "A state machine has no receive timeout. Schedule a command with Timers instead.";
 
     /// <summary>Throws: return the reply from the handler.</summary>
     [Obsolete(NoSender)]

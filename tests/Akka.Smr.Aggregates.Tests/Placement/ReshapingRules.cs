@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>When shards split and merge, and what the plan makes of it.</summary>
+/// <summary>Tests when shards split and merge, and how the plan changes as a result.</summary>
 public sealed class ReshapingRules
 {
     private GrowthSettings _limits = new() { SplitAboveBytes = 1000, SplitAboveCommands = 100, MergeAfter = TimeSpan.FromMinutes(10) };
@@ -85,7 +85,7 @@ public sealed class ReshapingRules
         Assert.Null(new SplitMergePolicy(_state with { Plan = _state.Plan with { IsHeld = true } }, _now).Next());
         Silence("n2", days: 2);
         Assert.Null(Rules.Next());
-        Assert.Equal("too few nodes are there for another shard", Rules.WhyNoSplit(1));
+        Assert.Equal("too few nodes are available for another shard", Rules.WhyNoSplit(1));
     }
 
     [Fact]
@@ -96,16 +96,16 @@ public sealed class ReshapingRules
         _state = _state.Hear(new NodeHeartbeat("old", "akka.tcp://shop@old:1", "", _state.Terms!, 0), _now);
 
         Assert.Null(Rules.Next());
-        Assert.StartsWith("old has not weighed its shards yet", Rules.WhyNoMerge(1, 2), StringComparison.Ordinal);
+        Assert.StartsWith("old has not reported the load of its shards yet", Rules.WhyNoMerge(1, 2), StringComparison.Ordinal);
     }
 
     [Fact]
     public void What_can_not_be_is_refused_with_its_reason()
     {
         Report();
-        Assert.Equal(["there is no shard 0", "there is no shard 3", "that is the same one"], [Rules.WhyNoSplit(0)!, Rules.WhyNoMerge(1, 3)!, Rules.WhyNoMerge(1, 1)!]);
+        Assert.Equal(["there is no shard 0", "there is no shard 3", "the source and the target are the same shard"], [Rules.WhyNoSplit(0)!, Rules.WhyNoMerge(1, 3)!, Rules.WhyNoMerge(1, 1)!]);
         _state = Rules.Merge(1, 2);
-        Assert.Equal("slices are on their way to or from shard 2 already", Rules.WhyNoSplit(2));
+        Assert.Equal("a handover to or from shard 2 is already in progress", Rules.WhyNoSplit(2));
         Settle();
         Assert.Equal(["it has fewer than two slices", "it has no slices"], [Rules.WhyNoSplit(1)!, Rules.WhyNoMerge(1, 2)!]);
     }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>What an operator does with a region, while it works.</summary>
+/// <summary>Tests admin operations on a running region.</summary>
 [Trait("Category", "Slow")]
 public sealed class OperatorTests
 {
@@ -15,7 +15,7 @@ public sealed class OperatorTests
         Assert.Equal(1, await nodes.Ask<int>("n1", "order-1", new Add(1)));
         var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);
 
-        // By hand a member moves although the region is held, and nothing moves back.
+        // A manual move works while rebalancing is paused, and is not undone.
         var plan = (await region.Hold()).Value!;
         Assert.True(plan.IsHeld);
         var group = plan.Groups[1];
@@ -27,9 +27,9 @@ public sealed class OperatorTests
 
         var wrong = await region.Move(1, "n9", free);
         Assert.Equal(SmrOutcome.Failed, wrong.Outcome);
-        Assert.Contains("n9 is no member of it", wrong.Detail, StringComparison.Ordinal);
+        Assert.Contains("n9 is not a member of the group", wrong.Detail, StringComparison.Ordinal);
 
-        // A node that is told to leave hands everything over, also the leadership that it has.
+        // A dismissed node hands over all of its replicas, including those that it leads.
         await region.Release();
         var leaver = plan.Groups[0].Members[0];
         Assert.Equal(SmrOutcome.Done, (await region.Dismiss(leaver)).Outcome);

@@ -51,7 +51,7 @@ public sealed class LargeReplyTests
     {
         Assert.Equal("reply_unreadable", answer.Expect(HttpStatusCode.GatewayTimeout).Field("error"));
         Assert.Equal("unknown", answer.Field("applied"));
-        Assert.StartsWith("The command was applied", answer.Field("detail"), StringComparison.Ordinal);
+        Assert.StartsWith("It was done", answer.Field("detail"), StringComparison.Ordinal);
         Assert.Contains(key, answer.Field("detail"), StringComparison.Ordinal);
     }
 }

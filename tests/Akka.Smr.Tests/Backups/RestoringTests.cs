@@ -74,7 +74,7 @@ public sealed class RestoringTests : MachineTest
         restored.Tell(new ApplyEntries(new[] { Part(unfit, 0, isDamaged ? 0 : 4, isLast: true) }, WantReplies: false));
         var awaited = restored.Probe.ExpectMsg<BackupAwaited>();
         Assert.Equal(0, awaited.Taken);
-        Assert.Contains(isDamaged ? "is damaged" : "4 is to be restored", awaited.Fault, StringComparison.Ordinal);
+        Assert.Contains(isDamaged ? "is corrupt" : "4 is to be restored", awaited.Fault, StringComparison.Ordinal);
         restored.Probe.ExpectMsg<EntriesApplied>();
 
         Restore(restored, backup, at: 0);

@@ -81,7 +81,7 @@ public sealed class FeedTests : MachineTest
     {
         var outcome = Assert.Single(Open().Apply(Script.Command(new Print("long", Length: OpenChunk.MostBytes))));
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
-        Assert.Contains("are the most", Text(outcome), StringComparison.Ordinal);
+        Assert.Contains("the limit is", Text(outcome), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class SnapshotTests : ReplicaTest
     [Hazard("44a")]
     public void One_that_is_incomplete_when_a_life_begins_stops_the_replica_for_good_and_says_what_to_do(bool hasPieces)
     {
-        ExpectError("The snapshot store is damaged.");
+        ExpectError("The snapshot store is corrupt.");
         var replica = BeginAlone();
         Execute(replica, new Pay(5));
         Assert.True(Demand(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);

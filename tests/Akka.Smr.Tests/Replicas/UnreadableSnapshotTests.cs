@@ -56,7 +56,7 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
     [Hazard(55)]
     public void A_machine_that_can_not_restore_what_it_saved_runs_the_log_again_and_the_group_goes_on()
     {
-        ExpectError("It could not restore its own state as of 3: never");
+        ExpectError("The state machine could not restore its own state as of 3: never");
         var replica = Begin(Alone, Props.Create(() => new Stubborn()));
         Execute(replica, new Pay(5));
         Assert.Equal(ReplyKind.Failed, Execute(replica, new Fail()).Kind);

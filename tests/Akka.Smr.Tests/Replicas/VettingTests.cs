@@ -137,7 +137,7 @@ public sealed class VettingTests : PeeredTest
         var replica = BeginAlone();
         var refused = Execute(replica, new GetTotal());
         Assert.Equal((ReplyKind.Invalid, true), (refused.Kind, refused.IsPremature));
-        Assert.Contains("n1, which leads, can't run it", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
+        Assert.Contains("The leader n1 cannot run the command", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
         Assert.Equal(1, Status(replica).LastLogIndex);
     }
 

@@ -24,7 +24,7 @@ public sealed class SnapshotReaderTests : SnapshotTest
         Machine.Send(store, new ReadSnapshot(stored, 1));
         Machine.ExpectMsg<SnapshotRead>();
         Assert.Contains("Piece 2", ReadInVain(store, stored, 2), StringComparison.Ordinal);
-        Assert.Contains("damaged", ReadInVain(store, stored, 2), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ReadInVain(store, stored, 2), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class SnapshotReaderTests : SnapshotTest
         var store = Store();
         var stored = Take(store, Meta(9), Bytes(450));
         Script.Replace(Script.RowsOf(Nine)[4], new SnapshotPiece(Bytes(450).AsMemory(400, 49)));
-        Assert.Contains("damaged", ReadInVain(store, stored, 4), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ReadInVain(store, stored, 4), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class SnapshotReaderTests : SnapshotTest
         var row = Script.RowsOf(Nine)[^1];
         var manifest = (SnapshotManifest)row.Snapshot;
         Script.Replace(row, manifest with { Pieces = [.. manifest.Pieces.Skip(1)] });
-        Assert.Contains("damaged", ReadInVain(store, stored), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ReadInVain(store, stored), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,8 +65,8 @@ public sealed class SnapshotReaderTests : SnapshotTest
     {
         var store = Store();
         var stored = Take(store, Meta(9), Bytes(450));
-        Assert.Contains("another one", ReadInVain(store, stored with { Digest = 1 }), StringComparison.Ordinal);
-        Assert.Contains("another one", ReadInVain(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
+        Assert.Contains("another snapshot", ReadInVain(store, stored with { Digest = 1 }), StringComparison.Ordinal);
+        Assert.Contains("another snapshot", ReadInVain(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
         Assert.Contains("no piece 5", ReadInVain(store, stored, 5, isDamage: false), StringComparison.Ordinal);
         Assert.Contains("no piece -1", ReadInVain(store, stored, -1, isDamage: false), StringComparison.Ordinal);
         Assert.Contains("missing", ReadInVain(store, Sealed(Meta(8), Bytes(450))), StringComparison.Ordinal);
@@ -103,8 +103,8 @@ public sealed class SnapshotReaderTests : SnapshotTest
         var store = Store(settings: Impatient);
         var stored = Take(store, Meta(9), Bytes(450));
         Script.Rule = _ => StoreFault.Garbles;
-        Assert.Contains("is damaged: the bytes are malformed", ReadInVain(store, stored), StringComparison.Ordinal);
+        Assert.Contains("is corrupt: the bytes are malformed", ReadInVain(store, stored), StringComparison.Ordinal);
         Script.Rule = _ => StoreFault.FindsDamage;
-        Assert.Contains("is damaged: the file is malformed", ReadInVain(store, stored), StringComparison.Ordinal);
+        Assert.Contains("is corrupt: the file is malformed", ReadInVain(store, stored), StringComparison.Ordinal);
     }
 }

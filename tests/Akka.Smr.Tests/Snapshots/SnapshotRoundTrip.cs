@@ -34,7 +34,7 @@ public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
         var former = Take(store, Meta(9), Bytes(1000, 1));
         var stored = Take(store, Meta(9), Bytes(500, 2));
         Assert.Equal(Bytes(500, 2), Read(store, stored));
-        Assert.Contains("that of another one", ReadInVain(store, former), StringComparison.Ordinal);
+        Assert.Contains("belongs to another snapshot", ReadInVain(store, former), StringComparison.Ordinal);
     }
 
     [Fact]

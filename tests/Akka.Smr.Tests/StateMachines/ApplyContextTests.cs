@@ -45,7 +45,7 @@ public sealed class ApplyContextTests : MachineTest
     {
         var outcome = Start(_witness).Ask(new Get("chance"));
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
-        Assert.Contains("draw in a command", Text(outcome), StringComparison.Ordinal);
+        Assert.Contains("Generate them in a command", Text(outcome), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,12 +14,12 @@ public sealed class SealedTests : MachineTest
 {
     [Theory]
     [InlineData("sender", "return the reply")]
-    [InlineData("self", "do all of it in this command")]
-    [InlineData("context", "outside by Effects")]
-    [InlineData("become", "keep in the state what decides")]
-    [InlineData("become-stacked", "keep in the state what decides")]
-    [InlineData("unbecome", "keep in the state what decides")]
-    [InlineData("timeout", "run by Timers")]
+    [InlineData("self", "Do all the work in this command")]
+    [InlineData("context", "Effects for side effects")]
+    [InlineData("become", "Keep the current mode in the state")]
+    [InlineData("become-stacked", "Keep the current mode in the state")]
+    [InlineData("unbecome", "Keep the current mode in the state")]
+    [InlineData("timeout", "Schedule a command with Timers")]
     [InlineData("declare", "declared in the constructor")]
     public void Misuse_throws_and_says_what_to_use_instead(string what, string instead)
     {
@@ -30,7 +30,7 @@ public sealed class SealedTests : MachineTest
     }
 
     [Theory]
-    [InlineData("context", "outside by Effects")]
+    [InlineData("context", "Effects for side effects")]
     [InlineData("apply", "while a command or a query is handled")]
     [InlineData("twice", "declared twice")]
     [InlineData("snapshot-twice", "Snapshot is declared twice")]

@@ -101,7 +101,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
         Assert.IsNotType<CorruptSnapshotException>(cause);
         Assert.Contains(typeof(OneWay).ToString(), cause.Message, StringComparison.Ordinal);
-        Assert.Contains("not damaged", cause.Message, StringComparison.Ordinal);
+        Assert.Contains("not corrupt", cause.Message, StringComparison.Ordinal);
         Assert.Contains("akka.actor.serialization-settings.json.converters", cause.Message, StringComparison.Ordinal);
     }
 

@@ -79,7 +79,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
-            throw new SerializationException($"What an aggregate is told, or publishes, could not be written: {failure.Message}", failure);
+            throw new SerializationException($"An aggregate's message or event could not be written: {failure.Message}", failure);
         }
     }
 
@@ -96,12 +96,12 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Past => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedPast => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
-                _ => throw new SerializationException($"No form of an aggregate's is known by the manifest '{manifest}': a newer version, or another program, may have written it."),
+                _ => throw new SerializationException($"Unknown aggregate message manifest '{manifest}'. A newer version or another program may have written it."),
             };
         }
         catch (Exception failure) when (failure is not SerializationException)
         {
-            throw new SerializationException($"What an aggregate is told, or has published, could not be read: {failure.Message}", failure);
+            throw new SerializationException($"An aggregate's message or event could not be read: {failure.Message}", failure);
         }
     }
 
@@ -118,5 +118,5 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         return carrier with { Payload = read.Payload };
     }
 
-    private static SerializationException Unknown(object message) => new($"{message?.GetType().ToString() ?? "null"} is no message of aggregates.");
+    private static SerializationException Unknown(object message) => new($"{message?.GetType().ToString() ?? "null"} is not a message type of the aggregate serializer.");
 }

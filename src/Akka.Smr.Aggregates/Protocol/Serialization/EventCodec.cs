@@ -82,7 +82,7 @@ internal static class EventCodec
         }
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
-            throw ProtoReader.Malformed("an event is of no time");
+            throw ProtoReader.Malformed("an event has an invalid timestamp");
         var happened = Decode(body, id, sequence, serialization);
         return new AggregateEvent(id, sequence, happened)
         {
@@ -97,7 +97,7 @@ internal static class EventCodec
     public static object Today(object happened)
     {
         while (happened is IFormerEvent former)
-            happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} does not say what it is today.");
+            happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} was upgraded to null instead of a current event.");
         return happened;
     }
 

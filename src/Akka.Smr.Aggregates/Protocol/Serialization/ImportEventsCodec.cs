@@ -90,12 +90,12 @@ internal static class ImportEventsCodec
             else if (reader.Field == 2)
                 utcTicks = reader.Fixed64();
             else if (reader.Field == 3)
-                parts.Add(UserPayload.Decode(serialization, reader.Bytes()) ?? throw ProtoReader.Malformed("a past event is null"));
+                parts.Add(UserPayload.Decode(serialization, reader.Bytes()) ?? throw ProtoReader.Malformed("an imported event is null"));
             else if (reader.Field == 4 && reader.Bool())
                 happened = new EventGroup(parts);
         }
 
-        return happened is not null && utcTicks <= (ulong)DateTime.MaxValue.Ticks ? new PastEvent(happened, (long)utcTicks) : throw ProtoReader.Malformed("a past event is none");
+        return happened is not null && utcTicks <= (ulong)DateTime.MaxValue.Ticks ? new PastEvent(happened, (long)utcTicks) : throw ProtoReader.Malformed("an imported event is missing or invalid");
     }
 
     private static byte[] Encode(object part, Akka.Serialization.Serialization serialization) =>

@@ -15,7 +15,7 @@ internal sealed record Backup(BackupHeader Header, ReadOnlyMemory<byte> State, I
         var header = BackupHeader.Read(bytes, out var at);
         var end = bytes.Length - SHA256.HashSizeInBytes;
         if (end - at < header.Snapshot.Length || !SHA256.HashData(bytes.Span[..end]).AsSpan().SequenceEqual(bytes.Span[end..]))
-            throw new InvalidDataException("The backup is damaged: it is truncated, or its checksum does not match.");
+            throw new InvalidDataException("The backup is corrupt: it is truncated, or its checksum does not match.");
 
         var state = bytes.Slice(at, (int)header.Snapshot.Length);
         var entries = new List<Entry>();

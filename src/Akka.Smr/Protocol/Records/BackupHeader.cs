@@ -54,9 +54,9 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         var snapshot = ReadSnapshot(source[FixedBytes..length]);
         var last = BinaryPrimitives.ReadInt64LittleEndian(bytes[12..]);
         if (last < snapshot.Id.Index.Value)
-            throw new InvalidDataException("The backup is damaged: its last index is lower than the index of its snapshot.");
+            throw new InvalidDataException("The backup is corrupt: its last index is lower than the index of its snapshot.");
         if (last > MaxIndex)
-            throw new InvalidDataException($"The backup is damaged: its last index is {last}, and the limit is {MaxIndex}.");
+            throw new InvalidDataException($"The backup is corrupt: its last index is {last}, and the limit is {MaxIndex}.");
         return new BackupHeader(snapshot, new LogIndex(last), BinaryPrimitives.ReadInt64LittleEndian(bytes[20..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[28..]));
     }
 
@@ -80,7 +80,7 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
         }
         catch (SerializationException malformed)
         {
-            throw new InvalidDataException($"The backup's header is damaged, or a newer version wrote it. {malformed.Message}", malformed);
+            throw new InvalidDataException($"The backup's header is corrupt, or a newer version wrote it. {malformed.Message}", malformed);
         }
     }
 }

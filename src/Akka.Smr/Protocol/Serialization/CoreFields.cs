@@ -163,7 +163,7 @@ internal static class CoreFields
         var entries = new List<Entry>(Math.Min(bytes.Length / EntryCodec.HeaderBytes, 64));
         while (!bytes.IsEmpty)
         {
-            entries.Add(EntryCodec.TryRead(bytes, out var consumed) ?? throw ProtoReader.Malformed($"entry {entries.Count} is damaged"));
+            entries.Add(EntryCodec.TryRead(bytes, out var consumed) ?? throw ProtoReader.Malformed($"entry {entries.Count} is corrupt"));
             bytes = bytes[consumed..];
         }
 

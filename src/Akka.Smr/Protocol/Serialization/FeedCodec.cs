@@ -62,7 +62,7 @@ internal static class FeedCodec
     {
         var message = Proto.FeedOrder.Parser.Read(bytes);
         return message.Action == 0
-            ? throw ProtoReader.Malformed("an order says nothing")
+            ? throw ProtoReader.Malformed("a feed command is empty")
             : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
     }
 

@@ -41,7 +41,7 @@ internal static class GivenUpCodec
     {
         var end = payload.Length < HeadBytes ? HeadBytes : HeadBytes + BinaryPrimitives.ReadUInt16LittleEndian(payload.Span[1..]);
         if (end > payload.Length || payload.Span[end..] is [Mark, ..])
-            throw new InvalidDataException("The payload ends too early, or holds another one of its kind.");
+            throw new InvalidDataException("The EffectGivenUp payload is truncated, or contains another EffectGivenUp.");
         var message = end < payload.Length ? UserPayload.Decode(serialization, payload[end..]) : null;
         return new EffectGivenUp(message ?? "", Encoding.UTF8.GetString(payload.Span[HeadBytes..end]));
     }

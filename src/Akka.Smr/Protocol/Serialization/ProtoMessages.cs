@@ -43,7 +43,7 @@ internal static class ProtoMessages
 
     /// <summary>Checks that a number is between zero and <paramref name="max"/>, for the value of an enum or a small type.</summary>
     public static int Small(uint value, int max) =>
-        value <= (uint)max ? (int)value : throw ProtoReader.Malformed($"a number is {value}, and {max} is the most");
+        value <= (uint)max ? (int)value : throw ProtoReader.Malformed($"a number is {value}, and the maximum is {max}");
 
     private static void Check(ProtoReader reader, MessageDescriptor schema)
     {

@@ -63,7 +63,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
     public int Small(int max)
     {
         var value = UInt64();
-        return value <= (ulong)max ? (int)value : throw Malformed($"field {Field} is {value}, and {max} is the most");
+        return value <= (ulong)max ? (int)value : throw Malformed($"field {Field} is {value}, and the maximum is {max}");
     }
 
     public bool Bool() => UInt64() != 0;
@@ -88,7 +88,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
         }
         catch (DecoderFallbackException)
         {
-            throw Malformed($"field {Field} is no text");
+            throw Malformed($"field {Field} is not valid UTF-8");
         }
     }
 
@@ -131,7 +131,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
     private ReadOnlyMemory<byte> Take(ulong count)
     {
         if (count > (ulong)(_bytes.Length - _position))
-            throw Malformed("they end too early");
+            throw Malformed("the input ends too early");
         var taken = _source.Slice(_position, (int)count);
         _position += (int)count;
         return taken;
@@ -143,7 +143,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
         for (var shift = 0; shift < 64; shift += 7)
         {
             if (_position == _bytes.Length)
-                throw Malformed("they end too early");
+                throw Malformed("the input ends too early");
             var next = _bytes[_position++];
             if (shift == 63 && next > 1)
                 break;

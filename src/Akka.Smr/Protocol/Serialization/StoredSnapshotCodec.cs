@@ -54,7 +54,7 @@ internal static class StoredSnapshotCodec
     {
         var message = Proto.SnapshotManifest.Parser.Read(bytes);
         return new SnapshotManifest(
-            message.Snapshot?.ToCore() ?? throw ProtoReader.Malformed("a manifest names no snapshot"),
+            message.Snapshot?.ToCore() ?? throw ProtoReader.Malformed("a manifest does not identify its snapshot"),
             [.. message.Pieces.Select(p => new PieceSummary(Small(p.Length, int.MaxValue), p.Digest))]);
     }
 

@@ -85,7 +85,7 @@ internal static class UserPayload
     {
         var head = HeadOf(payload.Span);
         if (head.IsEmpty)
-            return "A message of an unknown form";
+            return "A message in an unknown format";
         if (head.Length == 1)
             return "A message without a serializer of its own";
         var manifest = Encoding.UTF8.GetString(head[HeaderBytes..]);
@@ -107,7 +107,7 @@ internal static class UserPayload
         if (bytes is [GivenUpCodec.Mark, ..])
             return GivenUpCodec.Read(serialization, payload);
         if (bytes.Length < HeaderBytes || bytes[0] is not (OfSerializer or OfSerializerInSecondForm))
-            throw new InvalidDataException("The payload has an unknown form.");
+            throw new InvalidDataException("The payload has an unknown format.");
         var manifestBytes = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(1 + sizeof(int))..]);
         if (manifestBytes > bytes.Length - HeaderBytes)
             throw new InvalidDataException("The payload ends too early.");
@@ -170,7 +170,7 @@ internal static class UserPayload
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)
-            throw new ArgumentException($"The manifest of {message.GetType()} has {manifestBytes} bytes; {ushort.MaxValue} is the most.", nameof(message));
+            throw new ArgumentException($"The manifest of {message.GetType()} has {manifestBytes} bytes, and the limit is {ushort.MaxValue}.", nameof(message));
 
         var whole = new byte[room + HeaderBytes + manifestBytes + body.Length];
         var bytes = whole.AsSpan(room);

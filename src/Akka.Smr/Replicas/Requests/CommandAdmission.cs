@@ -218,7 +218,7 @@ internal sealed class CommandAdmission
         try
         {
             return ObjectionTo(body, reader, isFromClient: proposal.Kind != EntryKind.EffectAnswer, out var command) is { } objection
-                ? new Candidate(proposal, Objection: $"{_host.Settings.NodeName}, which leads, can't run it: {objection}")
+                ? new Candidate(proposal, Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}")
                 : new Candidate(proposal, command, FormOf(command, body));
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))

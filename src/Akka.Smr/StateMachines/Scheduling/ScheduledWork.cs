@@ -209,15 +209,15 @@ internal sealed partial class ScheduledWork
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
-            throw new InvalidOperationException($"What is to happen when nobody answers {message.GetType()}? Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        if (!MayNotChange("asked for"))
+            throw new InvalidOperationException($"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
+        if (!MayNotChange("run as an effect"))
             AddCall(Encode(message, "effect"));
     }
 
     public void Tell(PendingTell message)
     {
         ArgumentNullException.ThrowIfNull(message.Message);
-        if (!MayNotChange("told"))
+        if (!MayNotChange("sent"))
             _toldNow.Add(message);
     }
 
@@ -230,7 +230,7 @@ internal sealed partial class ScheduledWork
     }
 
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
-    public object? Do(FeedCommand order) => MayNotChange("ordered") ? null : Feed.Do(order);
+    public object? Do(FeedCommand order) => MayNotChange("changed in the feed") ? null : Feed.Do(order);
 
     /// <summary>Returns the changes since the last call, or null if there are none.</summary>
     public ScheduledWorkChanged? TakeNews()
@@ -306,7 +306,7 @@ internal sealed partial class ScheduledWork
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(message.GetType()) is not { IsQuery: false })
-            throw new InvalidOperationException($"A timer runs a command: declare Command<{message.GetType().Name}>(...) in the constructor.");
+            throw new InvalidOperationException($"Cannot start the timer: its message has no command handler. Declare Command<{message.GetType().Name}>(...) in the constructor.");
     }
 
     /// <summary>
@@ -316,10 +316,10 @@ internal sealed partial class ScheduledWork
     {
         Turn.Command => false,
         Turn.CommandAgain => true,
-        Turn.Query => throw new InvalidOperationException($"Nothing can be {how} in a query: it changes nothing, and is run on one replica only. Do it in a command."),
+        Turn.Query => throw new InvalidOperationException($"Nothing can be {how} in a query, because a query is read-only and runs on only one replica. Use a command."),
         _ => throw OutsideOfHandlers(),
     };
 
     private static InvalidOperationException OutsideOfHandlers() =>
-        new("Timers, Effects and Publish can be used while a command is handled, and at no other time.");
+        new("Timers, Effects and Publish can be used only while a command is handled.");
 }

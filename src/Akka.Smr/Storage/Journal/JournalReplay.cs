@@ -104,7 +104,7 @@ internal sealed class JournalReplay(Identity self)
         if (Records > 0 && number <= Last)
             throw new CorruptJournalException($"Record {number} follows record {Last}: the journal had two writers.");
         if (stored.Self != self)
-            throw new CorruptJournalException($"Record {number} was written by {stored.Self}, and this is {self}: the journal was copied from elsewhere.");
+            throw new CorruptJournalException($"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group)
             throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Life < Life)

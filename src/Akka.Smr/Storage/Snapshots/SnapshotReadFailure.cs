@@ -9,7 +9,7 @@ internal sealed record SnapshotReadFailure(string Reason, bool IsDamage)
 {
     /// <summary>Creates the failure for a store call that has failed or has found corrupt data.</summary>
     public static SnapshotReadFailure Of(string what, in StoreOutcome outcome) =>
-        outcome.IsDamage ? Damage($"{what} is damaged: {outcome.Failure}") : new SnapshotReadFailure($"{what} can't be read: {outcome.Failure}.", false);
+        outcome.IsDamage ? Damage($"{what} is corrupt: {outcome.Failure}") : new SnapshotReadFailure($"{what} can't be read: {outcome.Failure}.", false);
 
     /// <summary>Creates the failure for missing or corrupt data.</summary>
     public static SnapshotReadFailure Damage(string reason) => new(reason, true);

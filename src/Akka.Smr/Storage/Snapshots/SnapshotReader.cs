@@ -54,7 +54,7 @@ internal sealed class SnapshotReader
         else if (outcome.Found is not SnapshotPiece found)
             done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is missing."));
         else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
-            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is damaged: its length or digest does not match the manifest."));
+            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
         else
             done(found.Bytes, null);
     });
@@ -81,19 +81,19 @@ internal sealed class SnapshotReader
         if (outcome.Found is not SnapshotManifest manifest || outcome.Number != SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(outcome.Number)))
             return SnapshotReadFailure.Damage($"The manifest of {snapshot} is missing: the snapshot was never completed, or is deleted.");
         if (manifest.Snapshot.Group != snapshot.Group || manifest.Snapshot.Transfer != snapshot.Transfer)
-            return SnapshotReadFailure.Damage($"The manifest of {snapshot} is that of another one: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
+            return SnapshotReadFailure.Damage($"The manifest of {snapshot} belongs to another snapshot: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
 
         var length = 0L;
         foreach (var piece in manifest.Pieces)
         {
             if (piece.Length <= 0)
-                return SnapshotReadFailure.Damage($"The manifest of {snapshot} is damaged: it lists an empty piece.");
+                return SnapshotReadFailure.Damage($"The manifest of {snapshot} is corrupt: it lists an empty piece.");
             length += piece.Length;
         }
 
         return length == snapshot.Length
             ? null
-            : SnapshotReadFailure.Damage($"The manifest of {snapshot} is damaged: its pieces have {length} bytes together instead of {snapshot.Length}.");
+            : SnapshotReadFailure.Damage($"The manifest of {snapshot} is corrupt: its pieces have {length} bytes together instead of {snapshot.Length}.");
     }
 
     private static long[] EndsOf(IReadOnlyList<PieceSummary> pieces)

@@ -64,7 +64,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
     {
         JsonToken.String => _read((string)reader.Value!),
         JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
-        var token => throw new SerializationException($"{token} is no {objectType}, at {reader.Path}."),
+        var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
     };
 
     private static LosslessScalarConverter Of<T>(string? form = null)

@@ -26,12 +26,12 @@ internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open
     public override object ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer)
     {
         if (reader.TokenType != JsonToken.StartArray)
-            throw new SerializationException($"{reader.TokenType} stands where a key and a value are expected, at {reader.Path}.");
+            throw new SerializationException($"Expected a key and a value at {reader.Path}, but found {reader.TokenType}.");
         var key = Read<TKey>(reader, IsKeyOpen, serializer);
         var content = Read<TValue>(reader, IsValueOpen, serializer);
         return reader.Read() && reader.TokenType == JsonToken.EndArray
             ? new KeyValuePair<TKey, TValue>(key!, content!)
-            : throw new SerializationException($"More than a key and a value stands at {reader.Path}.");
+            : throw new SerializationException($"Unexpected content after the key and the value at {reader.Path}.");
     }
 
     private static void Write<T>(JsonWriter writer, T part, bool isOpen, JsonSerializer serializer)

@@ -83,7 +83,7 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
             case JsonToken.StartArray when reader.Read() && reader.TokenType == JsonToken.String:
                 return ReadTyped(reader, serializer);
             default:
-                throw new SerializationException($"{reader.TokenType} makes no sense at {reader.Path}.");
+                throw new SerializationException($"Unexpected token {reader.TokenType} at {reader.Path}.");
         }
     }
 
@@ -94,6 +94,6 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
         var value = serializer.Deserialize(reader, type);
         return reader.Read() && reader.TokenType == JsonToken.EndArray
             ? value
-            : throw new SerializationException($"More than a type and a value stands at {reader.Path}.");
+            : throw new SerializationException($"Unexpected content after the type and the value at {reader.Path}.");
     }
 }

@@ -116,9 +116,9 @@ internal sealed class UserJson
         reader.DateParseHandling = DateParseHandling.None;
         reader.MaxDepth = MostDepth;
         if (!reader.Read())
-            throw new SerializationException("The payload holds no JSON.");
+            throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, _trees);
-        return reader.Read() ? throw new SerializationException("The payload goes on after its end.") : value;
+        return reader.Read() ? throw new SerializationException("The payload has extra content after the JSON value.") : value;
     }
 
     /// <summary>

@@ -76,7 +76,7 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
     public Type BindToType(string? assemblyName, string typeName)
     {
         var type = _binder.BindToType(assemblyName, typeName)
-            ?? throw new SerializationException($"No type is known by the name {typeName}, {assemblyName}.");
+            ?? throw new SerializationException($"Cannot find the type {typeName}, {assemblyName}.");
         AllowedTypes.Check(type);
         return type;
     }
