@@ -7,13 +7,13 @@ public sealed record PutIn(int Cents);
 public sealed record WasPutIn(int Cents);
 public sealed record SavedBalance(int Cents);
 
-/// <summary>Has a snapshot taken, and the events behind it deleted.</summary>
+/// <summary>Saves a snapshot and deletes the events that it covers.</summary>
 public sealed record CleanUp;
 
-/// <summary>Has events deleted of which there is no snapshot.</summary>
+/// <summary>Deletes events that no snapshot covers.</summary>
 public sealed record LoseEvents;
 
-/// <summary>A persistent actor as there are many.</summary>
+/// <summary>A typical persistent actor.</summary>
 public sealed class OldAccount : ReceivePersistentActor
 {
     private int _balance;

@@ -20,7 +20,7 @@ using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
 namespace Akka.Smr.Aggregates.Tests;
 
 /// <summary>
-/// Property tests of the formats of aggregates. User objects are byte arrays, so that the damage hits the package's own fields.
+/// Property tests of the aggregate formats. User objects are byte arrays, so that corruption hits the package's own fields.
 /// </summary>
 [Collection(nameof(OneSystem))]
 public sealed class AggregateParserTests

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>A shard as a group, on one node.</summary>
+/// <summary>Runs a shard as a replicated group on one node.</summary>
 public sealed class GroupTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -27,7 +27,7 @@ public sealed class GroupTests : IAsyncLifetime
 
     public GroupTests()
     {
-        // The plugin may have been there before anybody thought of aggregates.
+        // The plugin may have been initialized before the aggregate serializer is bound.
         Smr.Get(_system);
         AggregateSerializer.Bind(_system);
         _shard = Smr.Get(_system).Start("shard", ShardMachine.Props(Props.Create<Account>(), new ShardOptions()), ShardMachine.Effects(Props.Create(() => new Postman())));
@@ -47,7 +47,7 @@ public sealed class GroupTests : IAsyncLifetime
         await Run<string>("bob", new Remind("fail"));
         await Run<int>("bob", new Hold("x", 7, 0));
 
-        // Two events of ann's, and of bob's the hold (two), the end of it (two) and the answer.
+        // Two events for ann. Five for bob: two for the hold, two for its release and one for the effect reply.
         IReadOnlyList<PublishedEvent> events = [];
         while (events.Count < 7)
             events = [.. events, .. await Smr.Get(_system).Client("shard").ReadEvents(events.Count).WaitAsync(Patience)];
@@ -69,7 +69,7 @@ public sealed class GroupTests : IAsyncLifetime
 
     private Task<T> Run<T>(string id, object command) => _shard.Ask<T>(new AggregateCommand(id, command), Patience);
 
-    /// <summary>Works at the first attempt, or at the third.</summary>
+    /// <summary>An effect handler that succeeds on the first attempt, or on the third for the text "fail".</summary>
     private sealed class Postman : ReceiveActor
     {
         public Postman() => Receive<EffectCall>(call =>

@@ -14,7 +14,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>What an aggregate's class may have wrong is said early, and by name.</summary>
+/// <summary>Mistakes in an aggregate class are reported early, and the error names the cause.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class MistakeTests(OneSystem one)
 {

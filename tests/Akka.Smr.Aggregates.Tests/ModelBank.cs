@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Tests.Examples;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>What accounts should do, as simply as it can be said.</summary>
+/// <summary>A minimal reference model of the accounts.</summary>
 internal sealed class ModelBank
 {
     private readonly SortedDictionary<string, ModelAccount> _accounts = new(StringComparer.Ordinal);
@@ -12,7 +12,7 @@ internal sealed class ModelBank
 
     public int Count => _accounts.Count;
 
-    /// <summary>What is answered: a number, or a sentence that refuses.</summary>
+    /// <summary>Returns the expected reply: a number, or the text of a refusal.</summary>
     public object? Run(string id, object command)
     {
         _order++;
@@ -57,7 +57,7 @@ internal sealed class ModelBank
         return account.Balance;
     }
 
-    /// <summary>What each timer has been answered that went off.</summary>
+    /// <summary>Advances time and returns the reply of each timer that fired.</summary>
     public List<object?> Pass(TimeSpan time)
     {
         var until = _now + time;

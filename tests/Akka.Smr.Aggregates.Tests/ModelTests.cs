@@ -8,8 +8,8 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests;
 
 /// <summary>
-/// Random commands to many aggregates, compared with a plain model. Three shards are given the same: one has all aggregates as objects, one has a few, and one is
-/// restored from a snapshot of another now and then. SMR_SEED=n runs one seed.
+/// Sends random commands to many aggregates and compares the results with a reference model. Three shards receive the same commands and
+/// keep all, a few or none of their aggregates active. Occasionally a shard is restored from a snapshot. SMR_SEED=n runs one seed.
 /// </summary>
 [Collection(nameof(OneSystem))]
 public sealed class ModelTests(OneSystem one)
@@ -47,7 +47,7 @@ public sealed class ModelTests(OneSystem one)
         Assert.All(shards, shard => Assert.Equal(model.Count, shard.Machine.Count.All));
         Assert.Single(shards.Select(shard => shard.Digest()).Distinct());
 
-        // Timers, and what was published.
+        // The timers and the published events must also be equal.
         Assert.Single(shards.Select(shard => Convert.ToHexString(Agenda(shard).Span)).Distinct());
     }
 
@@ -74,7 +74,7 @@ public sealed class ModelTests(OneSystem one)
         return answers;
     }
 
-    /// <summary>Another one that goes on from a snapshot of the first.</summary>
+    /// <summary>Creates a new shard from a snapshot of the given one.</summary>
     private InMemoryShard Restored(InMemoryShard from, int awake)
     {
         var shard = one.Shard<Account>(awake);

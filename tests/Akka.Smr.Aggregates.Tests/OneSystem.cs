@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>An actor system for shards that nobody replicates.</summary>
+/// <summary>A shared actor system for unreplicated shards.</summary>
 [CollectionDefinition(nameof(OneSystem))]
 public sealed class OneSystem : ICollectionFixture<OneSystem>, IDisposable
 {
@@ -22,7 +22,7 @@ public sealed class OneSystem : ICollectionFixture<OneSystem>, IDisposable
 
 internal static class ShardStates
 {
-    /// <summary>What names the whole state.</summary>
+    /// <summary>Returns a hash of the whole state.</summary>
     public static string Digest(this InMemoryShard shard)
     {
         var bytes = new ArrayBufferWriter<byte>();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>An aggregate as short as it can be.</summary>
+/// <summary>Tests a minimal aggregate.</summary>
 public sealed class OrderTests
 {
     private static readonly Line[] Lines = [new("tea", 3.50m), new("cup", 4m)];

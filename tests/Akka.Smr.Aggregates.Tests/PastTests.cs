@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>Events that have happened elsewhere, of an aggregate whose event handlers start timers and calls.</summary>
+/// <summary>Imports events into an aggregate whose event handlers start timers and effects.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class PastTests(OneSystem one)
 {

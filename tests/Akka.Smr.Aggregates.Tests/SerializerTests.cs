@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>The forms stand in logs, snapshots and feeds, and are read for ever.</summary>
+/// <summary>These formats are stored in logs, snapshots and feeds, so they must stay readable in all later versions.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class SerializerTests
 {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>What a shard does with many aggregates.</summary>
+/// <summary>Tests a shard that hosts many aggregates.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class ShardTests(OneSystem one)
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>Aggregates over several versions of their class.</summary>
+/// <summary>Tests upgrading aggregates across several versions of their class.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class VersionTests(OneSystem one)
 {
@@ -18,7 +18,7 @@ public sealed class VersionTests(OneSystem one)
         Assert.Equal(6, Count(shard, "a", 1));
         Assert.Equal(new CountV2(6, 101), Ask(shard, "a"));
 
-        // One of them was not spoken to in the second version.
+        // Aggregate b received no message in version 2.
         shard.SwitchTo(3);
         Assert.Equal(new CountV3(6, 101, "2"), Ask(shard, "a"));
         Assert.Equal(new CountV3(7, 100, "2"), Ask(shard, "b"));

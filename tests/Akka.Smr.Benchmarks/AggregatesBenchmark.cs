@@ -7,8 +7,9 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Ten thousand aggregates on three nodes, in turns with Kommander's partitions and with Akka.NET's own sharding of persistent actors that share a database:
-/// writes a second, and how long it takes until each of some aggregates has answered after a node was killed.
+/// Compares ten thousand aggregates on three nodes with Kommander's partitions, and with Cluster.Sharding of persistent actors that share a
+/// database. The systems take turns. Measures writes per second, and the time until a sample of aggregates have all replied after a node is
+/// killed.
 /// </summary>
 internal static class AggregatesBenchmark
 {
@@ -43,7 +44,7 @@ internal static class AggregatesBenchmark
                 field.Nodes.Dispose();
         }
 
-        // It wakes every aggregate, and has the compiler settle.
+        // The warm-up activates every aggregate and lets JIT compilation finish.
         async Task Start(string name, NodeKind kind, string[] settings)
         {
             var nodes = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
@@ -61,7 +62,7 @@ internal static class AggregatesBenchmark
             foreach (var field in fields)
                 rows.Add(await measurement.Of(field.Name, field.Nodes.Nodes, [], load));
 
-            // As Kommander's clients have to.
+            // Clients write only to shards that their own node leads, as Kommander's clients must.
             rows.Add(await measurement.Of(LedHere, fields[0].Nodes.Nodes, [], load with { LedHereOf = load.Clients * load.Slots }));
         }
 
@@ -72,7 +73,9 @@ internal static class AggregatesBenchmark
             Findings.AtLeast(string.Create(CultureInfo.InvariantCulture, $"writes to aggregates, to those of {rival.What}, {load.Clients:N0} clients"), medians[0].PerSecond / rival.PerSecond, 1);
     }
 
-    /// <summary>Each time another node, from the youngest on: one that has just come back may lead nothing.</summary>
+    /// <summary>
+    /// Kills a different node each time, starting with the youngest, because a node that has just restarted may lead nothing.
+    /// </summary>
     private static async Task Kill(Field field, int times)
     {
         for (var time = 0; time < times; time++)

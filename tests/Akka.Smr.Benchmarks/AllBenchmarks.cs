@@ -5,8 +5,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Every verb that has an aim, one after the other, in half an hour; then the table. What one has found is in the file before the
-/// next begins, so that a run that was cut short can be completed verb by verb.
+/// Runs every verb that has a target, in about half an hour, and then prints the table. Each verb's findings are saved before the next verb
+/// starts, so that an interrupted run can be completed verb by verb.
 /// </summary>
 internal static class AllBenchmarks
 {
@@ -33,7 +33,7 @@ internal static class AllBenchmarks
             }
             catch (Exception failure)
             {
-                // The others have something to tell all the same.
+                // The remaining verbs still run.
                 Console.WriteLine($"{verb} FAILED: {failure}");
             }
 

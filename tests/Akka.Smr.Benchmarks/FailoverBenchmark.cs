@@ -6,8 +6,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// How long nobody's write succeeds when the leader's process is killed under load, and when it leaves as it should. Only the clients
-/// on the other nodes count: those of the leader's die with it.
+/// Measures how long no write succeeds under load when the leader's process is killed, and when it shuts down gracefully. Only the clients
+/// on the other nodes count, because the leader's clients stop with it.
 /// </summary>
 internal static class FailoverBenchmark
 {
@@ -22,7 +22,7 @@ internal static class FailoverBenchmark
         Findings.AtMost("no write after the leader leaves, median", left[left.Count / 2], 50, "ms");
     }
 
-    /// <summary>Kills the leader so many times, and gives the times without a write in milliseconds, the shortest first.</summary>
+    /// <summary>Kills the leader repeatedly, and returns the periods without a successful write in milliseconds, shortest first.</summary>
     public static async Task<List<double>> Kill(Deployment deployment, int times, int clients, TimeSpan watched)
     {
         var gaps = await Repeat(deployment, "was killed", times, clients, watched, node => node.Kill());

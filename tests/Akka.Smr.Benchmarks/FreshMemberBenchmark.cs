@@ -7,8 +7,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// A fresh member is given a large state under load, in frames of 128,000 bytes: how long it takes, what it costs those who write
-/// meanwhile, and how much memory it takes beside the state, on the leader that takes and sends the snapshot and on the member.
+/// Transfers a large state to a new member under load, in frames of 128,000 bytes. Measures the duration, the effect on concurrent writes,
+/// and the memory used in addition to the state, both on the leader that takes and sends the snapshot and on the new member.
 /// </summary>
 internal static class FreshMemberBenchmark
 {
@@ -74,7 +74,7 @@ internal static class FreshMemberBenchmark
         {
             var some = new Workload(Target.Group, 1, first, Math.Min(SlotsAtATime, slots - first), SlotBytes);
 
-            // To fill what is full changes nothing, so that an unknown outcome does no harm.
+            // Filling is idempotent, so it is safe to retry after an unknown outcome.
             while (!await node.Ask<bool>(new NodeRequest(Verb.Fill, some)))
             {
                 if (!await timer.WaitForNextTickAsync(patience.Token))

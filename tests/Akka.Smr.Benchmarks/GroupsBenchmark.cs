@@ -6,8 +6,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// What three nodes cost at rest with a thousand groups on each, beyond what they cost with one; then the same of Kommander's partitions, and of the shards of
-/// Akka.NET's own sharding, each of which is on one node only. Each has done a command.
+/// Measures the idle cost of three nodes with a thousand groups each, relative to one group. Then measures the same for Kommander's
+/// partitions and for the shards of Cluster.Sharding, each of which is on only one node. Every group has applied one command.
 /// </summary>
 internal static class GroupsBenchmark
 {
@@ -33,7 +33,7 @@ internal static class GroupsBenchmark
             await Compare("Kommander", NodeKind.Kommander, [], options);
     }
 
-    /// <summary>Returns what many cost a node more than one does.</summary>
+    /// <summary>Returns the additional cost per node of many groups over one group.</summary>
     private static async Task<(double Percent, double Megabytes)> Compare(string name, NodeKind kind, string[] settings, Options options)
     {
         var (groups, time) = (options.Number("groups", 1000), options.Seconds("seconds", 30));
@@ -59,7 +59,7 @@ internal static class GroupsBenchmark
 
     private static async Task<(double All, double Live)> MegabytesOf(Deployment nodes)
     {
-        // A full collection first: what a start has left behind is no cost of being there.
+        // Runs a full collection first, because garbage from startup is not an idle cost.
         var samples = await Task.WhenAll(nodes.Nodes.Select(node => node.Ask<MemorySample>(new NodeRequest(Verb.Memory))));
         return (nodes.Nodes.Average(node => node.WorkingSet) / 1e6, samples.Average(sample => sample.Live) / 1e6);
     }

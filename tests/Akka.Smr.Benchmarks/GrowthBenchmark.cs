@@ -5,7 +5,10 @@ using Akka.Smr.Benchmarks.Nodes;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>One shard on three nodes splits and merges again while clients write to all its aggregates: how long that takes, and how long commands take meanwhile.</summary>
+/// <summary>
+/// Splits one shard on three nodes and merges it again while clients write to all its aggregates. Measures the duration and the command
+/// latency during each operation.
+/// </summary>
 internal static class GrowthBenchmark
 {
     public static async Task Run(string[] words)
@@ -20,7 +23,7 @@ internal static class GrowthBenchmark
             for (var written = 0L; written < 2 * ids; written += (await Sample()).Latencies.Total)
                 await Task.Delay(options.Seconds("compile", 20));
 
-            // The first split founds the second shard, and has the compiler settle.
+            // The first split bootstraps the second shard and lets JIT compilation finish.
             await Reshape();
             await Reshape();
             for (var run = 0; run < options.Number("runs", 3); run++)

@@ -5,8 +5,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// What three nodes cost at rest, once the compiler has settled too: a method that runs once a second waits half a minute for each of its
-/// better versions.
+/// Measures the idle cost of three nodes after tiered compilation has finished. A method that runs once per second needs half a minute to
+/// reach each higher tier.
 /// </summary>
 internal static class IdleBenchmark
 {
@@ -39,8 +39,8 @@ internal static class IdleBenchmark
     }
 
     /// <summary>
-    /// How much more a node of a group costs at rest than the same node without the plugin, on average. Both are in a cluster of three; a node in none is
-    /// shown beside them.
+    /// Measures the average extra idle cost of a group's node over the same node without the plugin. Both are in a cluster of three. A node
+    /// without a cluster is shown for comparison.
     /// </summary>
     public static async Task Compare(Deployment group, Deployment cluster, Deployment alone, TimeSpan settle, TimeSpan time)
     {

@@ -8,8 +8,8 @@ using Akka.Persistence.Sql;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Akka.Persistence.Log and Akka.Persistence.Sql on SQLite take turns of half a second in one process, so that whatever else the machine does
-/// meets both. Each actor has one client, who has it persist an event of 400 bytes, and waits for its answer.
+/// Alternates between Akka.Persistence.Log and Akka.Persistence.Sql on SQLite every half second in one process, so that background load
+/// affects both equally. Each actor has one client, which has it persist a 400-byte event and waits for the reply.
 /// </summary>
 internal static class JournalsInTurn
 {
@@ -19,8 +19,8 @@ internal static class JournalsInTurn
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Prints a line for each journal and number of actors.</summary>
-    /// <param name="folder">Where both have their files.</param>
-    /// <param name="sqlite">The configuration of Akka.Persistence.Sql for a file.</param>
+    /// <param name="folder">The folder for the files of both journals.</param>
+    /// <param name="sqlite">Returns the configuration of Akka.Persistence.Sql for a file.</param>
     public static async Task Run(string folder, Func<string, Config> sqlite)
     {
         Console.WriteLine($"{"journals in turn",-28}{"actors",8}{"per second",14}{"p50",10}{"p99",10}{"CPU",10}");

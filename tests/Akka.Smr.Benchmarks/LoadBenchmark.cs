@@ -5,21 +5,21 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// A group of three node processes under load, in turns with what it is compared with: see <see cref="LoadRounds"/>. Then a fresh group at
-/// rest, started again, and without its leader. It ends with the goals.
+/// Measures a group of three node processes under load, alternating with the systems that it is compared with (see
+/// <see cref="LoadRounds"/>). Then measures a new group when idle, after a restart and after losing its leader. Finally prints the goals.
 /// </summary>
 /// <remarks>
-/// What the figures are not: everything shares one machine and its disk; loops are closed, so that a pause delays the requests that
-/// would have come in it, and quantiles are those of what was sent (coordinated omission); and clients are on the nodes, since
-/// that is where a plugin's users are, so their CPU time and allocations count: a line of its own says how much that is. A client alone
-/// lives on the leader's node; the row beside it has it on a follower's.
+/// The figures have limits. All processes share one machine and one disk. The clients are closed-loop, so a pause delays the requests that
+/// would have arrived during it, and quantiles cover only the requests that were sent (coordinated omission). Clients run on the nodes, as
+/// a plugin's users do, so their CPU time and allocations are included; a separate row shows how much that is. A single client runs on the
+/// leader's node; another row measures it on a follower's.
 /// </remarks>
 internal static class LoadBenchmark
 {
     private static readonly TimeSpan WatchedAfterKill = TimeSpan.FromSeconds(2);
     private static readonly string[] RowsOfRounds = ["disk", "alone", "writes", "reads", "sizes", "variants", "rivals", "etcd"];
 
-    // Whatever follows has the last word.
+    // Defaults. Later arguments override them.
     private static readonly string[] RowsOfGoals = ["--rows", "disk,alone,writes,reads,rivals,rest,restart,failover"];
     private static readonly string[] Quick =
         ["--clients", "1,64", "--compile", "2", "--warm-up", "0", "--seconds", "1", "--runs", "1", "--settle", "1", "--rest", "1", "--starts", "1", "--times", "1"];

@@ -6,12 +6,12 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// The group, one unreplicated actor and the rivals, all of them up at the same time on one machine and one disk, take turns of some seconds. Whatever
-/// else the machine does meets them all, and who comes first changes from round to round.
+/// Measures the group, one unreplicated actor and the competing systems in turns of a few seconds. All run at the same time on one machine
+/// and one disk. Background load affects them equally, and their order rotates from round to round.
 /// </summary>
 internal sealed class LoadRounds
 {
-    // An actor that persists one by one does not get faster with more clients than these.
+    // An actor that persists one event at a time gains no throughput beyond this many clients.
     private const int ClientsOfPersist = 64;
 
     private static readonly string[] OfGroup = ["alone", "writes", "reads", "sizes", "variants"];
@@ -33,8 +33,8 @@ internal sealed class LoadRounds
     private readonly TimeSpan _compile;
     private readonly List<List<Row>> _rounds = [];
 
-    /// <param name="options">Those of the verb.</param>
-    /// <param name="journal">Settings that choose the nodes' journal.</param>
+    /// <param name="options">The options of the verb.</param>
+    /// <param name="journal">The settings that select the nodes' journal.</param>
     public LoadRounds(Options options, string[] journal)
     {
         _options = options;
@@ -46,15 +46,15 @@ internal sealed class LoadRounds
         _compile = options.Seconds("compile", 90);
     }
 
-    /// <summary>The lines of each round.</summary>
+    /// <summary>The rows of each round.</summary>
     public IReadOnlyList<IReadOnlyList<Row>> Rows => _rounds;
 
-    /// <summary>The reasons, by name, why rivals that were asked for were not measured.</summary>
+    /// <summary>The reason, by name, why a requested competing system was not measured.</summary>
     public IReadOnlyDictionary<string, string> LeftOut { get; private set; } = new Dictionary<string, string>();
 
     private int Bytes => _sizes[0];
 
-    // What is shown beside the curves needs no curve of its own.
+    // Supplementary rows are measured with only one client count.
     private int Some => _clients[_clients.Length / 2];
 
     public async Task Run(IReadOnlyList<string> rivals)
@@ -88,12 +88,12 @@ internal sealed class LoadRounds
                 await Variants(nodes);
         }
 
-        // Last, since a read of what they have written would be large as well.
+        // Large writes run last, because they would make later reads large as well.
         foreach (var bytes in _options.IsWanted("sizes") ? _sizes[1..] : [])
             await Measure(RowNames.Writes, await LeaderFirst(group!), new Workload(Target.Group, Some, Bytes: bytes));
     }
 
-    /// <summary>Writes to larger groups, each new.</summary>
+    /// <summary>Measures writes to larger groups, each newly started.</summary>
     public async Task Grow()
     {
         foreach (var count in _nodes.Skip(1))
@@ -112,7 +112,7 @@ internal sealed class LoadRounds
         return [leader, .. group.Nodes.Where(node => node != leader)];
     }
 
-    /// <summary>What everything stands on: how long the clients take themselves, and the way between two nodes.</summary>
+    /// <summary>Measures the baselines: the overhead of the clients themselves, and a round trip between two nodes.</summary>
     private async Task Ground(NodeProcess[] nodes)
     {
         await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, Some, Bytes: Bytes));
@@ -147,7 +147,7 @@ internal sealed class LoadRounds
         }
     }
 
-    /// <summary>The same group, asked otherwise.</summary>
+    /// <summary>Measures other request patterns on the same group.</summary>
     private async Task Variants(NodeProcess[] nodes)
     {
         await Measure(RowNames.WritesElsewhere, [nodes[1], nodes[0], .. nodes[2..]], new Workload(Target.Group, 1, Bytes: Bytes));

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>Messages between actors of one system: a stream to one actor, a pair that plays ping-pong, and Ask.</summary>
+/// <summary>Measures messages between actors of one system: a stream to one actor, ping-pong between two actors, and Ask.</summary>
 internal static class LocalBenchmark
 {
     private const int Messages = 3_000_000;

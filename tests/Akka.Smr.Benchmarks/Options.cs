@@ -7,7 +7,7 @@ internal sealed class Options
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
-    /// <summary>Reads them. Throws <see cref="ArgumentException"/> for one that is not known.</summary>
+    /// <summary>Parses the options. Throws <see cref="ArgumentException"/> for an unknown option.</summary>
     public Options(string[] words, params string[] known)
     {
         if (words.Length % 2 != 0)
@@ -29,7 +29,7 @@ internal sealed class Options
 
     public int[] Numbers(string name, params int[] otherwise) => _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : otherwise;
 
-    /// <summary>Whether a part of a benchmark is to run: all do unless <c>--rows</c> names some.</summary>
+    /// <summary>Returns true if the given part of a benchmark should run. All parts run unless <c>--rows</c> selects some.</summary>
     public bool IsWanted(string rows) => Text("rows") is not { } wanted || wanted.Split(',').Contains(rows);
 
     /// <summary>The folder for everything that is written.</summary>

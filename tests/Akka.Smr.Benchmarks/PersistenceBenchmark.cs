@@ -7,8 +7,9 @@ using Akka.Persistence.Sql;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Clients that each have one command in flight, to one persistent actor: Persist and PersistAsync of a 128-byte event, in
-/// memory and on SQLite with a flush for every transaction, and then the embedded journal beside it. An argument names the folder for all files.
+/// Measures Persist and PersistAsync of a 128-byte event on one persistent actor, with clients that each have one command in flight. Runs
+/// in memory and on SQLite with a flush for every transaction, and then compares the embedded journal. An optional argument names the
+/// folder for all files.
 /// </summary>
 internal static class PersistenceBenchmark
 {
@@ -61,7 +62,7 @@ internal static class PersistenceBenchmark
 
     private static Config InMemory => "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem";
 
-    /// <summary>PRAGMAs can't stand in a connection string: what the plugin does not set itself is set for the file here.</summary>
+    /// <summary>A connection string cannot contain PRAGMAs, so those that the plugin does not set are applied to the file here.</summary>
     private static Config Sqlite(string file)
     {
         using (var connection = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={file};Pooling=false"))

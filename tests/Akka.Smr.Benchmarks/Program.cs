@@ -3,7 +3,7 @@ using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
 
-// One verb, one benchmark; each prints a table and explains itself in its file. What it finds about the aims, Findings keeps.
+// Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
 {
     ["aggregates"] = AggregatesBenchmark.Run,
@@ -24,7 +24,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["table"] = words => Findings.PrintTable(words.Single()),
 };
 
-// What the benchmarks start by themselves.
+// The entry point of the node processes that the benchmarks start.
 if (args is [NodeProcess.Program, ..])
 {
     await NodeProgram.Run(args[1..]);
@@ -37,7 +37,7 @@ if (args.Length == 0 || !verbs.TryGetValue(args[0], out var run))
     return 2;
 }
 
-// Any verb takes --findings FILE at its end.
+// Every verb accepts --findings FILE as its last arguments.
 if (args is [.., "--findings", var file])
 {
     try

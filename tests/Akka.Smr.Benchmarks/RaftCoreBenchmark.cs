@@ -9,8 +9,8 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// The core alone: three replicas on one thread, storage that is durable at once, commands applied on all three before the next
-/// batch is proposed, invariants on. Also the cost of a step with few and with many retained entries.
+/// Measures the Raft core alone: three replicas on one thread, with instantly durable storage and invariant checks enabled. Commands are
+/// applied on all three before the next batch is proposed. Also measures the cost of a step with few and with many retained entries.
 /// </summary>
 internal sealed class RaftCoreBenchmark
 {
@@ -23,7 +23,7 @@ internal sealed class RaftCoreBenchmark
     private TimeSpan _now;
     private long _steps;
 
-    /// <summary>A group that has a leader.</summary>
+    /// <summary>Creates a group and elects a leader.</summary>
     public RaftCoreBenchmark(RaftOptions options)
     {
         var members = Enumerable.Range(1, 3).Select(id => new Member(new Identity(new MemberId(id), new StorageId(100 + id)), MemberRole.Voter));
@@ -96,7 +96,7 @@ internal sealed class RaftCoreBenchmark
         many.Retain(1_000_000);
         var one = new[] { new Proposal(1, EntryKind.Command, few._payload) };
 
-        // Alternately, so that neither has the better hour.
+        // Alternates between the two, so that background load affects both equally.
         double fewTime = 0, manyTime = 0;
         long fewSteps = 0, manySteps = 0;
         for (var round = 0; round < 40; round++)
@@ -133,7 +133,7 @@ internal sealed class RaftCoreBenchmark
             Commit(proposals);
     }
 
-    /// <summary>Proposes a batch, and has it applied everywhere.</summary>
+    /// <summary>Proposes a batch and runs until it is applied on every replica.</summary>
     public void Commit(Proposal[] proposals)
     {
         _now += TimeSpan.FromTicks(10);

@@ -7,14 +7,14 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// How long it takes to serve again: from a long log, one node and all of them, and after any time with one slow client; and, see
-/// <see cref="FreshMemberBenchmark"/>, from nothing.
+/// Measures the time to serve again after a restart: of one node and of all nodes with a long log, and of one node after a single slow
+/// client has written for any length of time. <see cref="FreshMemberBenchmark"/> measures recovery from empty storage.
 /// </summary>
 internal static class RecoveryBenchmark
 {
     private const int WritingClients = 64;
 
-    // A log of so many commands since the last snapshot is what is measured, so none may be taken.
+    // Snapshots are disabled, because the benchmark measures replaying a long log.
     private static readonly string[] NoSnapshots =
         ["snapshot-after-records = 100000000", "raft.snapshot-after-entries = 100000000", "raft.snapshot-after-bytes = 2 GiB", "raft.max-log-bytes = 2 GiB"];
 
@@ -53,8 +53,8 @@ internal static class RecoveryBenchmark
     }
 
     /// <summary>
-    /// One client makes a record of every command. A snapshot is due after some number of records: just before it is the worst moment
-    /// to be restarted, however long the client has been writing. That the snapshot comes then is waited for in the end.
+    /// With a single client, every command is its own journal record. A snapshot is due after a fixed number of records, so the worst time
+    /// to restart is just before it, however long the client has been writing. Finally, waits to confirm that the snapshot is taken.
     /// </summary>
     private static async Task FromOneClient(string folder, int due)
     {

@@ -6,8 +6,9 @@ using Google.Protobuf;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Messages of some 130 bytes between two processes on loopback: a stream one way, and ping-pong with one and with 64 messages
-/// in flight. Akka.NET 1.5.30 on two cores: 136,000 messages a second; 7,600 and 65,000 round trips, 130 us each with one.
+/// Measures messages of about 130 bytes between two processes on loopback: a one-way stream, and ping-pong with 1 and with 64 messages in
+/// flight. Akka.NET 1.5.30 on two cores reaches 136,000 messages per second one way, and 7,600 and 65,000 round trips per second. A round
+/// trip takes 130 us with one message in flight.
 /// </summary>
 internal static class RemoteBenchmark
 {
@@ -62,7 +63,7 @@ internal static class RemoteBenchmark
         return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardInput = true })!;
     }
 
-    /// <summary>The second process: it ends with its standard input, so it never outlives the first.</summary>
+    /// <summary>The second process. It exits when its standard input closes, so it never outlives the first.</summary>
     private static async Task Peer()
     {
         var system = ActorSystem.Create("peer", Config());
@@ -116,7 +117,7 @@ internal static class RemoteBenchmark
         return micros;
     }
 
-    /// <summary>Told a number, it answers once it has seen as many samples.</summary>
+    /// <summary>Receives an expected count, and replies once that many samples have arrived.</summary>
     private sealed class Sink : UntypedActor
     {
         private IActorRef _asker = ActorRefs.Nobody;
@@ -141,7 +142,7 @@ internal static class RemoteBenchmark
         protected override void OnReceive(object message) => done.SetResult([]);
     }
 
-    /// <summary>Keeps so many messages in flight; their times are taken if it is one.</summary>
+    /// <summary>Keeps the given number of messages in flight. Records latencies only if that number is one.</summary>
     private sealed class Player(IActorRef echo, int roundTrips, int inFlight, TaskCompletionSource<double[]> done) : UntypedActor
     {
         private readonly double[] _micros = inFlight == 1 ? new double[roundTrips] : [];
@@ -174,7 +175,7 @@ internal static class RemoteBenchmark
         }
     }
 
-    /// <summary>What is sent: some 130 bytes in protobuf's encoding.</summary>
+    /// <summary>The benchmark message: about 130 bytes in protobuf encoding.</summary>
     internal sealed record Sample(long Id, string Key, byte[] Payload);
 
     internal sealed class SampleSerializer(ExtendedActorSystem system) : Akka.Serialization.SerializerWithStringManifest(system)

@@ -7,8 +7,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// All nodes of a group are killed at once and started again, on short logs: how long until one of them has a write done. Beside it a plain
-/// node, killed and started alone, until its one persistent actor has stored an event on the same kind of journal.
+/// Kills all nodes of a group with short logs at once, restarts them, and measures the time until the first successful write. Compares that
+/// with restarting a single plain node until its persistent actor has stored an event in the same kind of journal.
 /// </summary>
 internal static class RestartBenchmark
 {

@@ -6,8 +6,8 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Minutes of full load. Each node's memory and disk go up and down with snapshots and collections, so of each minute the mean of
-/// some samples is shown; they are flat if the last minute's is no larger than the second's, but for a tenth.
+/// Runs full load for several minutes. Each node's memory and disk use fluctuate with snapshots and garbage collections, so the mean of
+/// several samples is shown for each minute. They count as flat if the last minute's mean exceeds the second minute's by at most 10%.
 /// </summary>
 internal sealed class SoakBenchmark
 {
@@ -67,7 +67,7 @@ internal sealed class SoakBenchmark
 
     private static double Worst(Minute second, Minute last, Func<Extent, double> figure) => second.Nodes.Zip(last.Nodes, (then, now) => figure(now) / figure(then)).Max();
 
-    /// <summary>What a node had in a minute on average, in bytes.</summary>
+    /// <summary>A node's average memory and disk use during one minute, in bytes.</summary>
     private readonly record struct Extent(double Resident, double Heap, double Disk)
     {
         public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Resident / 1e6,8:0} / {Heap / 1e6:0} / {Disk / 1e6:0}");

@@ -5,7 +5,10 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>The same load on one group and spread over many, in turns on the same three nodes. A client keeps to its group, wherever that is led.</summary>
+/// <summary>
+/// Alternates the same load between one group and many groups, on the same three nodes. Each client always uses the same group, wherever
+/// its leader is.
+/// </summary>
 internal static class SpreadBenchmark
 {
     public static async Task Run(string[] words)
@@ -17,7 +20,7 @@ internal static class SpreadBenchmark
         await Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups))));
         await WarmUp.Of(nodes, new Workload(Target.Group, 256, Groups: groups), options.Seconds("compile", 90));
 
-        // Long enough for the groups of the turn before to fall asleep.
+        // Long enough for the groups of the previous turn to quiesce.
         var measurement = new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 3));
         Console.WriteLine(Report.Head);
         foreach (var clients in options.Numbers("clients", 64, 1024, 8192))

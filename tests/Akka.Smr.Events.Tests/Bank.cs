@@ -6,10 +6,10 @@ public sealed record Move(string From, string To, int Amount);
 
 public sealed record MoneyMoved(string From, string To, int Amount, string Purpose);
 
-/// <summary>Keeps nothing but how much was moved, and tells who has moved what.</summary>
+/// <summary>Stores only the total amount moved, and publishes an event for each transfer.</summary>
 public sealed class Bank : StateMachineActor
 {
-    // Long enough for a chunk of the feed to be full after some twenty.
+    // Long enough that about twenty events fill a chunk of the feed.
     private static readonly string Purpose = new('p', 3000);
 
     private long _moved;

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Akka.Smr.Events.Tests;
 
-/// <summary>The example, which stands beside the tests, as a process of its own.</summary>
+/// <summary>Runs the Statements example, which is in the tests' output folder, as a separate process.</summary>
 internal sealed class ExampleProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -27,13 +27,13 @@ internal sealed class ExampleProcess : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>All that it has said.</summary>
+    /// <summary>The standard output and standard error of the process so far.</summary>
     public string Said => string.Join('\n', _said);
 
-    /// <summary>Whether it has ended by itself.</summary>
+    /// <summary>True if the process has exited.</summary>
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>Kills it at once: SIGKILL.</summary>
+    /// <summary>Kills the process immediately with SIGKILL.</summary>
     public async Task Kill()
     {
         _process.Kill();

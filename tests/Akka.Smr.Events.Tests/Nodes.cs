@@ -4,7 +4,7 @@ using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Events.Tests;
 
-/// <summary>Three members of a group, and a node that has only its ref, in this process.</summary>
+/// <summary>Three members of a group and one proxy node, all in this process.</summary>
 public sealed class Nodes : IAsyncDisposable
 {
     private readonly int[] _ports = FreePorts.Take(4);
@@ -31,12 +31,12 @@ public sealed class Nodes : IAsyncDisposable
         {
             while (!(await Client.Execute<long>(new Move("ann", "bob", amount), "test", amount)).IsDone)
             {
-                // The same number in the same session is done once.
+                // A retry with the same session and sequence number is applied only once.
             }
         }
     }
 
-    /// <summary>Ends a member without a word to the others.</summary>
+    /// <summary>Stops a member without notifying the others.</summary>
     public Task Kill(int member) => _systems[member].Terminate();
 
     public async ValueTask DisposeAsync()

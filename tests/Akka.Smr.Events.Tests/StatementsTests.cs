@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Events.Tests;
 
-/// <summary>The example with its read model, as processes that are killed.</summary>
+/// <summary>Runs the Statements example and its read model as processes, and kills them.</summary>
 [Trait("Category", "Slow")]
 public sealed class StatementsTests : IAsyncLifetime
 {
@@ -15,7 +15,7 @@ public sealed class StatementsTests : IAsyncLifetime
     private readonly int[] _ports = FreePorts.Take(3);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-statements-");
 
-    // The three members, and behind them the reader.
+    // The three members, followed by the reader.
     private readonly ExampleProcess[] _processes = new ExampleProcess[Reader + 1];
     private Akka.Actor.ActorSystem _here = null!;
 
@@ -39,7 +39,7 @@ public sealed class StatementsTests : IAsyncLifetime
         _folder.Delete(recursive: true);
     }
 
-    /// <summary>Whoever leads is killed while a payment is on its way, and the reader at any moment.</summary>
+    /// <summary>Kills the leader while a payment is in flight, and the reader at random moments.</summary>
     [Fact]
     public async Task Each_payment_counts_once_in_the_read_model_whoever_is_killed()
     {
@@ -64,7 +64,7 @@ public sealed class StatementsTests : IAsyncLifetime
         Assert.False(_processes[Reader].HasEnded, _processes[Reader].Said);
     }
 
-    /// <summary>Asks until it knows that it is done. In a session it is done once.</summary>
+    /// <summary>Retries until the payment is acknowledged. The session ensures that it is applied once.</summary>
     private async Task Pay(long number)
     {
         var pay = new Pay($"from {number % 3}", $"to {number % 5}", number);
@@ -93,7 +93,7 @@ public sealed class StatementsTests : IAsyncLifetime
             }
             catch (SmrRejectedException)
             {
-                // Nobody has answered yet.
+                // No member has replied yet.
             }
         }
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Events.Tests;
 
-/// <summary>Streams of events from real nodes.</summary>
+/// <summary>Tests event streams on real nodes.</summary>
 public sealed class StreamTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -30,7 +30,7 @@ public sealed class StreamTests
         Assert.Equal(Enumerable.Range(1, 300).Select(number => Offset.Sequence(number)), all.Select(happened => happened.Offset));
         Assert.All(all, happened => Assert.Equal("accounts", happened.PersistenceId));
 
-        // From a member, and from a place that was kept: the event there is not given again.
+        // Resumes on a member from a saved offset. The event at that offset is not delivered again.
         var rest = await Read(nodes[1], Smr.Get(nodes[1]).Events("accounts", from: all[270].Offset), 29);
         Assert.Equal(272, rest[0].SequenceNr);
     }

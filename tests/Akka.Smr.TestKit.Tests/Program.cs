@@ -6,14 +6,15 @@ using Akka.Smr.TestKit.Tests.Runtime;
 namespace Akka.Smr.TestKit.Tests;
 
 /// <summary>
-/// Runs seeds in a process of their own, and prints what their traces came to: <c>plugin|upheaval FIRST [COUNT]</c>. With <c>text</c> at the
-/// end the whole trace comes before it: two of those show where two processes part. With more than one seed it says what each of them cost.
+/// Runs seeds in a separate process and prints the event count and hash of each trace: <c>plugin|upheaval FIRST [COUNT]</c>. With
+/// <c>text</c> as the last argument, it prints the whole trace first. Compare two such outputs to find where two processes diverge. With
+/// more than one seed, it also prints the cost of each.
 /// </summary>
 internal static class Program
 {
     public static string Describe(SimulationTrace trace) => string.Create(CultureInfo.InvariantCulture, $"{trace.Count} {trace.Hash:x16}");
 
-    /// <summary>What another process says of a seed.</summary>
+    /// <summary>Runs a seed in another process and returns its output.</summary>
     public static async Task<string> RunElsewhere(string what, ulong seed)
     {
         var start = new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, what, seed.ToString(CultureInfo.InvariantCulture)])

@@ -5,8 +5,8 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests;
 
 /// <summary>
-/// What users can call stands in PublicApi.txt. After a deliberate change, run with SMR_REWRITE=1 and review the difference: a line that
-/// goes or changes breaks somebody.
+/// Compares the public API with PublicApi.txt. After a deliberate change, run with SMR_REWRITE=1 and review the diff: a removed or changed
+/// line is a breaking change.
 /// </summary>
 public class PublicApiTests
 {

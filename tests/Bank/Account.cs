@@ -7,7 +7,7 @@ public sealed class Account : StateMachineActor
 {
     private decimal _balance;
 
-    /// <summary>Creates an account with nothing in it.</summary>
+    /// <summary>Creates an account with a zero balance.</summary>
     public Account()
     {
         Command<Deposit>(deposit => new Balance(_balance += deposit.Amount));

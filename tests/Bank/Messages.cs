@@ -1,6 +1,6 @@
 namespace Bank;
 
-/// <summary>What <c>hocon/hyperion.conf</c> binds its serializer to.</summary>
+/// <summary>The marker interface to which <c>hocon/hyperion.conf</c> binds its serializer.</summary>
 public interface IBankMessage;
 
 /// <summary>Adds to the balance.</summary>
@@ -12,5 +12,5 @@ public sealed record GetBalance : IBankMessage;
 /// <summary>The balance.</summary>
 public sealed record Balance(decimal Value) : IBankMessage;
 
-/// <summary>What a snapshot holds.</summary>
+/// <summary>The snapshot of an account.</summary>
 public sealed record AccountState(decimal Balance) : IBankMessage;

@@ -3,13 +3,13 @@ using Akka.Smr.StateMachines;
 
 namespace Bank;
 
-/// <summary>The second version of <see cref="Account"/>: it pays out, and has it done outside.</summary>
+/// <summary>Version 2 of <see cref="Account"/>. It adds payouts, which run as effects.</summary>
 [StateMachineVersion(2)]
 public sealed class PayingAccount : StateMachineActor
 {
     private PayingState _state = new(0, 0, 0);
 
-    /// <summary>Creates an account with nothing in it.</summary>
+    /// <summary>Creates an account with a zero balance.</summary>
     public PayingAccount()
     {
         Command<Deposit>(deposit => Become(_state with { Balance = _state.Balance + deposit.Amount }));
@@ -33,25 +33,25 @@ public sealed class PayingAccount : StateMachineActor
     }
 }
 
-/// <summary>Has an amount paid.</summary>
+/// <summary>Requests a payout.</summary>
 public sealed record PayOut(decimal Amount);
 
-/// <summary>It was paid.</summary>
+/// <summary>Reports that a payout has completed.</summary>
 public sealed record PaidOut(decimal Amount);
 
 /// <summary>Asks for <see cref="PayingState"/>.</summary>
 public sealed record GetPayments;
 
-/// <summary>What the account knows.</summary>
-/// <param name="Balance">What is left.</param>
-/// <param name="ToPay">What is being paid.</param>
-/// <param name="Payments">How often something was paid.</param>
+/// <summary>The state of the account.</summary>
+/// <param name="Balance">The current balance.</param>
+/// <param name="ToPay">The total of the payouts in progress.</param>
+/// <param name="Payments">The number of completed payouts.</param>
 public sealed record PayingState(decimal Balance, decimal ToPay, int Payments);
 
-/// <summary>Pays, by a file for each payment in the folder <c>bank.payments</c>, which all nodes have in common.</summary>
+/// <summary>Performs payouts by writing one file per payment into the folder <c>bank.payments</c>, which all nodes share.</summary>
 public sealed class Payer : ReceiveActor
 {
-    /// <summary>Creates the actor for one call.</summary>
+    /// <summary>Creates the actor for one effect.</summary>
     public Payer()
     {
         var folder = Context.System.Settings.Config.GetString("bank.payments");

@@ -7,14 +7,15 @@ using Akka.Smr.Deployment;
 
 namespace Bank;
 
-/// <summary>A host as plain as they come: the files that it is given, the most particular first, and not a word about groups or signals.</summary>
+/// <summary>A minimal host. It loads the given HOCON files, highest priority first, and contains no code for groups or signals.</summary>
 internal static class Program
 {
     private const int Blockers = 10_000;
 
     private static async Task Main(string[] files)
     {
-        // On Linux .NET brings the news of sockets by its thread pool, heartbeats included, unless it is told not to before it opens one.
+        // On Linux, .NET delivers socket completions, including heartbeats, through its thread pool unless this is set before the first
+        // socket is opened.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
         var config = files.Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
@@ -24,7 +25,9 @@ internal static class Program
         await system.WhenTerminated.ConfigureAwait(false);
     }
 
-    /// <summary>What an application may do to .NET's thread pool: after any line of input each thread that it has or makes is blocked for ever.</summary>
+    /// <summary>
+    /// Simulates thread pool starvation. After any line of input, every existing or new pool thread is blocked permanently.
+    /// </summary>
     private static void BlockThePoolWhenTold()
     {
         if (Console.In.ReadLine() is null)

@@ -3,7 +3,9 @@ using Akka.Smr.Coordination.Leases;
 
 namespace Vault;
 
-/// <summary>Writes again and again into a storage that no two of them may use. It is not careful: it never asks whether it still has its lease.</summary>
+/// <summary>
+/// Writes repeatedly to a storage that only one instance may use at a time. It deliberately never checks whether it still holds its lease.
+/// </summary>
 internal sealed class Cashier : ReceiveActor, IWithTimers
 {
     private readonly FileStream? _door;
@@ -24,13 +26,15 @@ internal sealed class Cashier : ReceiveActor, IWithTimers
 
     protected override void PostStop()
     {
-        // As programs do: what is left is written when they end.
+        // Writes once more on stop, as programs that flush pending data do.
         Put();
         _door?.Dispose();
         Console.WriteLine($"stopped with token {_token}");
     }
 
-    /// <summary>The operating system lets one process in. It is out when it closes the file, or is dead.</summary>
+    /// <summary>
+    /// Opens the file exclusively, so that only one process can hold it. The lock is released when the process closes the file or dies.
+    /// </summary>
     private static FileStream? Enter(string door)
     {
         try

@@ -9,8 +9,9 @@ using Akka.Smr;
 namespace Vault;
 
 /// <summary>
-/// A host with one singleton. It is given the folder that all nodes share, and files of HOCON, the most particular first. A line of input names nodes, by their
-/// addresses, from which it is cut off at once: nothing goes there and nothing comes from there, and no connection is closed.
+/// A host with one cluster singleton. Its arguments are the folder that all nodes share, and HOCON files, highest priority first. Each line
+/// of input lists node addresses from which this node is partitioned immediately: traffic is dropped in both directions, and no connection
+/// is closed.
 /// </summary>
 internal static class Program
 {

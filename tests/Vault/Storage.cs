@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Vault;
 
-/// <summary>A storage that knows the greatest fencing token that it has seen, and refuses whoever comes with a smaller one.</summary>
+/// <summary>A storage that records the highest fencing token that it has seen, and rejects writes with a lower one.</summary>
 internal sealed class Storage
 {
     private readonly string _database;
@@ -13,7 +13,7 @@ internal sealed class Storage
         Run("CREATE TABLE IF NOT EXISTS safe (id INTEGER PRIMARY KEY, token INTEGER NOT NULL, value INTEGER); INSERT OR IGNORE INTO safe VALUES (1, 0, NULL)");
     }
 
-    /// <summary>Whether the value was taken.</summary>
+    /// <summary>Returns true if the write was accepted.</summary>
     public bool Put(long token, long value) =>
         Run("UPDATE safe SET value = @value, token = @token WHERE id = 1 AND token <= @token", ("@value", value), ("@token", token)) == 1;
 
@@ -22,7 +22,7 @@ internal sealed class Storage
         using var connection = new SqliteConnection(_database);
         connection.Open();
         using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // Both commands stand above.
+#pragma warning disable CA2100 // Both SQL statements are constants in this class.
         command.CommandText = sql;
 #pragma warning restore CA2100
         foreach (var (name, value) in parameters)

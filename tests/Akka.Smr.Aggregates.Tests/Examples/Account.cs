@@ -8,17 +8,17 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 public sealed record Deposit(int Amount);
 public sealed record Withdraw(int Amount);
 
-/// <summary>Keeps an amount aside for some seconds.</summary>
+/// <summary>Reserves an amount for the given number of seconds.</summary>
 public sealed record Hold(string Name, int Amount, int Seconds);
 public sealed record Release(string Name);
 public sealed record ReleaseAll;
 
-/// <summary>Has a letter written.</summary>
+/// <summary>Runs an effect that sends a reminder.</summary>
 public sealed record Remind(string Text);
 public sealed record Reminded(string By);
 public sealed record Close;
 
-/// <summary>Asks for everything that there is, and then throws.</summary>
+/// <summary>Starts a timer and an effect, and then throws at the stage named by <c>Where</c>.</summary>
 public sealed record Explode(string Where);
 public sealed record GetBalance;
 public sealed record IsHeld(string Name);

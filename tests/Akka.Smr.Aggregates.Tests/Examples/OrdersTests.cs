@@ -4,13 +4,13 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Examples;
 
-/// <summary>The example with orders, as users run it: nodes are processes that are killed, join and leave, and shards split and merge.</summary>
+/// <summary>Runs the Orders example as users do: nodes are processes that are killed, join and leave, and shards split and merge.</summary>
 [Trait("Category", "Slow")]
 public sealed class OrdersTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    /// <summary>In the example's own folder of the same build: bin, configuration, framework.</summary>
+    /// <summary>The example's assembly in its own output folder, for the same configuration and framework as these tests.</summary>
     private static string Program
     {
         get

@@ -11,8 +11,9 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Handovers;
 
 /// <summary>
-/// Slices go to and fro between three shards while clients write. Several errands run at once, those of ended handovers too; they fail and close by chance, their
-/// answers are lost, whatever was said comes again later, and shards start anew from snapshots.
+/// Moves slices back and forth between three shards while clients write. Several handover protocol instances run at once, including those
+/// of finished handovers. They fail and close at random, their replies are lost, old requests are redelivered, and shards restart from
+/// snapshots.
 /// </summary>
 [Collection(nameof(OneSystem))]
 public sealed class HandoverProperties(OneSystem one)
@@ -89,7 +90,7 @@ public sealed class HandoverProperties(OneSystem one)
         }
     }
 
-    /// <summary>The last command again, and the next one.</summary>
+    /// <summary>Retries the last command, then sends the next one.</summary>
     private void Write(LoggedShard shard, string id)
     {
         for (var (number, last) = (Math.Max(1, _written[id]), _written[id] + 1); number <= last; number++)
@@ -130,7 +131,7 @@ public sealed class HandoverProperties(OneSystem one)
         _errands.Add(new HandoverProtocol(_handover, pieceBytes: 1000));
     }
 
-    /// <summary>Reads the feeds at any speeds, and after each few events begins anew from the places of the last one.</summary>
+    /// <summary>Reads the feeds at random speeds. Every few events, restarts from the positions of the last event.</summary>
     private List<RegionEvent> Weave(Random chance, string[] wanted)
     {
         var (told, all) = (new List<RegionEvent>(), wanted.Sum(id => _written[id]));

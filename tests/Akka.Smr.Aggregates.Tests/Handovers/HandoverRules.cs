@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;
 
-/// <summary>A slice goes from one shard to another with all that belongs to it, step by step.</summary>
+/// <summary>Tests each step of handing over a slice, with all of its state, from one shard to another.</summary>
 [Collection(nameof(OneSystem))]
 public sealed class HandoverRules
 {
@@ -170,7 +170,7 @@ public sealed class HandoverRules
         Assert.Empty(Finish(failing));
         Assert.Equal(95, _one.Run("a", new Deposit(100)));
 
-        // All that was said in the first comes again before every step of the second, the piece that was missing too.
+        // Every request of the first handover, including the chunk that was lost, is redelivered before every step of the second.
         var late = _said.ToList();
         var errand = Begin("a");
         Until(errand, _ =>
@@ -280,7 +280,7 @@ public sealed class HandoverRules
 
     private HandoverProtocol Begin(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), pieceBytes: 150);
 
-    /// <summary>Begins a handover, and stops when the slice is out of service.</summary>
+    /// <summary>Starts a handover and runs it until the slice is out of service.</summary>
     private HandoverProtocol Halt(string id)
     {
         var errand = Begin(id);

@@ -16,7 +16,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;
 
-/// <summary>A shard of a region that began with one, given entries as a replica gives them: with sessions, timers and answers from outside.</summary>
+/// <summary>
+/// A shard of a region that started with one shard. It applies log entries as a replica does, including sessions, timers and effect
+/// replies.
+/// </summary>
 internal sealed class LoggedShard
 {
     private readonly ActorSystem _system;
@@ -38,7 +41,7 @@ internal sealed class LoggedShard
 
     public SessionTable Sessions => _runner.Sessions;
 
-    /// <summary>The open calls, each with the key that the outside is told.</summary>
+    /// <summary>The pending effects, each with the idempotency key that the effect handler receives.</summary>
     public IReadOnlyList<(WorkId Origin, AggregateCall Call, string Key)> Calls =>
     [
         .. from open in Lone.Agenda.Calls
@@ -46,7 +49,9 @@ internal sealed class LoggedShard
            select (open.Origin, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Origin)),
     ];
 
-    /// <summary>Gives the reply; for a failure its sentence in an exception, and for anything else its kind.</summary>
+    /// <summary>
+    /// Returns the reply. For a failure, returns an exception with its message. For any other outcome, returns the reply kind.
+    /// </summary>
     public object? Tell(object message) => message is ReadCargo or GetShardStats or AggregateQuery
         ? Read(Lone.Copy.Commands.Query(Lone.Encode(message), _runner.Position))
         : Apply(EntryKind.VettedCommand, Lone.Encode(message));
@@ -55,10 +60,10 @@ internal sealed class LoggedShard
 
     public object? Ask(string id, object query) => Tell(new AggregateQuery(id, query));
 
-    /// <summary>In a caller's session.</summary>
+    /// <summary>Runs a command in a session named by the caller.</summary>
     public object? Run(string id, object command, string session, long sequence) => Apply(EntryKind.VettedSessionCommand, Named(id, command, session, sequence));
 
-    /// <summary>In a proxy's session.</summary>
+    /// <summary>Runs a command in a proxy's session.</summary>
     public object? Run(string id, object command, long session, long sequence) =>
         Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode());
 
@@ -70,7 +75,7 @@ internal sealed class LoggedShard
         return _runner.Position.At.Index.Value;
     }
 
-    /// <summary>Gives the reply of the first timer that is due then; null if none is.</summary>
+    /// <summary>Advances time and returns the reply of the first timer that is due, or null if none is.</summary>
     public object? Pass(double seconds)
     {
         Time += TimeSpan.FromSeconds(seconds);
@@ -80,7 +85,7 @@ internal sealed class LoggedShard
     public void Answer((WorkId Origin, AggregateCall Call, string Key) open, object answer) =>
         Apply(EntryKind.EffectAnswer, EffectResult.Encode(open.Origin, Lone.Encode(new AggregateAnswer(open.Call.Id, answer, open.Call.Born))));
 
-    /// <summary>Goes on as another replica would that has nothing but a snapshot.</summary>
+    /// <summary>Restarts from a snapshot, like another replica that has no other data.</summary>
     public void Restart()
     {
         var (sessions, agenda) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());

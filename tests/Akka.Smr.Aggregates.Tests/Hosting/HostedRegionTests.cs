@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
-/// <summary>The calls that run a region in an application.</summary>
+/// <summary>Tests the Akka.Hosting methods that run a region in an application.</summary>
 [Trait("Category", "Slow")]
 public sealed class HostedRegionTests : IAsyncLifetime
 {

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
-/// <summary>A region that cannot work because of a typing mistake names the cause when it starts.</summary>
+/// <summary>A region that cannot work because of a typo in its configuration reports the cause at startup.</summary>
 public sealed class RegionMistakeTests
 {
     private readonly int _port = FreePorts.Take(1)[0];

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Hosting;
 
-/// <summary>A region as an operator with curl has it.</summary>
+/// <summary>Tests the HTTP admin endpoints of a region.</summary>
 [Trait("Category", "Slow")]
 public sealed class RegionRoutesTests
 {
@@ -41,7 +41,7 @@ public sealed class RegionRoutesTests
         Assert.InRange((int)Second(await Change("dismiss", """{"node":"n2"}"""))["groups"]!, 2, 5);
         await Change("release", "");
 
-        // The plan's own group has both nodes, and no third to take this one's place.
+        // The coordinator group has a member on both nodes, and there is no third node to replace the drained one.
         var emptied = await Settled();
         Assert.Equal(1, (int)Second(emptied)["groups"]!);
         Assert.Equal([2, 1, 1, 1, 1], emptied["groups"]!.AsArray().Select(group => group!["members"]!.AsArray().Count));
@@ -91,7 +91,7 @@ public sealed class RegionRoutesTests
         return body!;
     }
 
-    /// <summary>Waits for the first weighing, before which no shard splits.</summary>
+    /// <summary>Waits for the first shard statistics, because no shard splits before them, and starts the web server.</summary>
     private static async Task<Site> Serve(RegionNodes nodes)
     {
         var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);

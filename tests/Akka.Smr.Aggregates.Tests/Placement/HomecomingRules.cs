@@ -4,7 +4,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>When the group that keeps the plan moves back to the list. That has n1 to n3; n4 is in the zone of n1, n5 in that of n2, and n6 in that of n3.</summary>
+/// <summary>
+/// Tests when the coordinator group moves back to the nodes of the member list, n1 to n3. n4 is in the zone of n1, n5 in that of n2, and n6
+/// in that of n3.
+/// </summary>
 public sealed class HomecomingRules
 {
     [Theory]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>Who is to lead which shard.</summary>
+/// <summary>Tests the choice of each shard's preferred leader.</summary>
 public sealed class LeadershipRules
 {
     [Fact]

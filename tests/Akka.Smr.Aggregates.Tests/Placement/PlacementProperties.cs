@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>Nodes come, go and die by chance, several moves at a time; whatever happens, the rules hold.</summary>
+/// <summary>Checks the placement invariants while nodes join, leave and fail at random, with several moves in progress at a time.</summary>
 public sealed class PlacementProperties
 {
     private const int Replicas = 3;
@@ -31,7 +31,7 @@ public sealed class PlacementProperties
         Assert.InRange(moves.Count, 1, (60 * Replicas / (nodes + 1)) + 1);
     }
 
-    /// <summary>One region's life under a seed.</summary>
+    /// <summary>One randomized run of a region, determined by a seed.</summary>
     private sealed class Story
     {
         private readonly ulong _seed;
@@ -57,7 +57,7 @@ public sealed class PlacementProperties
                     Move();
             }
 
-            // Everybody comes back or is given up, and everything comes to rest.
+            // Every unreachable node returns, unless it was declared gone, and rebalancing runs to completion.
             foreach (var name in _presence.Keys.Where(name => _presence[name] == NodeLiveness.Away).ToList())
                 _presence[name] = NodeLiveness.Here;
             var left = 20_000;
@@ -75,7 +75,10 @@ public sealed class PlacementProperties
 
         private NodeLiveness Of(RegionNode node) => _presence[node.Name];
 
-        /// <summary>Somebody comes, falls silent, is given up, or comes back. No more than one is silent at a time: more would be no fault of the rules.</summary>
+        /// <summary>
+        /// A node joins, becomes unreachable, is declared gone, returns or starts to leave. At most one node is unreachable at a time,
+        /// because placement cannot guarantee a majority with more.
+        /// </summary>
         private void Befall()
         {
             var here = _plan.Nodes.Where(node => Of(node) == NodeLiveness.Here).ToList();
@@ -98,7 +101,7 @@ public sealed class PlacementProperties
             }
         }
 
-        /// <summary>Begins a move, or takes one that was begun a step further.</summary>
+        /// <summary>Starts a move, or advances a move in progress by one step.</summary>
         private bool Move()
         {
             var moving = _plan.Groups.Where(group => group.IsMoving).ToList();
@@ -114,7 +117,7 @@ public sealed class PlacementProperties
             var group = moving[_chance.Next(moving.Count)];
             if (group.Joining is { } joining)
             {
-                // Who has died on the way never catches up: it is called off.
+                // A joining node that has failed never catches up, so the move is cancelled.
                 var hasCome = _presence[joining] is NodeLiveness.Here or NodeLiveness.Leaving;
                 group = hasCome ? group with { Members = [.. group.Members, joining], Joining = null } : group with { Joining = null, Leaving = null };
             }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>Where shards are founded, and what moves when nodes come and go.</summary>
+/// <summary>Tests the initial placement of shards, and the moves made when nodes join and leave.</summary>
 public sealed class PlacementRules
 {
     [Theory]
@@ -113,7 +113,7 @@ public sealed class PlacementRules
     internal static RegionPlan Found(RegionNode[] nodes, int shards, int replicas) =>
         FirstPlacement.Of(new RegionPlan { Replicas = replicas, Nodes = nodes, Groups = [new RegionGroup(0, [.. nodes.Take(replicas).Select(node => node.Name)])] }, shards);
 
-    /// <summary>All moves, one after the other, until nothing is left to do.</summary>
+    /// <summary>Applies moves one at a time until none is needed, and returns them.</summary>
     internal static List<Move> Moves(RegionPlan plan, Func<RegionNode, NodeLiveness> presence)
     {
         var moves = new List<Move>();

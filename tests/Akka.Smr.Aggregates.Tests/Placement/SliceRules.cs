@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>What is stored lies where its slice says, so no version may ever say otherwise.</summary>
+/// <summary>Stored data is located by its slice, so the mapping from id to slice must never change between versions.</summary>
 public sealed class SliceRules
 {
     [Theory]
@@ -31,7 +31,7 @@ public sealed class SliceRules
         for (var i = 0; i < 100 * Slices.Count; i++)
             sizes[Slices.Of($"order-{i}")]++;
 
-        // Of a hundred on average, chance itself leaves none below 50 or above 160.
+        // With a mean of 100 ids per slice, a random distribution has no slice below 50 or above 160.
         Assert.InRange(sizes.Min(), 50, 100);
         Assert.InRange(sizes.Max(), 100, 160);
     }

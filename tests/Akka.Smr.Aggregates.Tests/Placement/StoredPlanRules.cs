@@ -12,7 +12,9 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;
 
-/// <summary>The forms stand in the log and the snapshots of every region, and are read for ever.</summary>
+/// <summary>
+/// These formats are stored in the log and the snapshots of every region, so they must stay readable in all later versions.
+/// </summary>
 [Collection(nameof(OneSystem))]
 public sealed class StoredPlanRules
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A region whose nodes are found through the cluster.</summary>
+/// <summary>Tests a region that discovers its nodes through Akka.Cluster.</summary>
 [Trait("Category", "Slow")]
 public sealed class ClusterTests
 {
@@ -20,13 +20,13 @@ public sealed class ClusterTests
         {
             IActorRef[] orders = [.. systems.Select(system => Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>()))];
 
-            // The last node makes the same call, and has no aggregates.
+            // The last node makes the same call but hosts no aggregates.
             for (var i = 0; i < orders.Length; i++)
                 Assert.Equal(i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.Patience));
             var plan = (await Smr.Get(systems[4]).Region("orders").Plan()).Value!;
             Assert.Equal(["zone-a", "zone-b", "zone-c", "zone-d"], plan.Nodes.Select(node => node.Zone).Order());
 
-            // Three of them keep the plan, and all have shards.
+            // Three of the nodes form the coordinator group, and all four host shards.
             Assert.Equal(3, plan.Groups[0].Members.Count);
             Assert.Equal(plan.Nodes.Select(node => node.Name), plan.Groups.SelectMany(group => group.Members).Distinct().Order(StringComparer.Ordinal));
         }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A region finds the handler that the aggregate would: the first that fits, in the order of declaration.</summary>
+/// <summary>A region selects the same handler as the aggregate: the first match in declaration order.</summary>
 public sealed class DeclarationTests
 {
     [Fact]

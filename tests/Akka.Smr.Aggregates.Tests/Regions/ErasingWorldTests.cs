@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>What a member leaves behind when it moves: one shard, which goes back and forth between n1 and n4.</summary>
+/// <summary>
+/// Tests the deletion of a member's data after the member has moved. The region has one shard, which moves back and forth between n1 and
+/// n4.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class ErasingWorldTests
 {
@@ -53,7 +56,10 @@ public sealed class ErasingWorldTests
         Assert.Contains(Name, StoredOn(world));
     });
 
-    /// <summary>The power fails after so many writes of the erasing. Whether the shard then comes back or stays away, nothing is damaged, and in the end nothing is left.</summary>
+    /// <summary>
+    /// The power fails after each possible number of writes of the deletion. Whether or not the shard then returns to the node, nothing is
+    /// corrupt, and eventually no old data remains.
+    /// </summary>
     [Fact]
     public void It_may_be_cut_off_after_every_step() => SimulatedWorld.Run(4, world =>
     {
@@ -112,7 +118,7 @@ public sealed class ErasingWorldTests
         var old = Move(region, "n1", "n4");
         var system = world["n1"].System;
 
-        // The plan wants it back, and the shard does not know that yet.
+        // The plan moves the shard back to n1, but the shard's group has not been updated yet.
         region.Order(region => region.Move(1, "n4", "n1"));
         system.ActorOf(ShardDataCleaner.Props(RegionExtension.Of(system).GroupsOf("orders"), old, 1));
 
@@ -166,7 +172,7 @@ public sealed class ErasingWorldTests
         Assert.Equal(Remarks, region.Events(through: "n1").Count);
     }
 
-    /// <summary>The persistence ids under which n1 has anything of the shard.</summary>
+    /// <summary>Returns the persistence ids under which n1 stores any data of the shard.</summary>
     private static string[] StoredOn(SimulatedWorld world)
     {
         var (disk, snapshots) = (world["n1"].Disk, world["n1"].Disk.Snapshots.Rows);

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Whole nodes in virtual time, whose shards split and merge while clients write.</summary>
+/// <summary>Splits and merges shards on simulated nodes while clients write.</summary>
 [Trait("Category", "Slow")]
 public sealed class GrowthWorldTests
 {
@@ -137,7 +137,7 @@ public sealed class GrowthWorldTests
         var (id, smr) = (IdIn(0), Smr.Get(world["n1"].System));
         region.Ask<int>(id, new Add(1));
 
-        // As by a courier that has ended there.
+        // Leaves the source shard as a handover that stopped at this step would.
         var handover = new RegionHandover(1, 1, 2, [0]);
         Assert.NotNull(world.RunUntil(smr.Client("orders.1").Execute<HandoverProgress>(new AdvanceHandover(handover, null, Next: 1)), Long).Value!.Open);
         var refusals = new List<SmrRejection>();
@@ -184,7 +184,10 @@ public sealed class GrowthWorldTests
         return region;
     }
 
-    /// <summary>Splits, moves and merges in turn. Troubles strike while each is under way, and the next is ordered whether it is over or not.</summary>
+    /// <summary>
+    /// Splits, moves and merges shards in turn. Faults are injected during each operation, and the next one is requested whether or not the
+    /// previous one has finished.
+    /// </summary>
     private static void Rage(SimulatedWorld world, SimulatedRegion region)
     {
         var chance = world.RandomOf("nemesis");

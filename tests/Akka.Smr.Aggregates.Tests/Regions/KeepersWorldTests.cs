@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>The group that keeps the plan, whose own members stand in that plan. Whole nodes in virtual time.</summary>
+/// <summary>Tests the coordinator group on simulated nodes. It stores the plan, which also lists the group's own members.</summary>
 [Trait("Category", "Slow")]
 public sealed class KeepersWorldTests
 {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A plan that is too large for one reply, which here is small.</summary>
+/// <summary>Tests a plan that is too large for one reply. The reply size limit is lowered for these tests.</summary>
 [Trait("Category", "Slow")]
 public sealed class LargePlanWorldTests
 {

@@ -6,7 +6,7 @@ internal sealed record Add(int Number);
 
 internal sealed record Added(int Number);
 
-/// <summary>A command and its event, which leaves nothing in the state.</summary>
+/// <summary>Both a command and its event. It does not change the state.</summary>
 internal sealed record Remark(string Text);
 
 internal sealed record GetHistory;
@@ -15,15 +15,15 @@ internal sealed record GetToken;
 
 internal sealed record Deny(string Why);
 
-/// <summary>After so many seconds the outside is asked for a number.</summary>
+/// <summary>Runs an effect that fetches a number after the given number of seconds.</summary>
 internal sealed record FetchLater(int Seconds);
 
 internal sealed record Fetch(string For);
 
-/// <summary>What an aggregate was told, in order.</summary>
+/// <summary>The numbers that an aggregate received, in order.</summary>
 internal sealed record History(IReadOnlyList<int> Numbers);
 
-/// <summary>Remembers the numbers that it was told, and replies how many there are.</summary>
+/// <summary>Records the numbers that it receives, and replies with their count.</summary>
 internal sealed class Ledger : Aggregate<History>
 {
     public Ledger()

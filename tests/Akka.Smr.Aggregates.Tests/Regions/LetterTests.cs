@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>What somebody is told whose message one shard has sent on, and the next has not taken.</summary>
+/// <summary>Tests the outcome that a caller receives when one shard redirects its request and the next shard rejects it.</summary>
 public sealed class LetterTests
 {
     [Theory]

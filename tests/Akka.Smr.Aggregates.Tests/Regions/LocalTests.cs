@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A region without other nodes, as in tests of an application.</summary>
+/// <summary>Tests a single-node region, as used in an application's tests.</summary>
 public sealed class LocalTests
 {
     [Fact]

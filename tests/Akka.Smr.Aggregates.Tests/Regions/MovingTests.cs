@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Nodes come and go, and aggregates keep what they were told.</summary>
+/// <summary>Aggregates keep their state while nodes join and fail.</summary>
 [Trait("Category", "Slow")]
 public sealed class MovingTests
 {

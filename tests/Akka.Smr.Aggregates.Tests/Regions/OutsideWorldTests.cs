@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Every call of an aggregate to the outside is answered or given up, whatever its message is. Whole nodes in virtual time.</summary>
+/// <summary>Every effect of an aggregate gets a reply or is given up, regardless of its message. Runs on simulated nodes.</summary>
 [Trait("Category", "Slow")]
 public sealed class OutsideWorldTests
 {

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>How a plan is read in pages, from keepers that are played here.</summary>
+/// <summary>Tests reading a plan in pages from a fake coordinator group.</summary>
 public sealed class PlanRequestRules
 {
     private static readonly SmrResult<object?> TooLarge = Results.Unknown(UnknownReason.UnreadableReply, "Too large.");
@@ -83,7 +83,7 @@ public sealed class PlanRequestRules
 
     private static string Json(object? plan) => JsonSerializer.Serialize(Assert.IsType<RegionPlan>(plan), PlanSerializer.Form);
 
-    /// <summary>Answers with the plan as it is after so many pages.</summary>
+    /// <summary>Replies with pages of the plan that <paramref name="planAfter"/> returns for the number of pages read so far.</summary>
     private static Func<ReadPlan, SmrResult<object?>> Pages(Func<int, RegionPlan> planAfter, int mostBytes = 100)
     {
         var pages = 0;

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Whoever follows a region hears of all its aggregates, in the order of each, from where it has kept its place.</summary>
+/// <summary>A reader of a region receives the events of all aggregates, in order per aggregate, starting from its saved position.</summary>
 [Trait("Category", "Slow")]
 public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixture<RegionTests.ThreeNodes>
 {
@@ -132,7 +132,7 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
             await _nodes.Ask<int>("n1", $"heard-{i}", new Add(number));
     }
 
-    /// <summary>Reads on a node that has no aggregates.</summary>
+    /// <summary>Reads on a node that hosts no aggregates.</summary>
     private async Task<IReadOnlyList<RegionEvent>> Read(IReadOnlyDictionary<int, long>? after, int count)
     {
         var system = _nodes.System("n4");

@@ -7,7 +7,7 @@ using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Nodes of a region in this process, over ports of the loopback. What they store is gone when they end.</summary>
+/// <summary>Runs the nodes of a region in this process, on loopback ports. Their storage is in memory and is lost when they stop.</summary>
 internal sealed class RegionNodes : IAsyncDisposable
 {
     public const string Region = "orders";
@@ -20,16 +20,16 @@ internal sealed class RegionNodes : IAsyncDisposable
     private readonly Dictionary<string, ActorSystem> _systems = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
 
-    /// <param name="founders">How many nodes found the region: n1, n2 and so on.</param>
-    /// <param name="later">For how many others there are ports.</param>
-    /// <param name="more">What else stands in the region's section.</param>
+    /// <param name="founders">The number of nodes that bootstrap the region: n1, n2 and so on.</param>
+    /// <param name="later">The number of additional nodes to reserve ports for.</param>
+    /// <param name="more">Additional HOCON for the region's section.</param>
     public RegionNodes(int founders, int later = 0, string more = "") => (_founders, _ports, _more) = (founders, FreePorts.Take(founders + later), more);
 
     public IActorRef this[string node] => _refs[node];
 
     public ActorSystem System(string node) => _systems[node];
 
-    /// <summary>Starts the nodes that found the region.</summary>
+    /// <summary>Starts the nodes that bootstrap the region.</summary>
     public RegionNodes StartFounders()
     {
         for (var number = 1; number <= _founders; number++)
@@ -51,14 +51,14 @@ internal sealed class RegionNodes : IAsyncDisposable
 
     public Task<T> Ask<T>(string node, string id, object message) => this[node].Ask<T>(new ShardingEnvelope(id, message), Patience);
 
-    /// <summary>The plan as a node's region group has it.</summary>
+    /// <summary>Queries the plan from the coordinator group through the given node.</summary>
     public async Task<RegionPlan> Plan(string node)
     {
         var news = await Smr.Get(System(node)).Client($"{Region}.0").Query<PlanUpdate>(new GetPlan(-1));
         return news.Value?.Plan ?? new RegionPlan();
     }
 
-    /// <summary>Waits until a plan is as it should be.</summary>
+    /// <summary>Waits until the plan satisfies the predicate.</summary>
     public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight) =>
         (await Cluster.Tests.Patience.Until("the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), Patience)).Plan;
 

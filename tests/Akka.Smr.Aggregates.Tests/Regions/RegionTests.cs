@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A region on three nodes in this process: any node routes any message, and whoever asks is answered.</summary>
+/// <summary>Runs a region on three nodes in this process. Any node can route any message, and every caller gets a reply.</summary>
 [Trait("Category", "Slow")]
 public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<RegionTests.ThreeNodes>
 {
@@ -62,7 +62,7 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
         Assert.All(plans, plan => Assert.Equal(plans[0].Slices, plan.Slices));
     }
 
-    /// <summary>Three nodes with aggregates, and one without.</summary>
+    /// <summary>Three nodes that host aggregates, and one proxy node.</summary>
     public sealed class ThreeNodes : IAsyncLifetime
     {
         internal RegionNodes Nodes { get; } = new(founders: 3, later: 1);

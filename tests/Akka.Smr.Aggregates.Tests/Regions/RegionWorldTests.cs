@@ -3,7 +3,9 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Whole nodes in virtual time: one joins, one dies, one leaves for good, while clients write. Each aggregate has one history.</summary>
+/// <summary>
+/// On simulated nodes, one node joins, one fails and one leaves permanently while clients write. Each aggregate must have a single history.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class RegionWorldTests
 {
@@ -12,7 +14,7 @@ public sealed class RegionWorldTests
     private static readonly string[] Founders = ["n1", "n2", "n3"];
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
-    /// <summary>More seeds by the environment: as many as it says, from the first one that it says.</summary>
+    /// <summary>The seeds to run. SMR_REGION_SEEDS sets their number and SMR_REGION_FROM the first seed.</summary>
     public static TheoryData<ulong> Seeds
     {
         get
@@ -43,7 +45,7 @@ public sealed class RegionWorldTests
         region.Start("n4");
         region.Until(plan => !plan.IsMoving && plan.Groups.Any(group => group.Members.Contains("n4")), Long);
 
-        // One is lost for good. Until it is replaced, the others must stay.
+        // One node is lost permanently. The others must stay up until it is replaced.
         region.HasTroubles = false;
         region.EndTrouble();
         world.RunFor(TimeSpan.FromSeconds(5));
@@ -80,7 +82,7 @@ public sealed class RegionWorldTests
         region.Until(plan => plan.IsMoving, Long);
         region.Until(plan => !plan.IsMoving && plan.Groups.All(group => group.Members.Count == 3 && group.HasMoved), Long);
 
-        // Now it counts: without it nobody could go on when another one is lost.
+        // The wiped node is a voter again: without it, there would be no majority after another node is lost.
         region.Kill("n1");
         var before = writers[0].Written;
         world.RunUntil(() => writers[0].Written > before + 5, Long);
@@ -142,12 +144,15 @@ public sealed class RegionWorldTests
         region.Until(plan => plan.Groups[1] is { IsMoving: false, Members.Count: 1 }, Long);
         Assert.NotEqual(0, region.StatusOf(1, taker).MissingEvents);
 
-        // The only copy of them is not erased.
+        // The only copy of the events is not erased.
         world.RunFor(TimeSpan.FromSeconds(30));
         Assert.Contains($"smr:orders.1:{giver}", world[giver].Disk.PersistenceIds);
     });
 
-    /// <summary>Other groups use Akka's own JSON then, which makes a text of this reply, and can't read some at all.</summary>
+    /// <summary>
+    /// In this situation other groups use Akka's own JSON serializer, which turns this reply into a string and cannot read some replies at
+    /// all.
+    /// </summary>
     [Fact]
     public void A_reply_keeps_its_type_while_the_log_has_no_command() => SimulatedWorld.Run(12, world =>
     {
@@ -158,7 +163,10 @@ public sealed class RegionWorldTests
         Assert.Equal(Guid.AllBitsSet, region.Ask<object>("order", new GetToken()));
     });
 
-    /// <summary>One shard. Each event takes a chunk, and a round trip to fetch: together far longer than any move.</summary>
+    /// <summary>
+    /// Creates a region with one shard. Each event fills a chunk and needs one round trip to fetch, so fetching all events takes far longer
+    /// than a move.
+    /// </summary>
     private static SimulatedRegion WithManyEvents(SimulatedWorld world, int replicas)
     {
         var region = new SimulatedRegion(world, nodes: 6, $"shards = 1, replicas = {replicas}, group.raft {{ snapshot-after-entries = 20, trailing-entries = 5 }}");

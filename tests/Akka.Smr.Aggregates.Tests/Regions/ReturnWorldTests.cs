@@ -3,7 +3,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Nodes find their region again, wherever they and the plan are by then. Whole nodes in virtual time.</summary>
+/// <summary>
+/// Restarted nodes find their region again, even if their addresses or the coordinator group's members have changed. Runs on simulated
+/// nodes.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class ReturnWorldTests
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>When a member may leave its shard. Four vote, n1 leads, and n5 is a learner.</summary>
+/// <summary>Tests when a member may leave its shard. There are four voters, n1 is the leader, and n5 is a learner.</summary>
 public sealed class RollCallRules
 {
     [Fact]

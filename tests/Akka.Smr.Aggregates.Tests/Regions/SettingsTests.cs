@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>What stands in HOCON about regions is read, and nonsense is refused by the key's name.</summary>
+/// <summary>Region settings are read from HOCON, and an invalid value is refused with an error that names its key.</summary>
 public sealed class SettingsTests
 {
     [Theory]

@@ -13,7 +13,7 @@ using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A region in a simulated world: n1, n2 and n3 found it, and others come.</summary>
+/// <summary>A region in a simulated world. n1, n2 and n3 bootstrap it, and other nodes can join later.</summary>
 internal sealed class SimulatedRegion
 {
     private const string Name = "orders";
@@ -34,19 +34,21 @@ internal sealed class SimulatedRegion
 
     public IReadOnlyList<string> Nodes { get; }
 
-    /// <summary>The nodes that run, and the region's ref on each.</summary>
+    /// <summary>The running nodes, each with its reference to the region.</summary>
     public IReadOnlyList<(string Node, IActorRef Region)> Refs => [.. _refs.Where(pair => _world[pair.Key].State == NodeState.Running).Select(pair => (pair.Key, pair.Value))];
 
-    /// <summary>What nodes run that start from now on.</summary>
+    /// <summary>The aggregate for nodes that are started from now on.</summary>
     public Props Aggregate { get; set; } = Props.Create<Ledger>();
 
-    /// <summary>Who works outside; null for one who answers after three seconds.</summary>
+    /// <summary>The effect handler. Null selects a handler that replies after three seconds.</summary>
     public Props? Effects { get; init; }
 
-    /// <summary>Every attempt at a call to the outside.</summary>
+    /// <summary>Every effect attempt that the default handler received.</summary>
     public List<EffectCall> Calls { get; } = [];
 
-    /// <summary>Starts a node with what it has stored, or with an empty disk. As a host must, it starts it anew if Akka.Remote quarantines it.</summary>
+    /// <summary>
+    /// Starts a node with its stored data, or with an empty disk. Restarts the node if Akka.Remote quarantines it, as a real host must.
+    /// </summary>
     public void Start(string node, bool wiped = false)
     {
         var system = _world[node].Restart(wiped);
@@ -57,7 +59,7 @@ internal sealed class SimulatedRegion
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(shutOut))), typeof(ThisActorSystemQuarantinedEvent));
     }
 
-    /// <summary>Starts all nodes, and lets the region begin.</summary>
+    /// <summary>Starts all nodes and waits until the region has bootstrapped.</summary>
     public SimulatedRegion Begun()
     {
         foreach (var node in Nodes)
@@ -75,7 +77,7 @@ internal sealed class SimulatedRegion
         _world[node].Kill();
     }
 
-    /// <summary>All that run are killed at once, and start again.</summary>
+    /// <summary>Kills all running nodes at once and restarts them.</summary>
     public void RestartAll()
     {
         var running = Refs.Select(static at => at.Node).ToList();
@@ -83,7 +85,7 @@ internal sealed class SimulatedRegion
         running.ForEach(node => Start(node));
     }
 
-    /// <summary>From their next starts on all nodes are at another port, and their lists say so.</summary>
+    /// <summary>Changes the port of all nodes, and their member lists, from their next start.</summary>
     public void MoveTo(int port)
     {
         var moved = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp.port = {port}\nakka.smr.regions.{Name}.members = {ListAt(port)}");
@@ -93,12 +95,12 @@ internal sealed class SimulatedRegion
 
     public bool HasReplica(int group, string node) => Smr.Get(_world[node].System).HasReplica($"{Name}.{group}");
 
-    /// <summary>Whether nodes are killed by chance, one at a time, and come back with what they have stored.</summary>
+    /// <summary>If true, nodes are killed at random, one at a time, and restart with their stored data.</summary>
     public bool HasTroubles { get; set; }
 
     public RegionClient Operator(string node) => Smr.Get(_world[node].System).Region(Name);
 
-    /// <summary>Lets an operator do something on any node that runs, until it is done.</summary>
+    /// <summary>Runs an admin operation on a running node, and retries it until it succeeds.</summary>
     public T Order<T>(Func<RegionClient, Task<SmrResult<T>>> order)
     {
         var end = _world.Now + TimeSpan.FromMinutes(5);
@@ -114,7 +116,7 @@ internal sealed class SimulatedRegion
         }
     }
 
-    /// <summary>Lets the world run until the plan is as it should be.</summary>
+    /// <summary>Runs the simulation until the plan satisfies the predicate.</summary>
     public RegionPlan Until(Predicate<RegionPlan> isRight, TimeSpan within)
     {
         var end = _world.Now + within;
@@ -129,7 +131,7 @@ internal sealed class SimulatedRegion
         }
     }
 
-    /// <summary>Lets the world run, and troubles befall it.</summary>
+    /// <summary>Runs the simulation, and injects faults if they are enabled.</summary>
     public void RunFor(TimeSpan time)
     {
         for (var end = _world.Now + time; _world.Now < end;)
@@ -142,7 +144,7 @@ internal sealed class SimulatedRegion
         }
     }
 
-    /// <summary>Whoever was killed by chance comes back.</summary>
+    /// <summary>Restarts the node that was killed at random, if any.</summary>
     public void EndTrouble()
     {
         if (_restarting is { } restarting)
@@ -150,7 +152,7 @@ internal sealed class SimulatedRegion
         _restarting = null;
     }
 
-    // Between two orders, since one that is under way would never be answered.
+    // Called between admin operations, because an operation in progress on a restarted node would never complete.
     private void RestartShutOut()
     {
         while (_shutOut.TryDequeue(out var next))
@@ -167,11 +169,16 @@ internal sealed class SimulatedRegion
         _restarting = (node, _world.Now + _chance.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(3)));
     }
 
-    /// <summary>Tells the region something through a node, and calls back in the moment of the answer; never if the node dies.</summary>
+    /// <summary>
+    /// Sends a message to the region through a node, and invokes the callback when the reply arrives. The callback is never invoked if the
+    /// node dies.
+    /// </summary>
     public void Tell(string node, object message, Action<object> answered) =>
         _refs[node].Tell(message, _world[node].System.ActorOf(Props.Create(() => new Caller(answered))));
 
-    /// <summary>Asks an aggregate through a node, the first that runs unless one is named, and lets the world run until it has answered.</summary>
+    /// <summary>
+    /// Asks an aggregate through the given node, by default the first running one, and runs the simulation until the reply arrives.
+    /// </summary>
     public T Ask<T>(string id, object message, string? node = null)
     {
         object? answer = null;
@@ -180,10 +187,10 @@ internal sealed class SimulatedRegion
         return answer is Status.Failure failure ? throw failure.Cause : (T)answer!;
     }
 
-    /// <summary>What a node says of a group.</summary>
+    /// <summary>Returns the status of a group as reported by a node.</summary>
     public GroupStatus StatusOf(int group, string node) => _world.RunUntil(Smr.Get(_world[node].System).Status($"{Name}.{group}"), TimeSpan.FromMinutes(1));
 
-    /// <summary>All events so far, in the order that a projection gets. Nobody may be writing.</summary>
+    /// <summary>Returns all events so far, in the order in which a projection receives them. No writes may be in progress.</summary>
     public List<AggregateEvent> Events(string? through = null)
     {
         var weaver = new FeedMerger(new Dictionary<int, long>(), static _ => true);

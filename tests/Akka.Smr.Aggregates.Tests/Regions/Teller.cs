@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Tells one aggregate 1, 2, 3 and so on through one node, each once, without a session and without waiting for answers; and reads it through any.</summary>
+/// <summary>
+/// Sends 1, 2, 3 and so on to one aggregate through one node: each number once, without a session and without waiting for replies. Also
+/// reads the aggregate through random nodes.
+/// </summary>
 internal sealed class Teller(SimulatedWorld world, SimulatedRegion region, string node, string id, TimeSpan pace)
 {
     private readonly SeededRandom _chance = world.RandomOf(id);
@@ -37,8 +40,8 @@ internal sealed class Teller(SimulatedWorld world, SimulatedRegion region, strin
     public void Stop() => _isStopped = true;
 
     /// <summary>
-    /// Gives what the aggregate knows: nothing twice, what was acknowledged at its place, and nothing that was rejected. Each read has seen a beginning of that, with all
-    /// that was acknowledged before it.
+    /// Returns the aggregate's numbers after checking them: no duplicates, every acknowledged number at its position, and no rejected
+    /// number. Each read must have seen a prefix that includes everything acknowledged before the read.
     /// </summary>
     public IReadOnlyList<int> Judge()
     {

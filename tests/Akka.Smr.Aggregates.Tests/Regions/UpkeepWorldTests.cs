@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Years of a region in minutes of virtual time: what operators do and what befalls them, in any order, while shards sleep and wake.</summary>
+/// <summary>
+/// Simulates years of operating a region in minutes of virtual time: admin operations and faults in random order, while shards quiesce and
+/// wake.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class UpkeepWorldTests
 {
@@ -80,7 +83,10 @@ public sealed class UpkeepWorldTests
         }
     });
 
-    /// <summary>Until every node knows the region, and each member of each group is well, has all events, and counts the members that the plan names.</summary>
+    /// <summary>
+    /// Waits until every node knows the region, and every member of every group is healthy, has all events and has the membership that the
+    /// plan specifies.
+    /// </summary>
     private static void Settle(SimulatedRegion region)
     {
         foreach (var node in region.Nodes)

@@ -6,7 +6,8 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>
-/// Tells one aggregate 1, 2, 3 and so on, each in a session and again through another node until it is answered: so in the end the aggregate knows each number once, and in order.
+/// Sends 1, 2, 3 and so on to one aggregate in a session, and retries each number through a random node until it is acknowledged. The
+/// aggregate must end up with each number exactly once and in order.
 /// </summary>
 internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, string id)
 {
@@ -16,14 +17,14 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
     private long _attempt;
     private bool _isUnanswered;
 
-    /// <summary>How many numbers were answered.</summary>
+    /// <summary>The count of acknowledged numbers.</summary>
     public int Written { get; private set; }
 
     public bool IsStopping { get; set; }
 
     public bool HasStopped { get; private set; }
 
-    /// <summary>What can't be; null for nothing.</summary>
+    /// <summary>The first violation observed, or null if there was none.</summary>
     public string? Fault { get; private set; }
 
     public void Send()
@@ -46,7 +47,7 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
         });
     }
 
-    /// <summary>Stops. Every number was answered and is there once, and in order.</summary>
+    /// <summary>Stops writing, and checks that every number was acknowledged and is stored exactly once and in order.</summary>
     public void Judge()
     {
         IsStopping = true;

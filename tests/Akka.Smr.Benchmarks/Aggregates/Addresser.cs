@@ -4,7 +4,7 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Aggregates;
 
-/// <summary>Has clients that know of no aggregates speak to a region: each slot is an aggregate.</summary>
+/// <summary>Adapts the generic benchmark clients to a region by mapping each slot to an aggregate.</summary>
 internal sealed class Addresser(IActorRef region) : UntypedActor
 {
     public const string Name = "addresser";
@@ -29,6 +29,6 @@ internal sealed class Addresser(IActorRef region) : UntypedActor
         }
     }
 
-    /// <summary>From now on the slots are spread over these aggregates; with none, each is its own again.</summary>
+    /// <summary>Spreads the slots over these aggregates from now on. With an empty list, each slot is its own aggregate again.</summary>
     internal sealed record Only(IReadOnlyList<string> Ids);
 }

@@ -5,7 +5,7 @@ using Akka.Smr.Benchmarks.Nodes;
 
 namespace Akka.Smr.Benchmarks.Aggregates;
 
-/// <summary>A node of Akka.NET's own sharding, with what it comes with: the split brain resolver, and shards known by distributed data.</summary>
+/// <summary>A node of Akka.Cluster.Sharding with its defaults: the split brain resolver, and shard state in Distributed Data.</summary>
 internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(options, system => Start(system, options))
 {
     private static IActorRef Start(ActorSystem system, NodeOptions options)
@@ -15,7 +15,7 @@ internal sealed class ClusterShardingNode(NodeOptions options) : ShardedNode(opt
             "slot", static id => Props.Create(() => new SlotActor(id)), ClusterShardingSettings.Create(system), new SlotExtractor(options.Shards));
     }
 
-    /// <summary>By the remainder, so that a thousand slots start a thousand shards.</summary>
+    /// <summary>Maps ids to shards by modulo, so that a thousand slots start a thousand shards.</summary>
     private sealed class SlotExtractor(int shards) : IMessageExtractor
     {
         public string? EntityId(object message) => null;

@@ -16,7 +16,7 @@ internal sealed class RegionNode(NodeOptions options) : ShardedNode(options, sta
         return request.Verb == Verb.Reshape ? await Reshape() : await base.Answer(request);
     }
 
-    /// <summary>Those of so many aggregates whose shards this node leads.</summary>
+    /// <summary>Returns those of the first <paramref name="ids"/> aggregates whose shards this node leads.</summary>
     private async Task<string[]> LedHere(int ids)
     {
         var smr = Smr.Get(System);

@@ -3,7 +3,7 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Aggregates;
 
-/// <summary>An aggregate that holds what was written last, and says which one it is.</summary>
+/// <summary>An aggregate that holds the last value written, and replies with the slot number.</summary>
 internal sealed class Slot : Aggregate<Value>
 {
     public Slot()

@@ -4,7 +4,7 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Aggregates;
 
-/// <summary>The same as <see cref="Slot"/> in the way that most people have it: a persistent actor behind Cluster.Sharding.</summary>
+/// <summary>The conventional equivalent of <see cref="Slot"/>: a persistent actor in Cluster.Sharding.</summary>
 internal sealed class SlotActor(string id) : UntypedPersistentActor
 {
     public override string PersistenceId => $"slot-{id}";
@@ -19,6 +19,6 @@ internal sealed class SlotActor(string id) : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        // It holds nothing: only the writing is measured.
+        // The actor has no state, because only writes are measured.
     }
 }

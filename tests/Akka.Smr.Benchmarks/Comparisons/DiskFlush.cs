@@ -7,8 +7,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// What the disk itself takes: a page is written and flushed, one after the other, within a file that does not grow; so does SQLite's
-/// write-ahead log between two checkpoints.
+/// Measures raw disk latency: writes and flushes one page at a time within a file that does not grow, as SQLite's write-ahead log does
+/// between two checkpoints.
 /// </summary>
 internal static class DiskFlush
 {

@@ -9,11 +9,12 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// A node of DotNext.Net.Cluster on its write-ahead log. It answers when a majority has flushed, thanks to <see cref="FlushedLog"/>.
+/// A node of DotNext.Net.Cluster on its write-ahead log. With <see cref="FlushedLog"/>, it acknowledges a write once a majority has flushed
+/// it.
 /// </summary>
 internal sealed class DotNextNode : RivalNode
 {
-    // The default is a file for every 4 KB.
+    // The default creates a file for every 4 KB.
     private const int ChunkBytes = 1024 * 1024;
 
     private readonly FlushedLog _log;
@@ -30,7 +31,7 @@ internal sealed class DotNextNode : RivalNode
                 Location = Path.Combine(options.Folder, "log"),
                 ChunkSize = ChunkBytes,
 
-                // Its documentation says that this writes fastest.
+                // The fastest strategy for writes, according to its documentation.
                 MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory,
             },
             new Nothing(new DirectoryInfo(Path.Combine(options.Folder, "state"))));
@@ -39,7 +40,7 @@ internal sealed class DotNextNode : RivalNode
             ConfigurationStorage = null,
             ColdStart = false,
 
-            // As patient as Akka.Smr is by default: the machine is full.
+            // The same timeouts as Akka.Smr's defaults, because the machine is fully loaded.
             LowerElectionTimeout = 1_000,
             UpperElectionTimeout = 2_000,
         };
@@ -63,7 +64,7 @@ internal sealed class DotNextNode : RivalNode
         }
         catch (Exception failure) when (failure is InvalidOperationException or OperationCanceledException)
         {
-            // It does not lead, or no longer.
+            // This node is not the leader, or has lost leadership.
             return false;
         }
     }
@@ -76,8 +77,8 @@ internal sealed class DotNextNode : RivalNode
     }
 
     /// <summary>
-    /// The library's log has a leader wait for its own flush before it commits, but a follower acknowledges what it has not flushed yet, and no
-    /// setting changes that. So the one method by which a follower takes entries waits for the flush here.
+    /// In the library's log, a leader waits for its own flush before it commits, but a follower acknowledges entries before flushing them,
+    /// and no setting changes that. This class makes the method by which a follower appends entries wait for the flush.
     /// </summary>
     private sealed class FlushedLog(WriteAheadLog.Options options, IStateMachine machine) : WriteAheadLog(options, machine), IPersistentState
     {
@@ -88,7 +89,7 @@ internal sealed class DotNextNode : RivalNode
         }
     }
 
-    /// <summary>A state machine that keeps nothing: only the log is measured.</summary>
+    /// <summary>A state machine without state, because only the log is measured.</summary>
     private sealed class Nothing(DirectoryInfo folder) : SimpleStateMachine(folder)
     {
         protected override ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token) => ValueTask.CompletedTask;

@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// Puts and linearizable reads over etcd's own protocol, gRPC, and its one connection of many streams: no gateway stands between.
-/// The messages are made once for each client, which is fairer to etcd than to us.
+/// Sends puts and linearizable reads over etcd's native gRPC protocol, on a multiplexed connection and without a gateway. Each client's
+/// messages are serialized only once, which favors etcd over Akka.Smr.
 /// </summary>
 internal sealed class EtcdClient : IDisposable
 {
@@ -24,10 +24,10 @@ internal sealed class EtcdClient : IDisposable
         BaseAddress = endpoint,
     };
 
-    /// <summary>The request that sets a key.</summary>
+    /// <summary>Builds the request that sets a key.</summary>
     public static byte[] Putting(string key, byte[] value) => Framed(Encoding.UTF8.GetBytes(key), value);
 
-    /// <summary>The request that reads a key; etcd reads linearizably unless told otherwise.</summary>
+    /// <summary>Builds the request that reads a key. Reads in etcd are linearizable by default.</summary>
     public static byte[] Getting(string key) => Framed(Encoding.UTF8.GetBytes(key), null);
 
     public Task Put(byte[] request) => Call("/etcdserverpb.KV/Put", request);
@@ -38,7 +38,7 @@ internal sealed class EtcdClient : IDisposable
 
     private async Task Call(string method, byte[] message)
     {
-        // The client's own default for the version holds only for requests that it makes itself.
+        // HttpClient's default version applies only to the requests that it creates itself.
         using var request = new HttpRequestMessage(HttpMethod.Post, method) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
         request.Content = new ByteArrayContent(message);
         request.Content.Headers.ContentType = Grpc;

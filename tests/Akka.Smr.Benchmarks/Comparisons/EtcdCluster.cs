@@ -8,7 +8,8 @@ using Akka.Smr.Cluster.Tests;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// Three processes of etcd on loopback, as its documentation starts them, with what it does by default: it answers when a majority has flushed.
+/// Three etcd processes on loopback, started as its documentation describes and with its defaults: a write is acknowledged once a majority
+/// has flushed it.
 /// </summary>
 internal sealed class EtcdCluster : IRival
 {
@@ -21,7 +22,7 @@ internal sealed class EtcdCluster : IRival
 
     private EtcdCluster(Processes processes, IReadOnlyList<Uri> all) => (_processes, Endpoints, _peers) = (processes, [.. all.Take(Nodes)], [.. all.Skip(Nodes)]);
 
-    /// <summary>Where clients go.</summary>
+    /// <summary>The client endpoints.</summary>
     public IReadOnlyList<Uri> Endpoints { get; }
 
     private static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "")
@@ -49,7 +50,7 @@ internal sealed class EtcdCluster : IRival
 
     public Task<Row> Write(Measurement measurement, int clients, int bytes) => EtcdLoad.Measure(this, RowNames.EtcdWrites, clients, bytes, measurement);
 
-    /// <summary>The same with linearizable reads.</summary>
+    /// <summary>Measures linearizable reads.</summary>
     public Task<Row> Read(Measurement measurement, int clients, int bytes) => EtcdLoad.Measure(this, RowNames.EtcdReads, clients, bytes, measurement);
 
     public void Dispose() => _processes.Dispose();
@@ -83,7 +84,7 @@ internal sealed class EtcdCluster : IRival
             }
             catch (HttpRequestException)
             {
-                // Not yet.
+                // The cluster is not serving yet.
             }
         }
     }

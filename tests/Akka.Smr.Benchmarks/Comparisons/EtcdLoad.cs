@@ -4,7 +4,7 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
-/// <summary>Closed loops of clients, spread over etcd's nodes, each with one request in flight.</summary>
+/// <summary>Runs closed-loop clients, spread over the etcd nodes, each with one request in flight.</summary>
 internal static class EtcdLoad
 {
     public static async Task<Row> Measure(EtcdCluster etcd, string name, int clients, int bytes, Measurement measurement)

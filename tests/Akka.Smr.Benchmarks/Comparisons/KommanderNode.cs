@@ -17,15 +17,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// A node of Kommander with one partition or many, its log on RocksDB, and gRPC between the nodes, as open as Akka.Remote is by default. It answers when
-/// a majority has flushed. It forwards nothing from a member to the leader, so clients write to the partitions that their own node leads, and it
-/// keeps no state: both spare it work that a region does.
+/// A Kommander node with one or more partitions, its log on RocksDB, and gRPC between the nodes, unsecured like Akka.Remote by default. It
+/// acknowledges a write once a majority has flushed it. It does not forward requests to the leader, so clients write to the partitions that
+/// their own node leads, and it keeps no state. Both save work that a region has to do.
 /// </summary>
 internal sealed class KommanderNode : RivalNode
 {
     private const int Partition = 1;
 
-    // With the default of 10 entries, followers are sent again what is on its way already as soon as many clients write.
+    // With the default of 10 entries, entries already in flight are resent to followers as soon as many clients write.
     private const int EntriesOnTheirWay = 100_000;
 
     private static readonly TimeSpan LookingInterval = TimeSpan.FromMilliseconds(10);
@@ -38,7 +38,7 @@ internal sealed class KommanderNode : RivalNode
 
     public static async Task<INode> Start(NodeOptions options)
     {
-        // It tells there of every connection that ends, and all do when it is killed.
+        // Kommander prints a line for every closed connection, and all connections close when a node is killed.
         Console.SetOut(TextWriter.Null);
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -56,7 +56,7 @@ internal sealed class KommanderNode : RivalNode
                 TransportSecurity = new RaftTransportSecurityOptions { RequireTls = false },
                 BackfillThreshold = EntriesOnTheirWay,
 
-                // What its guides advise for many partitions. Quiescence and shared threads are on by default.
+                // The settings that its guides recommend for many partitions. Quiescence and shared threads are on by default.
                 InitialPartitions = options.Shards,
                 GrpcEnableAppendLogsCoalescing = options.Shards > 1,
                 WalGroupCommitLingerMs = options.Shards > 1 ? 2 : 0,
@@ -123,7 +123,9 @@ internal sealed class KommanderNode : RivalNode
 
     private async Task<bool> Write(int partition, byte[] command) => (await _raft.ReplicateLogs(partition, "command", command)).Success;
 
-    /// <summary>Ends when the partition was written here, or is led by another node that lives: that one is asked the same.</summary>
+    /// <summary>
+    /// Completes when the partition was written on this node, or is led by another live node. That node receives the same request.
+    /// </summary>
     private async Task Reach(int partition, byte[] command, string? dead)
     {
         while (true)

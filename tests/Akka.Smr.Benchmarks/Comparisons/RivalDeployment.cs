@@ -4,7 +4,9 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
-/// <summary>A library for .NET as a rival: three processes, with the clients beside the leader, since no such library forwards what it is told.</summary>
+/// <summary>
+/// Runs a competing .NET library on three processes. The clients run on the leader, because none of these libraries forwards requests.
+/// </summary>
 internal sealed class RivalDeployment : IRival
 {
     private readonly string _what;

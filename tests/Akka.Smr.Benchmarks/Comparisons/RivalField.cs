@@ -3,7 +3,10 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
-/// <summary>The rivals of a run, all of them up at the same time, and why others are not: whatever keeps somebody else's program from running is no reason to measure nothing.</summary>
+/// <summary>
+/// The competing systems of a run, all running at the same time, and the reasons why others are missing. A third-party program that fails
+/// does not stop the other measurements.
+/// </summary>
 internal sealed class RivalField : IDisposable
 {
     public const string Etcd = "etcd";
@@ -24,13 +27,16 @@ internal sealed class RivalField : IDisposable
     {
     }
 
-    /// <summary>The names of those that run.</summary>
+    /// <summary>The names of the running systems.</summary>
     public IReadOnlyList<string> Names => [.. _all.Keys];
 
-    /// <summary>The reasons, by name, why rivals that were asked for are not there, or no longer.</summary>
+    /// <summary>The reason, by name, why a requested system did not start or has failed.</summary>
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
-    /// <summary>Who is asked for, by <c>--rivals</c> or, without it, by <c>--rows</c>. Throws <see cref="ArgumentException"/> for one that is not known.</summary>
+    /// <summary>
+    /// Returns the systems requested by <c>--rivals</c> or, without it, by <c>--rows</c>. Throws <see cref="ArgumentException"/> for an
+    /// unknown name.
+    /// </summary>
     public static IReadOnlyList<string> Wanted(Options options)
     {
         if (options.Text("rivals") is not { } rivals)
@@ -41,7 +47,7 @@ internal sealed class RivalField : IDisposable
             : names;
     }
 
-    /// <summary>Starts some by their names, and has them compile for a time at most.</summary>
+    /// <summary>Starts the named systems and warms each up for at most <paramref name="warmUp"/>.</summary>
     public static async Task<RivalField> Start(string folder, IReadOnlyList<string> names, TimeSpan warmUp)
     {
         var field = new RivalField();
@@ -60,7 +66,7 @@ internal sealed class RivalField : IDisposable
         return field;
     }
 
-    /// <summary>Has a rival measured, by its name. One that fails runs no longer, and there is no line.</summary>
+    /// <summary>Measures the named system. If it fails, stops it and returns null.</summary>
     public async Task<Row?> Measure(string name, Func<IRival, Task<Row>> measure)
     {
         if (!_all.TryGetValue(name, out var rival))

@@ -3,7 +3,7 @@ using Akka.Smr.Benchmarks.Nodes;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
-/// <summary>A node of somebody else's replicated log. Its clients write where they are, so they belong on the leader.</summary>
+/// <summary>A node of a third-party replicated log. Its clients write locally, so they must run on the leader.</summary>
 internal abstract class RivalNode(NodeOptions options) : INode
 {
     private readonly LoadMeter _meter = new();
@@ -11,7 +11,7 @@ internal abstract class RivalNode(NodeOptions options) : INode
 
     protected NodeOptions Options { get; } = options;
 
-    /// <summary>The ports of all nodes by their names, this one's included.</summary>
+    /// <summary>The ports of all nodes by name, including this node.</summary>
     protected IReadOnlyDictionary<string, int> Ports { get; } = options.PortsByName();
 
     public virtual async Task<object> Answer(NodeRequest request)
@@ -45,15 +45,15 @@ internal abstract class RivalNode(NodeOptions options) : INode
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The port of the node that leads, as this one knows it; null while nobody does.</summary>
+    /// <summary>Returns the port of the leader as known to this node, or null if there is none.</summary>
     protected abstract Task<int?> LeaderPort();
 
-    /// <summary>Writes one command, and says whether it was stored as safely as this log does it.</summary>
+    /// <summary>Writes one command. Returns true if it was stored with this log's durability guarantee.</summary>
     protected abstract Task<bool> Write(byte[] command);
 
     protected abstract Task Leave();
 
-    /// <summary>What sends the next request of a client of this node.</summary>
+    /// <summary>Returns a function that sends the next request of a client on this node.</summary>
     protected virtual Func<Task<bool>> RequestsOf(Workload workload, int client)
     {
         var command = Workload.BytesOf(workload.FirstSlot + client, workload.Bytes);

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>One client: its next request leaves when the last one is answered.</summary>
+/// <summary>A client that sends its next request when the previous one is answered.</summary>
 internal sealed class ClosedLoopClient(IActorRef target, IEnumerator<object> requests, Sampler sampler) : UntypedActor
 {
     private long _sentAt;

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>The clients of one workload on one node; they end with it.</summary>
+/// <summary>The parent of one workload's clients on one node. Stopping it stops them.</summary>
 internal sealed class Crowd(IReadOnlyList<IActorRef> targets, Workload workload, Sampler sampler) : UntypedActor
 {
     protected override void PreStart()

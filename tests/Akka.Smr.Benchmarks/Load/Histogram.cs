@@ -2,14 +2,14 @@ using System.Numerics;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>Counts times in microseconds, to a thirty-second part of each; any number of threads may add.</summary>
+/// <summary>A histogram of durations in microseconds, with a relative precision of 1/32. Any number of threads may add values.</summary>
 internal sealed class Histogram
 {
     private const int Fine = 64;
     private const int PerOctave = 32;
     private const int Octaves = 32;
 
-    /// <summary>The counts, as they travel between processes.</summary>
+    /// <summary>The bucket counts, as serialized between processes.</summary>
     public long[] Counts { get; init; } = new long[Fine + (Octaves * PerOctave)];
 
     public long Total => Counts.Sum();
@@ -22,7 +22,7 @@ internal sealed class Histogram
             Counts[i] += other.Counts[i];
     }
 
-    /// <summary>The time in microseconds that so many of all do not exceed; zero without any.</summary>
+    /// <summary>Returns the quantile in microseconds, or zero if the histogram is empty.</summary>
     public double Quantile(double part)
     {
         var left = (long)Math.Ceiling(part * Total);

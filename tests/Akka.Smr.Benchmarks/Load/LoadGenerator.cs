@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>The load that one node makes; one workload at a time.</summary>
+/// <summary>Generates the load of one node, one workload at a time.</summary>
 internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisposable
 {
     private static readonly TimeSpan FirstTry = TimeSpan.FromSeconds(5);
@@ -30,18 +30,20 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
         _crowd = ActorRefs.Nobody;
     }
 
-    /// <summary>Has one write done.</summary>
+    /// <summary>Performs one write.</summary>
     public Task WriteOnce(Workload workload) => Write(workload, count: 1, FirstTry);
 
-    /// <summary>Writes to all slots of one client at once, until each has answered.</summary>
+    /// <summary>Writes to all slots of one client concurrently, until each has replied.</summary>
     public Task ReachAll(Workload workload) => Write(workload, workload.Slots, SecondTry);
 
-    /// <summary>What there was since the last sample.</summary>
+    /// <summary>Returns the measurements since the last sample.</summary>
     public LoadSample Sample() => _meter.Take(_records.Count);
 
     public void Dispose() => _records.Dispose();
 
-    /// <summary>Each is sent again until it succeeds, for nobody leads yet, or it is not known whether it was done: twice does no harm.</summary>
+    /// <summary>
+    /// Retries each write until it succeeds, because there may be no leader yet or the outcome may be unknown. The writes are idempotent.
+    /// </summary>
     private async Task Write(Workload workload, int count, TimeSpan patience)
     {
         var target = TargetOf(workload);
@@ -55,7 +57,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
         {
             while (!await HasSucceeded(request))
             {
-                // Once more.
+                // Retry.
             }
         }
 
@@ -80,7 +82,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
         _ => throw new InvalidOperationException($"Nobody is {workload.Target}."),
     };
 
-    /// <summary>It begins with its first client: until then the node has no journal for it.</summary>
+    /// <summary>Starts the actor on first use. Until then, the node has not started its journal.</summary>
     private IActorRef LoneLogOf(Workload workload)
     {
         if (_loneLogs.TryGetValue((workload.Target, workload.Journal), out var log))

@@ -1,18 +1,18 @@
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>What the clients of this process see, and what it uses, from sample to sample.</summary>
+/// <summary>Measures the results of this process's clients, and its resource use, between samples.</summary>
 internal sealed class LoadMeter
 {
     private ProcessCost _costSoFar;
 
-    /// <summary>What clients tell of their requests.</summary>
+    /// <summary>The sampler to which clients report their requests.</summary>
     public Sampler Sampler { get; private set; } = new();
 
-    /// <summary>Gives new clients a sampler of their own: answers that are still on their way belong to the one before.</summary>
+    /// <summary>Creates a sampler for new clients. Replies that are still in flight are reported to the previous sampler.</summary>
     public Sampler Renew() => Sampler = new Sampler();
 
-    /// <summary>What there was since the last sample.</summary>
-    /// <param name="records">How many records this process has written to the group's journal so far.</param>
+    /// <summary>Returns the measurements since the last sample.</summary>
+    /// <param name="records">The total number of records that this process has written to the group's journal.</param>
     public LoadSample Take(long records)
     {
         var (latencies, failures, seconds, quiet) = Sampler.Take();

@@ -1,17 +1,17 @@
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>What one node, or several together, saw and used in some time.</summary>
-/// <param name="PerSecond">Successes.</param>
-/// <param name="Latencies">Of the successes.</param>
+/// <summary>The results and resource use of one or more nodes during an interval.</summary>
+/// <param name="PerSecond">Successful requests per second.</param>
+/// <param name="Latencies">The latencies of the successful requests.</param>
 /// <param name="Failures">Requests that did not succeed.</param>
-/// <param name="Cost">What the processes used.</param>
-/// <param name="WorkingSet">Of the largest process, in bytes, at the end.</param>
-/// <param name="Heap">Of the largest process: managed bytes that the last collection left.</param>
-/// <param name="Quiet">Times without a success, of one node.</param>
+/// <param name="Cost">The resources that the processes used.</param>
+/// <param name="WorkingSet">The working set of the largest process at the end, in bytes.</param>
+/// <param name="Heap">The largest managed heap of a process after its last collection, in bytes.</param>
+/// <param name="Quiet">The periods without a successful request. Set only for a single node.</param>
 internal sealed record LoadSample(
     double PerSecond, Histogram Latencies, long Failures, ProcessCost Cost, long WorkingSet, long Heap, IReadOnlyList<QuietTime> Quiet)
 {
-    /// <summary>All nodes together.</summary>
+    /// <summary>Combines the samples of several nodes.</summary>
     public static LoadSample Sum(IReadOnlyList<LoadSample> samples)
     {
         var latencies = new Histogram();

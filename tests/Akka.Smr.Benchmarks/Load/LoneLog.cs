@@ -4,13 +4,13 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>What replication is compared with: one persistent actor that is on this node alone.</summary>
+/// <summary>The baseline for replication: one unreplicated persistent actor on this node.</summary>
 internal sealed class LoneLog : UntypedPersistentActor
 {
     private readonly bool _async;
 
-    /// <param name="async">Whether commands share flushes, by PersistAsync.</param>
-    /// <param name="journal">The journal's plugin; empty for the default one.</param>
+    /// <param name="async">If true, uses PersistAsync so that commands share flushes.</param>
+    /// <param name="journal">The journal plugin id, or empty for the default.</param>
     public LoneLog(bool async, string journal) => (_async, JournalPluginId) = (async, journal);
 
     public override string PersistenceId => _async ? "lone-async" : "lone";
@@ -27,6 +27,6 @@ internal sealed class LoneLog : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        // It holds nothing: only the writing is measured.
+        // The actor has no state, because only writes are measured.
     }
 }

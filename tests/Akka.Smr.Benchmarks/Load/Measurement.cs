@@ -3,16 +3,16 @@ using Akka.Smr.Benchmarks.Reports;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>How long each workload runs.</summary>
-/// <param name="WarmUp">Before it is measured.</param>
-/// <param name="Time">While it is.</param>
+/// <summary>The durations for running each workload.</summary>
+/// <param name="WarmUp">The time before measuring starts.</param>
+/// <param name="Time">The time that is measured.</param>
 internal sealed record Measurement(TimeSpan WarmUp, TimeSpan Time)
 {
-    /// <summary>Has a workload done, its clients spread over some of the nodes.</summary>
-    /// <param name="what">The line's name.</param>
-    /// <param name="nodes">Where clients are, from the first on.</param>
-    /// <param name="others">Nodes without clients whose cost counts as well.</param>
-    /// <param name="workload">What all clients together do.</param>
+    /// <summary>Runs and measures a workload, with its clients spread over the given nodes.</summary>
+    /// <param name="what">The name of the row.</param>
+    /// <param name="nodes">The nodes that run clients, filled in order.</param>
+    /// <param name="others">Nodes without clients whose cost also counts.</param>
+    /// <param name="workload">The combined workload of all clients.</param>
     public async Task<Row> Of(string what, IReadOnlyList<NodeProcess> nodes, IReadOnlyList<NodeProcess> others, Workload workload)
     {
         NodeProcess[] all = [.. nodes, .. others];

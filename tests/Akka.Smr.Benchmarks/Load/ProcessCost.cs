@@ -3,13 +3,17 @@ using System.Runtime;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>What this process has used since it began. The difference of two is what the time between has cost.</summary>
-/// <param name="CpuMicroseconds">Of all threads, in user and kernel mode.</param>
-/// <param name="AllocatedBytes">Of managed memory.</param>
-/// <param name="WrittenBytes">What it caused to be written to disks; zero where the system does not tell.</param>
-/// <param name="HandedBytes">What it handed to write calls: for files, and hardly anything else. Zero where the system does not tell.</param>
-/// <param name="Records">The journal's records, each one transaction and one flush.</param>
-/// <param name="Compiling">How long .NET has compiled, by the clock.</param>
+/// <summary>
+/// The resources that this process has used since it started. Subtract two values to get the cost of the interval between them.
+/// </summary>
+/// <param name="CpuMicroseconds">The CPU time of all threads, in user and kernel mode.</param>
+/// <param name="AllocatedBytes">The managed memory allocated.</param>
+/// <param name="WrittenBytes">The bytes written to storage. Zero if the operating system does not report them.</param>
+/// <param name="HandedBytes">
+/// The bytes passed to write system calls, almost all for files. Zero if the operating system does not report them.
+/// </param>
+/// <param name="Records">The number of journal records, each of which is one transaction and one flush.</param>
+/// <param name="Compiling">The elapsed time spent in JIT compilation.</param>
 internal readonly record struct ProcessCost(double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HandedBytes, long Records, TimeSpan Compiling)
 {
     private const string WrittenLine = "write_bytes:";

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>What the clients of a node saw since it was last asked. Any thread may tell it.</summary>
+/// <summary>Collects the results of a node's clients since the last sample. Any thread may report to it.</summary>
 internal sealed class Sampler
 {
-    // The clock is the machine's, and the same in all its processes.
+    // The clock is machine-wide, so timestamps are comparable between processes.
     private static readonly long QuietTicks = Stopwatch.Frequency / 100;
 
     private readonly object _gate = new();
@@ -27,7 +27,7 @@ internal sealed class Sampler
 
     public void Failed() => Interlocked.Increment(ref _failures);
 
-    /// <summary>What there was since the last time.</summary>
+    /// <summary>Returns the results since the last call, and resets them.</summary>
     public (Histogram Latencies, long Failures, double Seconds, IReadOnlyList<QuietTime> Quiet) Take()
     {
         lock (_gate)
@@ -45,12 +45,12 @@ internal sealed class Sampler
     }
 }
 
-/// <summary>A time of 10 ms and more without any success, in ticks of <see cref="Stopwatch"/>.</summary>
+/// <summary>A period of at least 10 ms without a successful request, in <see cref="Stopwatch"/> ticks.</summary>
 internal readonly record struct QuietTime(long From, long To)
 {
     public double Milliseconds => Stopwatch.GetElapsedTime(From, To).TotalMilliseconds;
 
-    /// <summary>The longest time in which nobody had a success.</summary>
+    /// <summary>Returns the longest period, in milliseconds, in which no node had a successful request.</summary>
     public static double LongestCommon(IReadOnlyList<IReadOnlyList<QuietTime>> nodes, long after) => nodes
         .Aggregate(
             (IEnumerable<QuietTime>)[new QuietTime(after, long.MaxValue)],

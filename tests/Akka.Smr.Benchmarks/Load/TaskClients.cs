@@ -2,15 +2,17 @@ using System.Diagnostics;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>Closed loops of clients that wait for tasks, each with one request in flight, until they are disposed of.</summary>
+/// <summary>Task-based closed-loop clients, each with one request in flight. They run until disposed.</summary>
 internal sealed class TaskClients : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _all;
 
-    /// <param name="count">How many there are.</param>
-    /// <param name="requestsOf">Gives a client, by its number, what sends its next request and says whether that succeeded.</param>
-    /// <param name="sampler">Is told of each request.</param>
+    /// <param name="count">The number of clients.</param>
+    /// <param name="requestsOf">
+    /// Given a client number, returns a function that sends the client's next request and reports whether it succeeded.
+    /// </param>
+    /// <param name="sampler">Receives the result of each request.</param>
     public TaskClients(int count, Func<int, Func<Task<bool>>> requestsOf, Sampler sampler) =>
         _all = Task.WhenAll(Enumerable.Range(0, count).Select(client => Task.Run(() => Loop(requestsOf(client), sampler))).ToList());
 

@@ -3,8 +3,8 @@ using Akka.Smr.Benchmarks.Nodes;
 namespace Akka.Smr.Benchmarks.Load;
 
 /// <summary>
-/// Has new processes do what is going to be measured until they no longer get faster and have ceased compiling, so that no line pays for that. Speed alone
-/// does not tell: it stays level, or falls, for many seconds while .NET gathers its profile.
+/// Runs a workload on new processes until throughput stops rising and JIT compilation has stopped, so that no measurement includes those
+/// costs. Throughput alone is not a sufficient signal: it stays level, or falls, for many seconds while .NET collects profile data.
 /// </summary>
 internal static class WarmUp
 {
@@ -13,9 +13,9 @@ internal static class WarmUp
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LittleCompiling = Second / 10;
 
-    /// <param name="nodes">Those that get clients.</param>
-    /// <param name="workload">What the clients do.</param>
-    /// <param name="most">The time after which it ends all the same.</param>
+    /// <param name="nodes">The nodes that run clients.</param>
+    /// <param name="workload">The workload of the clients.</param>
+    /// <param name="most">The maximum duration of the warm-up.</param>
     public static async Task Of(IReadOnlyList<NodeProcess> nodes, Workload workload, TimeSpan most)
     {
         await Deployment.StartLoad(nodes, workload);

@@ -2,13 +2,13 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Load;
 
-/// <summary>Whom the clients of one node speak to.</summary>
+/// <summary>The recipient of the requests of a node's clients.</summary>
 internal enum Target
 {
     /// <summary>The group's ref.</summary>
     Group,
 
-    /// <summary>One actor on this node, not replicated, that persists each command by itself.</summary>
+    /// <summary>One unreplicated actor on this node that persists each command separately.</summary>
     Persist,
 
     /// <summary>The same, with PersistAsync, so that commands share flushes.</summary>
@@ -18,23 +18,25 @@ internal enum Target
     Echo,
 }
 
-/// <summary>What the clients of one node do, each with one request in flight.</summary>
-/// <param name="Target">Whom they speak to.</param>
-/// <param name="Clients">How many there are on this node.</param>
-/// <param name="FirstSlot">The slot of the first; each has its own.</param>
-/// <param name="Slots">How many slots a client writes, one after the other.</param>
+/// <summary>The workload of one node's clients, each with one request in flight.</summary>
+/// <param name="Target">The recipient of the requests.</param>
+/// <param name="Clients">The number of clients on this node.</param>
+/// <param name="FirstSlot">The slot of the first client. Each client has its own.</param>
+/// <param name="Slots">The number of slots that a client writes in turn.</param>
 /// <param name="Bytes">The size of a write.</param>
-/// <param name="ReadPercent">How many of a hundred requests are reads.</param>
-/// <param name="Consistency">Of the reads.</param>
-/// <param name="EchoAt">The node of <see cref="Target.Echo"/>, by its address; null for this one.</param>
-/// <param name="Journal">The journal plugin of the one actor that persists; empty for the one that the node uses by default.</param>
-/// <param name="Groups">Over how many of the node's further groups the clients are spread; zero for none.</param>
-/// <param name="LedHereOf">In a region: of so many aggregates, the clients write only to those whose shards their node leads. Zero for no such choice.</param>
+/// <param name="ReadPercent">The percentage of requests that are reads.</param>
+/// <param name="Consistency">The consistency of the reads.</param>
+/// <param name="EchoAt">The address of the node for <see cref="Target.Echo"/>, or null for this node.</param>
+/// <param name="Journal">The journal plugin of the unreplicated actor, or empty for the node's default.</param>
+/// <param name="Groups">The number of the node's additional groups over which the clients are spread, or zero to use none.</param>
+/// <param name="LedHereOf">
+/// In a region, restricts the clients to those of this many aggregates whose shards their node leads. Zero means no restriction.
+/// </param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
     ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0, int LedHereOf = 0)
 {
-    /// <summary>The requests of one client, without end, and the same in every run.</summary>
+    /// <summary>Returns the endless sequence of one client's requests, which is the same in every run.</summary>
     public IEnumerator<object> RequestsOf(int client)
     {
         var random = new Random(FirstSlot + client);
@@ -46,7 +48,7 @@ internal sealed record Workload(
         }
     }
 
-    /// <summary>What a client writes.</summary>
+    /// <summary>Returns the bytes that a client writes.</summary>
     public static byte[] BytesOf(int client, int count)
     {
         var bytes = new byte[count];

@@ -2,7 +2,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Benchmarks.Machine;
 
-/// <summary>A table of byte arrays: as little of a state machine as can be, so that the plugin is measured and not its user.</summary>
+/// <summary>A table of byte arrays. The state machine is minimal, so that the benchmarks measure the plugin and not user code.</summary>
 internal sealed class BlobMachine : StateMachineActor
 {
     private const int PieceBytes = 32 * 1024;
@@ -11,7 +11,7 @@ internal sealed class BlobMachine : StateMachineActor
     private readonly StateSize _size;
     private byte[][] _slots = [];
 
-    /// <param name="size">Is kept up to date.</param>
+    /// <param name="size">Updated with the size of the state.</param>
     public BlobMachine(StateSize size)
     {
         _size = size;
@@ -19,7 +19,7 @@ internal sealed class BlobMachine : StateMachineActor
         Command<Fill>(FillSlots);
         Query<Read>(read => new Value(read.Slot < _slots.Length ? _slots[read.Slot] : []));
 
-        // The arrays themselves are never changed, so a copy of the table is a view that stays as it is.
+        // The arrays are never modified, so a shallow copy of the table is an immutable view.
         Snapshot(() => Pieces([.. _slots]), Clear, Restore);
     }
 

@@ -5,7 +5,7 @@ using Akka.Serialization;
 
 namespace Akka.Smr.Benchmarks.Machine;
 
-/// <summary>Numbers of four bytes, little-endian, and the bytes themselves: what any careful user's serializer costs at least.</summary>
+/// <summary>Writes 4-byte little-endian integers and raw bytes. This is a lower bound on the cost of a user's serializer.</summary>
 internal sealed class BlobSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => 4713;

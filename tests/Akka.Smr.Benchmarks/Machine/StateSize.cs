@@ -1,6 +1,6 @@
 namespace Akka.Smr.Benchmarks.Machine;
 
-/// <summary>How many bytes a machine's state has. The machine writes, anybody reads.</summary>
+/// <summary>The size of a state machine's state in bytes. Only the state machine writes it, and any thread may read it.</summary>
 internal sealed class StateSize
 {
     private long _bytes;

@@ -7,7 +7,10 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>Aggregates: a command to one of 10,000 of a shard, from its bytes to those of its reply, with one event on the feed. All of it goes as JSON.</summary>
+/// <summary>
+/// Measures a command to one of a shard's 10,000 aggregates, from serialized command to serialized reply, with one event published to the
+/// feed. Everything is serialized as JSON.
+/// </summary>
 public class AggregateBenchmarks
 {
     private const int Aggregates = 10_000;
@@ -17,7 +20,7 @@ public class AggregateBenchmarks
     private InMemoryShard _shard = null!;
     private ReadOnlyMemory<byte>[] _commands = [];
 
-    /// <summary>How many of them are kept as objects. Of the others each must be woken, and another one laid to rest for it.</summary>
+    /// <summary>The number of active aggregates. A command to any other aggregate must activate it and passivate another one.</summary>
     [Params(1_000, Aggregates)]
     public int Awake { get; set; }
 
@@ -41,7 +44,7 @@ public class AggregateBenchmarks
         foreach (var command in _commands)
             _shard.Run(command);
 
-        // A replica stores it.
+        // Drains the new events, which a replica would store.
         _shard.Runner.Versions.Agenda.Feed.TakeNews();
     }
 

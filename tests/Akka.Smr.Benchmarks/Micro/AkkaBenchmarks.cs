@@ -4,7 +4,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>What everything else is made of: messages, paths, configurations.</summary>
+/// <summary>Measures Akka.NET primitives: messages, actor paths and configuration.</summary>
 public class AkkaBenchmarks
 {
     private const string Hocon = """

@@ -9,7 +9,10 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>Applying: a committed write of 128 bytes, in a session as all are, through the state machine's actor, its reply made.</summary>
+/// <summary>
+/// Measures applying a committed 128-byte write through the state machine's actor, including creating its reply. Like all commands, it runs
+/// in a session.
+/// </summary>
 public class ApplyBenchmarks
 {
     private const int Entries = 64 * 1024;
@@ -20,7 +23,7 @@ public class ApplyBenchmarks
     private long _last;
     private ApplyEntries[] _batches = [];
 
-    /// <summary>How many entries are applied at a time.</summary>
+    /// <summary>The number of entries applied per batch.</summary>
     [Params(1, 64)]
     public int Batch { get; set; }
 
@@ -33,7 +36,7 @@ public class ApplyBenchmarks
         Apply([new ApplyEntries(new[] { Next(EntryKind.OpenSession, default) }, WantReplies: true)]);
     }
 
-    /// <summary>Entries are the leader's to make: that is no part of applying them.</summary>
+    /// <summary>Creates the entries in advance, because that is the leader's work and not part of applying them.</summary>
     [IterationSetup]
     public void WriteEntries() => _batches = [.. Enumerable.Range(0, Entries / Batch).Select(_ => new ApplyEntries(Several(), WantReplies: true))];
 
@@ -70,7 +73,7 @@ public class ApplyBenchmarks
         public ManualResetEventSlim Done { get; } = new();
     }
 
-    /// <summary>Stands where the replica would; it has a few batches under way, as that has.</summary>
+    /// <summary>A stand-in for the replica. Like a real one, it keeps a few batches in flight.</summary>
     private sealed class Replica : UntypedActor
     {
         private readonly IActorRef _machine = Context.ActorOf(Props.Create(() => new Cell()));
@@ -107,7 +110,7 @@ public class ApplyBenchmarks
         }
     }
 
-    /// <summary>As little of a state machine as can be.</summary>
+    /// <summary>A minimal state machine.</summary>
     private sealed class Cell : StateMachineActor
     {
         private byte[] _bytes = [];

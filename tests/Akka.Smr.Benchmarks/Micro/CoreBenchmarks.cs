@@ -4,7 +4,10 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>The core: a command of 128 bytes through three replicas on one thread, which are all its steps, from the proposal to being applied everywhere.</summary>
+/// <summary>
+/// Measures the Raft core: all steps of a 128-byte command on three replicas on one thread, from the proposal until it is applied on every
+/// replica.
+/// </summary>
 public class CoreBenchmarks
 {
     private const int Many = 64;

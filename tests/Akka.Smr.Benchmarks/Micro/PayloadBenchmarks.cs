@@ -5,7 +5,10 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>A command that has no serializer of its own, as most are at first: what its bytes cost, once to make and once on each replica to read.</summary>
+/// <summary>
+/// Measures the default serialization of a command without a custom serializer, which is how most commands start out. A command is
+/// serialized once, and deserialized once on each replica.
+/// </summary>
 public class PayloadBenchmarks
 {
     private static readonly Deposit Command = new("NL91ABNA0417164300", 125.50m, new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), new DateTimeOffset(2024, 5, 1, 12, 0, 0, TimeSpan.Zero));
@@ -13,7 +16,7 @@ public class PayloadBenchmarks
     private ActorSystem _system = null!;
     private byte[] _bytes = null!;
 
-    /// <summary>1 is Akka's own JSON.</summary>
+    /// <summary>The payload format version. Version 1 is Akka's own JSON.</summary>
     [Params(1, 2)]
     public int Form { get; set; }
 
@@ -34,6 +37,6 @@ public class PayloadBenchmarks
     [Benchmark]
     public object? Read() => UserPayload.Decode(_system.Serialization, _bytes);
 
-    /// <summary>A typical one.</summary>
+    /// <summary>A typical command.</summary>
     public sealed record Deposit(string Account, decimal Amount, Guid Order, DateTimeOffset At);
 }

@@ -10,7 +10,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>The proxy: a write of 128 bytes from an actor through it to a replica that answers at once, and back.</summary>
+/// <summary>Measures the proxy: a 128-byte write from an actor through the proxy to a replica that replies immediately, and back.</summary>
 public class ProxyBenchmarks
 {
     private const int Requests = 8192;
@@ -18,7 +18,7 @@ public class ProxyBenchmarks
     private ActorSystem _system = null!;
     private IActorRef _clients = null!;
 
-    /// <summary>How many requests are out at a time.</summary>
+    /// <summary>The number of requests in flight.</summary>
     [Params(1, 64)]
     public int Clients { get; set; }
 
@@ -48,7 +48,7 @@ public class ProxyBenchmarks
         public ManualResetEventSlim Done { get; } = new();
     }
 
-    /// <summary>All clients in one: so many requests are out until enough are answered.</summary>
+    /// <summary>All clients in one actor. It keeps the given number of requests in flight until the round is complete.</summary>
     private sealed class Client(IActorRef proxy) : UntypedActor
     {
         private readonly Write _write = new(0, new byte[128]);
@@ -81,7 +81,7 @@ public class ProxyBenchmarks
         }
     }
 
-    /// <summary>Says that everything is done.</summary>
+    /// <summary>A fake replica that reports every request as successful.</summary>
     private sealed class ReadyReplica : UntypedActor
     {
         private static readonly HandledType[] Handled = [new(HandledType.NameOf(typeof(Write)), IsQuery: false)];

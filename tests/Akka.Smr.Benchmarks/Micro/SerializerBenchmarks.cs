@@ -9,7 +9,9 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>The plugin's serializer: what a command of 128 bytes costs in a batch of 64, to the leader and from it to a follower.</summary>
+/// <summary>
+/// Measures the plugin's serializer: the cost of a 128-byte command in a batch of 64, sent to the leader and from the leader to a follower.
+/// </summary>
 public class SerializerBenchmarks
 {
     private const int Many = 64;

@@ -5,7 +5,10 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Benchmarks.Micro;
 
-/// <summary>The coordination service's store by itself, with values of 100 bytes, a full history, and keys taken at random: what a command costs each replica.</summary>
+/// <summary>
+/// Measures the per-replica cost of a command in the coordination service's store alone, with 100-byte values, a full history and random
+/// keys.
+/// </summary>
 public class StoreBenchmarks
 {
     private static readonly CommandContext Now = new(Ticks: 1, Index: 1, Term: 1);
@@ -15,7 +18,7 @@ public class StoreBenchmarks
     private ByteString[] _keys = [];
     private StoreState _state = StoreState.Initial;
 
-    /// <summary>How many keys there are.</summary>
+    /// <summary>The number of keys.</summary>
     [Params(1_000, 100_000)]
     public int Keys { get; set; }
 
@@ -42,7 +45,7 @@ public class StoreBenchmarks
     [Benchmark]
     public object Get() => KeyQueries.Range(_state, new RangeRequest { Key = AnyKey }, Now);
 
-    /// <summary>Puts a value if the key is there.</summary>
+    /// <summary>Puts a value if the key exists.</summary>
     [Benchmark]
     public object Transaction()
     {

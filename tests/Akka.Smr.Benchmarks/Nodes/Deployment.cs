@@ -4,7 +4,9 @@ using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>Some nodes on this machine, each a process with a disk of its own in a folder that goes when they do.</summary>
+/// <summary>
+/// A set of node processes on this machine. Each has its own storage in a folder that is deleted when the deployment is disposed.
+/// </summary>
 internal sealed class Deployment : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
@@ -22,7 +24,7 @@ internal sealed class Deployment : IDisposable
 
     public IReadOnlyList<NodeProcess> Nodes => _nodes;
 
-    /// <summary>Founds a group and waits until it serves.</summary>
+    /// <summary>Bootstraps a group and waits until it serves.</summary>
     public static Task<Deployment> Start(string parentFolder, int nodes = 3, params string[] settings) => Start(NodeKind.Group, parentFolder, nodes, settings);
 
     /// <summary>Starts nodes of any kind and waits until they serve.</summary>
@@ -54,7 +56,7 @@ internal sealed class Deployment : IDisposable
         return node;
     }
 
-    /// <summary>Starts a node that has ended again, on its disk.</summary>
+    /// <summary>Restarts a stopped node with its existing storage.</summary>
     public NodeProcess Restart(NodeProcess ended)
     {
         var node = NodeProcess.Start(ended.Options, _processes);
@@ -63,7 +65,7 @@ internal sealed class Deployment : IDisposable
         return node;
     }
 
-    /// <summary>Waits until all nodes are healthy, have applied all, and agree on a leader; returns it.</summary>
+    /// <summary>Waits until all nodes are healthy, have applied all committed entries and agree on a leader. Returns the leader.</summary>
     public async Task<NodeProcess> WaitForLeader()
     {
         using var patience = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? Patience : PatienceWithRivals);
@@ -80,7 +82,7 @@ internal sealed class Deployment : IDisposable
         throw new TimeoutException("There is no leader.");
     }
 
-    /// <summary>Waits until something holds for a node's status.</summary>
+    /// <summary>Waits until a node's status satisfies the predicate.</summary>
     public static async Task<NodeStatus> WaitFor(NodeProcess node, Func<NodeStatus, bool> holds)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -95,7 +97,7 @@ internal sealed class Deployment : IDisposable
         throw new TimeoutException($"Node {node.Options.Name} did not get there.");
     }
 
-    /// <summary>Starts a load, its clients spread evenly over the nodes in their order: the first ones get what is left over.</summary>
+    /// <summary>Starts a workload with its clients spread evenly over the nodes. The first nodes get the remainder.</summary>
     public static async Task StartLoad(IReadOnlyList<NodeProcess> nodes, Workload all)
     {
         var first = 0;
@@ -107,13 +109,13 @@ internal sealed class Deployment : IDisposable
         }
     }
 
-    /// <summary>Has all nodes but one that was killed write to the first slots, until each has answered.</summary>
+    /// <summary>Makes all nodes except the killed one write to the first slots, until each slot has replied.</summary>
     public Task Reach(int slots, NodeProcess? killed = null) => Task.WhenAll(_nodes.Where(node => node != killed).Select(
         node => node.Ask<bool>(new NodeRequest(Verb.Reach, new Workload(Target.Group, 1, Slots: slots), killed?.Options.Name ?? ""))));
 
     public static Task StopLoad(IEnumerable<NodeProcess> nodes) => Task.WhenAll(nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Stop))));
 
-    /// <summary>What each node saw and used since it was last asked.</summary>
+    /// <summary>Returns each node's results and resource use since its last sample.</summary>
     public static Task<LoadSample[]> Samples(IEnumerable<NodeProcess> nodes) =>
         Task.WhenAll(nodes.Select(node => node.Ask<LoadSample>(new NodeRequest(Verb.Sample))));
 

@@ -4,7 +4,7 @@ using Akka.Smr.Benchmarks.Machine;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>A member of a group, with clients beside it.</summary>
+/// <summary>A member of a group that also runs clients.</summary>
 internal sealed class GroupNode : PlainNode
 {
     private static readonly TimeSpan AdministrationTime = TimeSpan.FromMinutes(5);
@@ -32,7 +32,7 @@ internal sealed class GroupNode : PlainNode
                 var fill = request.Workload!;
                 return (await _client.Execute<object>(new Fill(fill.FirstSlot, fill.Slots, fill.Bytes))).IsDone;
             case Verb.TakeSnapshot:
-                // It is answered when the snapshot is there, and meanwhile there is more to be asked.
+                // Not awaited: it completes only when the snapshot is stored, and the node must handle other requests meanwhile.
                 _ = _client.TakeSnapshot();
                 return true;
             case Verb.AddMember:
@@ -69,7 +69,7 @@ internal sealed class GroupNode : PlainNode
         }
     }
 
-    /// <summary>Starts further groups like the first one, and has each do a command.</summary>
+    /// <summary>Starts additional groups like the first one, and applies one command in each.</summary>
     private async Task<bool> Host(int groups)
     {
         var smr = Smr.Get(System);
@@ -91,7 +91,7 @@ internal sealed class GroupNode : PlainNode
         return true;
     }
 
-    /// <summary>A member counts once it has caught up, which may take longer than a request may: it is asked again until then.</summary>
+    /// <summary>Retries until the member is a voter, because catching up may take longer than the request timeout.</summary>
     private async Task<bool> Add(NodeRequest request)
     {
         using var patience = new CancellationTokenSource(AdministrationTime);

@@ -1,8 +1,11 @@
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>What a node's process does with what it is asked; one request at a time. It is disposed of when the node leaves.</summary>
+/// <summary>Handles the requests to a node process, one at a time. It is disposed when the node shuts down.</summary>
 internal interface INode : IAsyncDisposable
 {
-    /// <summary>The answer, as <see cref="Verb"/> says. Throws <see cref="InvalidDataException"/> for a verb that this kind of node does not know.</summary>
+    /// <summary>
+    /// Returns the reply that <see cref="Verb"/> specifies. Throws <see cref="InvalidDataException"/> for a verb that this kind of node
+    /// does not support.
+    /// </summary>
     Task<object> Answer(NodeRequest request);
 }

@@ -5,17 +5,17 @@ using System.Text.RegularExpressions;
 namespace Akka.Smr.Benchmarks.Nodes;
 
 /// <summary>
-/// What has gone over the connections between some nodes so far, by the kernel's own count at both ends of each: other programs on the
-/// machine don't count. <c>ss</c> of iproute2 tells it.
+/// The total traffic on the connections between some nodes, from the kernel's counters at both ends as reported by <c>ss</c> of iproute2.
+/// Other programs on the machine are not counted.
 /// </summary>
 /// <param name="Payload">Bytes that were sent.</param>
-/// <param name="Packets">Packets that were sent, those that only acknowledge included.</param>
+/// <param name="Packets">Packets that were sent, including pure acknowledgements.</param>
 internal readonly partial record struct LinkTraffic(double Payload, double Packets)
 {
     /// <summary>The headers of Ethernet (14), IPv4 (20), and TCP with its time stamps (32).</summary>
     private const int HeaderBytes = 66;
 
-    /// <summary>All that was on the wire.</summary>
+    /// <summary>The total bytes on the wire, including headers.</summary>
     public double Bytes => Payload + (Packets * HeaderBytes);
 
     public static LinkTraffic operator -(LinkTraffic left, LinkTraffic right) => new(left.Payload - right.Payload, left.Packets - right.Packets);

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>Asks a node for its memory once a second, until it is told to stop.</summary>
+/// <summary>Samples a node's memory once per second until it is stopped.</summary>
 internal sealed class MemoryWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -12,7 +12,7 @@ internal sealed class MemoryWatch
 
     public static MemoryWatch Start(NodeProcess node) => new(node);
 
-    /// <summary>Ends it, and gives what it has seen: at least one sample.</summary>
+    /// <summary>Stops sampling and returns the samples. There is at least one.</summary>
     public async Task<IReadOnlyList<MemorySample>> Stop()
     {
         _end.SetResult();

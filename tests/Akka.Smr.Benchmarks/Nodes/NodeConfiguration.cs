@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>A node as a user would set it up: the cluster provider, and a journal with a flush for every transaction.</summary>
+/// <summary>Configures a node as a user would: the cluster provider, and a journal that flushes every transaction.</summary>
 internal static class NodeConfiguration
 {
     public const string Group = "bench";
@@ -15,12 +15,12 @@ internal static class NodeConfiguration
 
     public const string Region = "slots";
 
-    /// <summary>A setting by which no shard splits by itself.</summary>
+    /// <summary>A setting that disables automatic shard splits.</summary>
     public const string FixedShards = $$"""akka.smr.regions.{{Region}}.growth { split-above-bytes = 0, split-above-commands = 0 }""";
 
     private const string OfSystem = "akka.";
 
-    /// <summary>What the messages of the machine need.</summary>
+    /// <summary>The serializer configuration for the state machine's messages.</summary>
     public static string Blobs { get; } = $$"""
         akka.actor {
           serializers.blob = "{{typeof(BlobSerializer).AssemblyQualifiedName}}"
@@ -28,7 +28,7 @@ internal static class NodeConfiguration
         }
         """;
 
-    /// <summary>Settings that begin with "akka." are the system's, all others the group's.</summary>
+    /// <summary>Settings that begin with "akka." apply to the actor system. All others apply to the group.</summary>
     public static Config Of(NodeOptions options) => ConfigurationFactory
         .ParseString(string.Join('\n', options.Settings.Where(IsOfSystem)))
         .WithFallback(Defaults(options))
@@ -37,7 +37,7 @@ internal static class NodeConfiguration
         .WithFallback(SqlPersistence.DefaultConfiguration)
         .WithFallback(LogPersistence.DefaultConfig);
 
-    /// <summary>Settings for the embedded journal in place of SQLite by Akka.Persistence.Sql.</summary>
+    /// <summary>Returns the settings that select the embedded journal ("log") or Akka.Persistence.Sql on SQLite ("sqlite").</summary>
     public static string[] Journal(string name) => name switch
     {
         "log" =>
@@ -62,7 +62,7 @@ internal static class NodeConfiguration
             $"akka.persistence.{plugin}.sql.connection-string = \"{connection}\"",
             $"akka.persistence.{plugin}.sql.provider-name = \"{provider}\"",
 
-            // Where three nodes write to one file, they wait for each other.
+            // Three nodes that write to one file block each other.
             $"akka.persistence.{plugin}.sql.circuit-breaker.call-timeout = 30 s",
         }),
         "akka.cluster.downing-provider-class = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"",
@@ -138,7 +138,7 @@ internal static class NodeConfiguration
                     connection-string = "{ConnectionTo(Path.Combine(options.Folder, name))}"
         """;
 
-    /// <summary>A connection string can't ask for the write-ahead log, but a file that has one keeps it.</summary>
+    /// <summary>A connection string cannot enable WAL mode, but the mode persists once it is set on the file.</summary>
     private static string ConnectionTo(string file)
     {
         var connectionString = new SqliteConnectionStringBuilder { DataSource = file }.ToString();

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>What runs in a node's process.</summary>
+/// <summary>The kind of system that runs in a node process.</summary>
 internal enum NodeKind
 {
     /// <summary>A member of a group of Akka.Smr.</summary>
@@ -12,7 +12,7 @@ internal enum NodeKind
     /// <summary>A node of a region of aggregates.</summary>
     Region,
 
-    /// <summary>A node of Akka.NET's own sharding.</summary>
+    /// <summary>A node of Akka.Cluster.Sharding.</summary>
     ClusterSharding,
 
     /// <summary>A node of Kommander's log.</summary>

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>A node's process, seen from the benchmark's. It never outlives it: it ends with its input.</summary>
+/// <summary>
+/// The benchmark's handle to a node process. The node exits when its standard input closes, so it never outlives the benchmark.
+/// </summary>
 internal sealed class NodeProcess : IDisposable
 {
     public const string Program = "node";
@@ -16,7 +18,7 @@ internal sealed class NodeProcess : IDisposable
 
     public NodeOptions Options { get; }
 
-    /// <summary>What all its threads have used.</summary>
+    /// <summary>The CPU time of all its threads.</summary>
     public TimeSpan Cpu
     {
         get
@@ -36,10 +38,10 @@ internal sealed class NodeProcess : IDisposable
         }
     }
 
-    /// <summary>What its files take, in bytes.</summary>
+    /// <summary>The size of its files in bytes.</summary>
     public long DiskBytes => new DirectoryInfo(Options.Folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
 
-    /// <summary>Starts it among others, with which it ends.</summary>
+    /// <summary>Starts a node as one of <paramref name="processes"/>, which stops it on disposal.</summary>
     public static NodeProcess Start(NodeOptions options, Processes processes)
     {
         Directory.CreateDirectory(options.Folder);
@@ -49,7 +51,7 @@ internal sealed class NodeProcess : IDisposable
         return new NodeProcess(options, processes.Start(start));
     }
 
-    /// <summary>Asks it something; one at a time.</summary>
+    /// <summary>Sends a request and returns the reply. Requests are sent one at a time.</summary>
     public async Task<T> Ask<T>(NodeRequest request)
     {
         await _turn.WaitAsync();
@@ -68,20 +70,20 @@ internal sealed class NodeProcess : IDisposable
 
     public Task<NodeStatus> Status() => Ask<NodeStatus>(new NodeRequest(Verb.Status));
 
-    /// <summary>Ends it as a power cut would end its machine, but for the page cache.</summary>
+    /// <summary>Kills the process. This resembles a power failure, except that the page cache survives.</summary>
     public async Task Kill()
     {
         _process.Kill();
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Has it hand over what it leads, and leave.</summary>
+    /// <summary>Shuts the node down gracefully, so that it first transfers its leaderships.</summary>
     public async Task Leave()
     {
         _process.StandardInput.Close();
         await _process.WaitForExitAsync();
     }
 
-    /// <summary>Forgets it; its process ends with the others.</summary>
+    /// <summary>Releases this handle. The process itself is stopped together with the others.</summary>
     public void Dispose() => _turn.Dispose();
 }

@@ -4,12 +4,14 @@ using Akka.Smr.Benchmarks.Comparisons;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>One node in a process of its own. It does what it is told on its input, and leaves when that ends.</summary>
+/// <summary>
+/// The entry point of a node process. It executes the requests on its standard input, and shuts down when the input ends.
+/// </summary>
 internal static class NodeProgram
 {
     public static async Task Run(string[] words)
     {
-        // The output is for answers alone; whatever is logged goes elsewhere.
+        // Standard output carries only replies. Logging goes to standard error.
         var answers = Console.Out;
         Console.SetOut(Console.Error);
 

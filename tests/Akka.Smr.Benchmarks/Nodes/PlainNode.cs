@@ -3,13 +3,13 @@ using Akka.Smr.Benchmarks.Load;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 
-/// <summary>An actor system as users have it, with clients in it, and without the plugin.</summary>
+/// <summary>A typical actor system that runs clients, without the plugin.</summary>
 internal class PlainNode : INode
 {
     private static readonly TimeSpan LeavingTime = TimeSpan.FromSeconds(15);
     private readonly LoadGenerator _load;
 
-    /// <summary>Several of them form a cluster, as the nodes of a group do.</summary>
+    /// <summary>Several plain nodes form a cluster, as the nodes of a group do.</summary>
     public PlainNode(NodeOptions options)
         : this(options, static _ => ActorRefs.Nobody)
     {
@@ -17,8 +17,8 @@ internal class PlainNode : INode
             JoinPeers(System, options);
     }
 
-    /// <param name="options">How it was started.</param>
-    /// <param name="startGroup">Starts the group in the actor system and gives its ref.</param>
+    /// <param name="options">The startup options.</param>
+    /// <param name="startGroup">Starts the group in the actor system and returns its ref.</param>
     protected PlainNode(NodeOptions options, Func<ActorSystem, IActorRef> startGroup)
     {
         Name = options.Name;

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Akka.Smr.Benchmarks.Nodes;
 
 /// <summary>
-/// Processes that this one starts, and the folder with their disks. Both are gone after it is disposed of, or when this process ends by
-/// itself or by a signal other than SIGKILL.
+/// Owns child processes and the folder with their storage. Both are removed on disposal, and when this process exits normally or on a
+/// signal other than SIGKILL.
 /// </summary>
 internal sealed class Processes : IDisposable
 {
@@ -29,10 +29,10 @@ internal sealed class Processes : IDisposable
             Open.Add(this);
     }
 
-    /// <summary>Where they have their disks.</summary>
+    /// <summary>The folder for the storage of the processes.</summary>
     public string Folder { get; }
 
-    /// <summary>Starts one. Throws <see cref="ObjectDisposedException"/> when no more are to start.</summary>
+    /// <summary>Starts a process. Throws <see cref="ObjectDisposedException"/> after disposal.</summary>
     public Process Start(ProcessStartInfo start)
     {
         lock (_gate)
@@ -46,7 +46,7 @@ internal sealed class Processes : IDisposable
 
     public void Dispose()
     {
-        // Whoever comes second waits until all is gone.
+        // A concurrent caller waits until the cleanup is complete.
         lock (_gate)
         {
             if (_isDisposed)
@@ -55,7 +55,7 @@ internal sealed class Processes : IDisposable
             foreach (var process in _all)
                 process.Kill();
 
-            // What still runs could write into a folder that is being deleted.
+            // A process that is still running could write into the folder while it is being deleted.
             foreach (var process in _all)
                 process.WaitForExit(EndingTime);
             Directory.Delete(Folder, recursive: true);
@@ -73,7 +73,7 @@ internal sealed class Processes : IDisposable
 
     private static void DisposeAll()
     {
-        // Who can't wait for it sends a second signal.
+        // Restores default signal handling, so that a second signal terminates this process without waiting for the cleanup.
         foreach (var registration in Registrations)
             registration.Dispose();
         Processes[] open;

@@ -1,14 +1,16 @@
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>What the lines of a round say about the goals. Both sides of a ratio come from the same round: only there is the machine the same.</summary>
+/// <summary>
+/// Evaluates the goals from the rows of a round. Both sides of a ratio come from the same round, so that machine conditions are comparable.
+/// </summary>
 internal static class Aims
 {
-    /// <summary>From so many clients on, requests share flushes and messages, and ratios are asked for.</summary>
+    /// <summary>From this many clients on, requests share flushes and messages, and the ratio goals apply.</summary>
     private const int Crowd = 64;
 
     private const int CommandBytes = 128;
 
-    /// <summary>All that the lines of one round allow.</summary>
+    /// <summary>Returns all findings that can be computed from the rows of one round.</summary>
     public static IEnumerable<Finding> Of(IReadOnlyList<Row> round)
     {
         var smallest = round.Where(row => row.What == RowNames.Writes).Select(row => row.Bytes).DefaultIfEmpty(0).Min();
@@ -38,7 +40,7 @@ internal static class Aims
         Row? Find(string what, int clients) => round.FirstOrDefault(row => row.What == what && row.Clients == clients && row.Bytes == smallest);
     }
 
-    /// <summary>The same in several rounds: the median.</summary>
+    /// <summary>Returns the median of the same finding over several rounds.</summary>
     public static Finding Median(IEnumerable<Finding> rounds)
     {
         var all = rounds.OrderBy(finding => finding.Measured).ToList();

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>One figure that has an aim.</summary>
-/// <param name="What">What was measured, in words; no two findings have the same.</param>
-/// <param name="Measured">The figure; not a number if it was not measured.</param>
+/// <summary>A measured figure with its target.</summary>
+/// <param name="What">A unique description of the measurement.</param>
+/// <param name="Measured">The figure, or NaN if it was not measured.</param>
 /// <param name="Unit">Its unit; empty for a ratio.</param>
-/// <param name="Aim">What it is to reach.</param>
-/// <param name="IsLimit">Whether it is to stay below, and not above.</param>
+/// <param name="Aim">The target value.</param>
+/// <param name="IsLimit">True if the target is a maximum, false if it is a minimum.</param>
 internal sealed record Finding(string What, double Measured, string Unit, double Aim, bool IsLimit)
 {
     public bool IsReached => IsLimit ? Measured <= Aim : Measured >= Aim;
 
-    /// <summary>A line of Markdown's table.</summary>
+    /// <summary>Formats the finding as a Markdown table row.</summary>
     public string ToLine() => double.IsNaN(Measured)
         ? $"| {What} | not measured | {AimShown} | |"
         : $"| {What} | {Shown(Measured)} | {AimShown} | {(IsReached ? "yes" : "**no**")} |";

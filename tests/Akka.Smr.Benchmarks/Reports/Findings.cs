@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Akka.Smr.Benchmarks.Reports;
 
 /// <summary>
-/// What the verbs have found, where there is an aim. Each verb adds its own; a file gathers those of several, so that one table can be
-/// made of verbs that ran at different times.
+/// Collects the results that have a target. Each verb adds its own. A file accumulates those of several verbs, so that one table can cover
+/// verbs that ran at different times.
 /// </summary>
 internal static class Findings
 {
@@ -24,7 +24,7 @@ internal static class Findings
         }
     }
 
-    /// <summary>A table in Markdown of the goals, with what was found since the last time that findings were saved.</summary>
+    /// <summary>Prints a Markdown table of the goals, with the findings added since the last save.</summary>
     public static void PrintGoals()
     {
         Console.WriteLine("| goal | measured | aim | met |");
@@ -33,7 +33,7 @@ internal static class Findings
             Console.WriteLine((Found.FindLast(finding => finding.What == goal.What) ?? goal.Measured(double.NaN)).ToLine());
     }
 
-    /// <summary>Writes what was found into the file: in place of what was found before, and after everything else.</summary>
+    /// <summary>Saves the findings to the file. A finding replaces an earlier one of the same name, or is appended.</summary>
     public static async Task Save(string file)
     {
         List<Finding> all = File.Exists(file) ? [.. await Read(file)] : [];
@@ -50,7 +50,7 @@ internal static class Findings
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(all, Json));
     }
 
-    /// <summary>A table in Markdown of all that stands in the file.</summary>
+    /// <summary>Prints a Markdown table of all findings in the file.</summary>
     public static async Task PrintTable(string file)
     {
         Console.WriteLine("| what | measured | aim | reached |");

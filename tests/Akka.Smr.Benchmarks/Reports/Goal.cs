@@ -3,12 +3,12 @@ using System.Globalization;
 namespace Akka.Smr.Benchmarks.Reports;
 
 /// <summary>
-/// What the load is to reach. Every goal is a ratio within one run, or a time or a size that hardly depends on the machine. Ratios of writes
-/// and reads hold for what was measured in the same round, where the machine is the same.
+/// A performance target. Every goal is a ratio within one run, or a time or size that barely depends on the machine. Ratios of writes and
+/// reads compare measurements from the same round, so that machine conditions are comparable.
 /// </summary>
-/// <param name="What">The goal in words; no two have the same.</param>
-/// <param name="Aim">The figure.</param>
-/// <param name="IsLimit">Whether it is to stay below, and not above.</param>
+/// <param name="What">A unique description of the goal.</param>
+/// <param name="Aim">The target value.</param>
+/// <param name="IsLimit">True if the target is a maximum, false if it is a minimum.</param>
 /// <param name="Unit">Its unit; empty for a ratio.</param>
 internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit = "")
 {
@@ -30,7 +30,7 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
 
     public static Goal HandedBytes { get; } = new("bytes that a node hands to write calls for one client's command of 128 bytes", 1_000, IsLimit: true);
 
-    /// <summary>All of them, in the order in which they are shown.</summary>
+    /// <summary>All goals, in display order.</summary>
     public static IEnumerable<Goal> All =>
     [
         OneWrite,

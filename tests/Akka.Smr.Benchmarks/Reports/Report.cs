@@ -4,11 +4,11 @@ using System.Text.Json;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>What is shown in the end: the medians of the runs, and the machine.</summary>
-/// <param name="Machine">Where it was measured.</param>
-/// <param name="Runs">How often.</param>
-/// <param name="Rows">The medians of the lines, in the order of measuring.</param>
-/// <param name="Findings">What was to be reached: the medians of the runs.</param>
+/// <summary>The final report: the medians of the runs, and a description of the machine.</summary>
+/// <param name="Machine">The machine on which it was measured.</param>
+/// <param name="Runs">The number of runs.</param>
+/// <param name="Rows">The median of each row, in measurement order.</param>
+/// <param name="Findings">The median result for each goal.</param>
 internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows, IReadOnlyList<Finding> Findings)
 {
     private const string Page = "report.html";
@@ -22,11 +22,11 @@ internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows,
         [.. runs.SelectMany(run => run).GroupBy(row => (row.What, row.Clients, row.Bytes)).Select(group => Row.Median([.. group]))],
         [.. runs.SelectMany(Aims.Of).GroupBy(finding => finding.What).Select(Aims.Median)]);
 
-    /// <summary>Where this runs, in words.</summary>
+    /// <summary>A description of this machine.</summary>
     public static string ThisMachine =>
         $"{Environment.ProcessorCount} cores ({RuntimeInformation.ProcessArchitecture}), {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}";
 
-    /// <summary>The head of the table.</summary>
+    /// <summary>The header of the table.</summary>
     public static string Head => string.Create(
         CultureInfo.InvariantCulture,
         $"{"",-34}{"clients",8}{"bytes",8}{"per second",12}{"p50 us",10}{"p99 us",10}{"CPU us",9}{"alloc B",9}{"disk B",9}{"write B",9}{"flushes",9}{"failed",8}");
@@ -46,7 +46,7 @@ internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows,
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
-    /// <summary>One page with everything in it.</summary>
+    /// <summary>Renders the report as a self-contained HTML page.</summary>
     public string ToHtml()
     {
         using var stream = typeof(Report).Assembly.GetManifestResourceStream(Page) ?? throw new InvalidOperationException("The page is missing.");

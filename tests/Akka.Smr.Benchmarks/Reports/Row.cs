@@ -2,25 +2,25 @@ using Akka.Smr.Benchmarks.Load;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>One line of the table. Times are in microseconds; a figure that is not known is null.</summary>
+/// <summary>One row of the table. Times are in microseconds. An unknown figure is null.</summary>
 /// <param name="What">What was measured; see <see cref="RowNames"/>.</param>
-/// <param name="Clients">How many clients, each with one request in flight.</param>
+/// <param name="Clients">The number of clients, each with one request in flight.</param>
 /// <param name="Bytes">The size of a write.</param>
-/// <param name="PerSecond">Requests that succeeded.</param>
-/// <param name="P50">The time that half of them did not exceed.</param>
-/// <param name="P99">The time that all but a hundredth of them did not exceed.</param>
+/// <param name="PerSecond">Successful requests per second.</param>
+/// <param name="P50">The median latency.</param>
+/// <param name="P99">The 99th percentile of the latency.</param>
 internal sealed record Row(string What, int Clients, int Bytes, double PerSecond, double P50, double P99)
 {
-    /// <summary>CPU time of all nodes for one request, in microseconds, the clients' included.</summary>
+    /// <summary>CPU time of all nodes per request, in microseconds, including the clients.</summary>
     public double? Cpu { get; init; }
 
-    /// <summary>Managed bytes allocated on all nodes for one request, the clients' included.</summary>
+    /// <summary>Managed bytes allocated on all nodes per request, including the clients.</summary>
     public double? Allocated { get; init; }
 
     /// <summary>Bytes that all nodes wrote to their disks for one request.</summary>
     public double? Written { get; init; }
 
-    /// <summary>Bytes that a node handed to write calls for one request, on average.</summary>
+    /// <summary>Bytes that a node passed to write system calls per request, on average.</summary>
     public double? Handed { get; init; }
 
     /// <summary>Flushes of the group's journals on all nodes for one request.</summary>
@@ -29,9 +29,9 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
     public long Failures { get; init; }
 
     /// <param name="what">What was measured.</param>
-    /// <param name="clients">How many clients there were on all nodes.</param>
+    /// <param name="clients">The number of clients on all nodes.</param>
     /// <param name="bytes">The size of a write.</param>
-    /// <param name="nodes">What each node saw and used.</param>
+    /// <param name="nodes">The sample of each node.</param>
     public static Row Of(string what, int clients, int bytes, IReadOnlyList<LoadSample> nodes)
     {
         var sample = LoadSample.Sum(nodes);
@@ -47,7 +47,7 @@ internal sealed record Row(string What, int Clients, int Bytes, double PerSecond
         };
     }
 
-    /// <summary>The same line of several runs: of each figure the median.</summary>
+    /// <summary>Combines the same row of several runs, taking the median of each figure and the sum of the failures.</summary>
     public static Row Median(IReadOnlyList<Row> runs) => runs[0] with
     {
         PerSecond = Median(runs, row => row.PerSecond)!.Value,

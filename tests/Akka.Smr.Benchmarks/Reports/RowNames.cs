@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>What is measured, by the names that tables and curves show.</summary>
+/// <summary>The names of the measurements, as shown in tables and charts.</summary>
 internal static class RowNames
 {
     public const string Flush = "disk: write a page, fdatasync";
@@ -22,7 +22,7 @@ internal static class RowNames
     public const string DotNextWrites = "DotNext writes";
     public const string EtcdReads = "etcd reads, linearizable";
 
-    /// <summary>Who replicates too, and has a write on a majority of disks when it answers.</summary>
+    /// <summary>The competing systems that also replicate, and store a write on a majority of disks before acknowledging it.</summary>
     public static IReadOnlyList<string> Rivals { get; } = [KommanderWrites, DotNextWrites, EtcdWrites];
 
     /// <summary>Writes to a group of another size.</summary>

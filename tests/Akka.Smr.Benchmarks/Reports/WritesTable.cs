@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
-/// <summary>The group's writes and those of all who took turns with it, as a table in Markdown.</summary>
+/// <summary>Prints a Markdown table of the write throughput of the group and of all systems compared with it.</summary>
 internal static class WritesTable
 {
     private const string Majority = "on a majority of disks";
     private const string OneDisk = "on its one disk";
 
-    // Each with its line's name, and where a write is safe when it is answered.
+    // For each system: its row name, its display name, and where a write is durable when it is acknowledged.
     private static readonly (string What, string Who, string Safe)[] All =
     [
         (RowNames.Writes, "Akka.Smr", Majority),
@@ -21,9 +21,9 @@ internal static class WritesTable
         (RowNames.Persist, "one actor, Persist, Akka.Persistence.Log", OneDisk),
     ];
 
-    /// <param name="to">Where it is written.</param>
+    /// <param name="to">The output.</param>
     /// <param name="rows">The figures.</param>
-    /// <param name="leftOut">Rivals that were asked for and not measured, with the reasons.</param>
+    /// <param name="leftOut">The competing systems that were requested but not measured, with the reasons.</param>
     public static void Print(TextWriter to, IReadOnlyList<Row> rows, IReadOnlyDictionary<string, string> leftOut)
     {
         var writes = rows.Where(row => All.Any(one => one.What == row.What)).ToList();

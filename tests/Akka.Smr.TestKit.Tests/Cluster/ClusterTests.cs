@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Cluster;
 
-/// <summary>Membership under faults that only a simulated network has, with Akka.NET's default timings.</summary>
+/// <summary>Tests Akka.Cluster membership under simulated network faults, with Akka.NET's default timings.</summary>
 public class ClusterTests
 {
     private static readonly string[] Names = ["a", "b", "c", "d", "e"];
@@ -92,7 +92,7 @@ public class ClusterTests
 
     private static Akka.Cluster.Cluster ClusterOf(SimulatedWorld world, string node) => Akka.Cluster.Cluster.Get(world[node].System);
 
-    /// <summary>Whether these nodes, and no others, are Up and reachable in the eyes of each of them.</summary>
+    /// <summary>Returns true if each of these nodes sees exactly these nodes as Up and reachable.</summary>
     private static bool Agree(SimulatedWorld world, params string[] nodes) => nodes.All(node =>
     {
         var state = ClusterOf(world, node).State;

@@ -10,7 +10,7 @@ public sealed record GetBalance;
 
 public sealed record Balance(decimal Value);
 
-/// <summary>As in the READMEs, and it refuses what it has not.</summary>
+/// <summary>The account from the documentation, extended to refuse overdrafts.</summary>
 public sealed class Account : StateMachineActor
 {
     private decimal _balance;
@@ -28,7 +28,7 @@ public sealed class Account : StateMachineActor
     }
 }
 
-/// <summary>Counts its commands, and forgets how many there were when it is started anew.</summary>
+/// <summary>Counts its deposits but omits the count from its snapshot.</summary>
 public sealed class ForgetfulAccount : StateMachineActor
 {
     private decimal _balance;
@@ -45,7 +45,7 @@ public sealed class ForgetfulAccount : StateMachineActor
     }
 }
 
-/// <summary>Gives each deposit a number that only this replica knows.</summary>
+/// <summary>Replies to each deposit with a random GUID, which differs between replicas.</summary>
 public sealed class RandomAccount : StateMachineActor<decimal>
 {
     public RandomAccount()

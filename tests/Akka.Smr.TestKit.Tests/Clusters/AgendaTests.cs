@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>Timers and calls to the outside, on whole nodes in trouble: each timer goes off once and not early, each call is answered once.</summary>
+/// <summary>
+/// Tests timers and effects on simulated nodes with faults. Each timer fires once and never early, and each effect is answered once.
+/// </summary>
 public sealed class AgendaTests
 {
     private static readonly SimulatedClusterSettings WithCashier = new()

@@ -3,7 +3,10 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>What a state machine publishes, on whole nodes in trouble: every reader gets each event once, in order, and every replica has all of them.</summary>
+/// <summary>
+/// Tests published events on simulated nodes with faults. Every reader receives each event once and in order, and every replica stores all
+/// events.
+/// </summary>
 public sealed class FeedTests
 {
     private static readonly SimulatedClusterSettings Quiet = new() { Config = ConfigurationFactory.ParseString("akka.loglevel = ERROR") };
@@ -37,7 +40,7 @@ public sealed class FeedTests
         Assert.True(status > 100, $"{status} articles prove little.");
     }, Quiet with { Config = ConfigurationFactory.ParseString("akka.smr.group.feed.max-bytes = 128 KiB").WithFallback(Quiet.Config) });
 
-    /// <summary>Nobody else has what this disk lacks: so nothing may take the place of the log before its events are stored.</summary>
+    /// <summary>No other node has a copy of the events, so the log must not be compacted before its events are stored.</summary>
     [Fact]
     public void A_node_alone_keeps_all_events_on_a_bad_disk() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {

@@ -15,13 +15,13 @@ public sealed record Charged(int Room, int Amount);
 
 public sealed record GetBooks;
 
-/// <summary>What a hotel knows. Every room that was booked is free again in the end, and whatever was to be charged is paid or given up.</summary>
+/// <summary>The state of the hotel. Eventually every booked room is free again, and every charge is either paid or given up.</summary>
 public sealed record Books(SortedDictionary<int, TimeSpan> BookedUntil, int Booked, int Cancelled, int Expired, int ToCharge, int Paid, int GivenUp, string? Wrong)
 {
     public static Books Empty => new([], 0, 0, 0, 0, 0, 0, null);
 }
 
-/// <summary>Rooms are booked for a time, by timers, and paid for outside of the group.</summary>
+/// <summary>A state machine whose bookings expire through timers and whose charges run as effects.</summary>
 public sealed class Hotel : StateMachineActor
 {
     private Books _books = Books.Empty;
@@ -48,7 +48,7 @@ public sealed class Hotel : StateMachineActor
         });
         Command<Expire>(expire =>
         {
-            // This handler can't know when it is run; were it early, late in another order, or for a booking that is gone, it would be seen here.
+            // Detects a timer that fires early, out of order, or for a booking that no longer exists. The handler cannot observe real time.
             if (!_books.BookedUntil.Remove(expire.Room, out var until) || until != expire.DueAt || Apply.ClusterTime < until || _books.BookedUntil.Values.Any(other => other < until))
                 _books = _books with { Wrong = $"{expire} at {Apply.ClusterTime}" };
             _books = _books with { Expired = _books.Expired + 1 };
@@ -77,7 +77,7 @@ public sealed class Hotel : StateMachineActor
     private static string Key(int room) => $"room {room}";
 }
 
-/// <summary>Stands for whoever charges cards: it fails at times, and never takes the cards of the thirteenth room.</summary>
+/// <summary>A fake payment service. It fails intermittently, and always declines the card of room 13.</summary>
 public sealed class Cashier : ReceiveActor
 {
     public Cashier() => Receive<EffectCall>(call =>

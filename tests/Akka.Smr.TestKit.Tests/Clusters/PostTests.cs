@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>What the groups of one node say to those of another, over Akka.Remote itself.</summary>
+/// <summary>Tests the batching of messages between the groups of two nodes, over the real Akka.Remote stack.</summary>
 public sealed class PostTests
 {
     private const int FrameBytes = 32_000;
@@ -134,7 +134,7 @@ public sealed class PostTests
 
     private ExtendedActorSystem SystemOf(string node) => (ExtendedActorSystem)_world[node].System;
 
-    /// <summary>Without a post, as earlier versions are.</summary>
+    /// <summary>Starts a node without a message batcher, like a node of an earlier version.</summary>
     private ExtendedActorSystem Start(string node)
     {
         if (_world[node].State != NodeState.Down)

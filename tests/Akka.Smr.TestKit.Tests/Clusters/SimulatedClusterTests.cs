@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>A user's state machine on simulated nodes: what is right passes, and what is wrong is found and said.</summary>
+/// <summary>Runs user state machines on simulated nodes. Correct ones pass, and bugs are detected and reported.</summary>
 public sealed class SimulatedClusterTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -73,7 +73,8 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     [Fact]
     public void A_command_that_is_done_twice_is_found()
     {
-        // The group remembers two sessions, for a second: when it has forgotten a client, that one's first command is as good as new.
+        // The group keeps two sessions for one second. After it has dropped a client's session, a retry of that client's first command
+        // looks like a new command.
         var settings = new SimulatedClusterSettings
         {
             Config = ConfigurationFactory.ParseString("akka.smr.group.sessions { expire-after = 1 s, max-sessions = 2, max-expired-names = 2 }"),

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>Groups that nobody asks anything, on whole nodes: they are silent, and lose no leader unnoticed.</summary>
+/// <summary>Tests idle groups on simulated nodes. They quiesce, but still detect the loss of their leader.</summary>
 public sealed class SleepTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);

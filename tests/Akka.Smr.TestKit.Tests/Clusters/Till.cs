@@ -5,20 +5,20 @@ namespace Akka.Smr.TestKit.Tests.Clusters;
 
 public sealed record Sell(int Price);
 
-/// <summary>Retired with the second version.</summary>
+/// <summary>Removed in version 2.</summary>
 public sealed record SellCheaply(int Price);
 
-/// <summary>Came with the second version.</summary>
+/// <summary>Added in version 2.</summary>
 public sealed record SellTaxed(int Price, int Tax);
 
 public sealed record GetTakings;
 
 public sealed record Takings(int Sum);
 
-/// <summary>What the second version saves: a field more.</summary>
+/// <summary>The snapshot of version 2, which has one more field.</summary>
 public sealed record TaxedTakings(int Sum, int Tax);
 
-/// <summary>The till as it was first.</summary>
+/// <summary>Version 1 of the till.</summary>
 public sealed class TillV1 : StateMachineActor
 {
     private int _sum;
@@ -32,7 +32,7 @@ public sealed class TillV1 : StateMachineActor
     }
 }
 
-/// <summary>The till today.</summary>
+/// <summary>The current version of the till.</summary>
 [StateMachineVersion(2)]
 public sealed class Till : StateMachineActor
 {

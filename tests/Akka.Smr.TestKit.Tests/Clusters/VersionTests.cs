@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>Rolling updates of a state machine on whole nodes.</summary>
+/// <summary>Tests rolling upgrades of a state machine on simulated nodes.</summary>
 public sealed class VersionTests
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Determinism;
 
-/// <summary>Each way in which replicas come to differ is found, named, and told from the others.</summary>
+/// <summary>Each cause of divergence between replicas is detected, reported and distinguished from the other causes.</summary>
 public sealed class DeterminismCheckTests
 {
     private static readonly object[] Words =

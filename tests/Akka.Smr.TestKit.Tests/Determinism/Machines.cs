@@ -4,14 +4,14 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.TestKit.Tests.Determinism;
 
-/// <summary>What the state machines here take.</summary>
+/// <summary>A command for the state machines in this file.</summary>
 public sealed record Say(string Word);
 
 public sealed record Forget(string Word);
 
 public sealed record GetWords;
 
-/// <summary>A machine that keeps to the rules, and uses all that a handler may.</summary>
+/// <summary>A deterministic state machine that uses everything that a handler is allowed to use.</summary>
 public sealed class Sound : StateMachineActor
 {
     private readonly SortedSet<string> _words = new(StringComparer.Ordinal);
@@ -80,7 +80,7 @@ public sealed class WritesAsItsThreadDoes : StateMachineActor<string>
     }
 }
 
-/// <summary>What was removed leaves a place that the next one takes; a set that was restored has no such places.</summary>
+/// <summary>A HashSet reuses the slot of a removed item for the next one. A restored set has no free slots, so its order differs.</summary>
 public sealed class ShowsTheOrderOfASet : StateMachineActor
 {
     private readonly HashSet<string> _words = [];
@@ -105,7 +105,7 @@ public sealed class ShowsTheOrderOfASet : StateMachineActor
     }
 }
 
-/// <summary>The order in an immutable set is that of hash codes, which strings have anew in each process.</summary>
+/// <summary>An immutable hash set is ordered by hash code, and string hash codes differ in each process.</summary>
 public sealed class ShowsTheOrderOfHashCodes : StateMachineActor<ImmutableHashSet<string>>
 {
     public ShowsTheOrderOfHashCodes()
@@ -168,7 +168,7 @@ public sealed class KnowsItsTimeZone : StateMachineActor<int>
     }
 }
 
-/// <summary>Its constructor needs something.</summary>
+/// <summary>A state machine with constructor arguments.</summary>
 public sealed class Greets : StateMachineActor<string>
 {
     public Greets(string greeting, int times)

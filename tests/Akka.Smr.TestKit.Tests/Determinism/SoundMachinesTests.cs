@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Determinism;
 
-/// <summary>The state machines of this repository are sound, and nobody says otherwise.</summary>
+/// <summary>The determinism check reports no false positives for the state machines of this repository.</summary>
 public sealed class SoundMachinesTests
 {
     [Fact]

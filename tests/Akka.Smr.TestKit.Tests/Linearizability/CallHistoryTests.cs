@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Linearizability;
 
-/// <summary>Histories of a state machine of one's own: a counter that is raised and read.</summary>
+/// <summary>Checks call histories of a custom model: a counter that is incremented and read.</summary>
 public sealed class CallHistoryTests
 {
     private readonly CallHistory<int, int, int> _history = new(0, static (sum, raise) => (sum + raise, sum + raise));

@@ -1,35 +1,35 @@
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
 /// <summary>
-/// What is known of a counter that clients on all nodes raise, and read with bounds: what an answer shows at least. It is the state that is
-/// judged, and not the index at which a replica says that it was read.
+/// Tracks a counter that clients on all nodes increment and read with bounded queries, and computes the minimum value that each reply must
+/// show. It checks the returned state, not the index that the replica reports for the read.
 /// </summary>
 internal sealed class CounterBook(SimulatedWorld world)
 {
-    // The nemesis has clocks run wrong by two thousandths, and a time-out ends between two ticks of the scheduler.
+    // The nemesis makes clocks drift by up to 0.2%, and a timeout can expire between two scheduler ticks.
     private static readonly TimeSpan Slack = TimeSpan.FromMilliseconds(1);
 
     private readonly List<(TimeSpan AcknowledgedAt, long Index, ulong Value)> _raised = [];
 
-    /// <summary>How many answers were judged, by what they had to show.</summary>
+    /// <summary>The number of checked replies, by kind of guarantee.</summary>
     public SortedDictionary<string, long> Judged { get; } = new(StringComparer.Ordinal) { ["own writes read"] = 0, ["recent state read"] = 0, ["past state read"] = 0, ["past state gone"] = 0 };
 
-    /// <summary>The first answer that was too old; null if none was.</summary>
+    /// <summary>Describes the first reply that was too stale. Null if there was none.</summary>
     public string? Complaint { get; private set; }
 
-    /// <summary>What the counter was at some places in the log: at the first, at one a while ago, and at the last ones.</summary>
+    /// <summary>The counter's value at some log indexes: the first increment, an earlier one and the latest ones.</summary>
     public IEnumerable<(long Index, ulong Value)> Past =>
         _raised.Take(1).Concat(_raised.TakeLast(20).Take(1)).Concat(_raised.TakeLast(3)).Select(raised => (raised.Index, raised.Value));
 
-    /// <summary>A client was told that the counter is so high.</summary>
+    /// <summary>Records an acknowledged increment.</summary>
     public void Raised(StoreRaised raised) => _raised.Add((world.Now, raised.Index, raised.Value));
 
-    /// <summary>A bound for a query that is asked now, with what its answer has to show.</summary>
+    /// <summary>Picks a bound for a query sent now, and returns it with a check for the reply.</summary>
     public (ReadBound Bound, Action<ulong> Judge) Next(SeededRandom chance)
     {
         if (chance.Next(2) == 0)
         {
-            // Any client's write, for an index may be passed on: mostly the last one.
+            // Picks one of the latest writes of any client, because clients may pass an index to each other.
             var (_, index, value) = _raised.Count == 0 ? default : _raised[Math.Max(0, _raised.Count - 1 - chance.Next(3))];
             return (ReadBound.AtLeast(index), seen => Judge("own writes read", $"index {index}", value, seen));
         }

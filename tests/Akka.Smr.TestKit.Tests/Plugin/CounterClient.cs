@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>A client on a node that raises the counter now and then, and mostly reads it with a bound.</summary>
+/// <summary>A client on a node that occasionally increments the counter, and otherwise reads it with a bounded query.</summary>
 internal sealed class CounterClient : UntypedActor, IWithTimers
 {
     private readonly IActorRef _group;

@@ -2,7 +2,7 @@ using Akka.Smr.Simulation.Linearizability;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>What all clients of a run asked and were told, in the one order in which it happened.</summary>
+/// <summary>The requests and replies of all clients of a run, in the order in which they happened.</summary>
 internal sealed class History
 {
     private long _events;
@@ -11,23 +11,23 @@ internal sealed class History
     /// <summary>All operations on keys.</summary>
     public List<Operation> Operations { get; } = [];
 
-    /// <summary>The ids of commands that were answered as failed: run, and undone.</summary>
+    /// <summary>The ids of commands that were reported as failed, meaning that they ran and were rolled back.</summary>
     public HashSet<long> Failed { get; } = [];
 
-    /// <summary>How many operations were answered as done.</summary>
+    /// <summary>The number of operations that succeeded.</summary>
     public int Done => Operations.Count(operation => operation.Outcome == Outcome.Done);
 
     /// <summary>The id of the next operation.</summary>
     public long NextId() => ++_operations;
 
-    /// <summary>An operation is invoked.</summary>
+    /// <summary>Records the invocation of an operation.</summary>
     public void Invoked(Operation operation)
     {
         operation.InvokedAt = ++_events;
         Operations.Add(operation);
     }
 
-    /// <summary>A reply came.</summary>
+    /// <summary>Records the reply to an operation.</summary>
     public void Returned(Operation operation, Outcome outcome, ulong result = 0)
     {
         operation.ReturnedAt = ++_events;

@@ -3,7 +3,9 @@ using Akka.Smr.Simulation.Linearizability;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>Judges what clients were told, and what the replicas have come to. Returns a sentence for what is wrong, or null.</summary>
+/// <summary>
+/// Checks the replies that clients received and the final state of the replicas. Returns a description of the first violation, or null.
+/// </summary>
 internal static class PluginJudge
 {
     public static string? Judge(PluginWorld world) => Histories(world.History) ?? world.Counter.Complaint ?? Digests(world) ?? Runs(world) ?? Past(world);
@@ -26,7 +28,7 @@ internal static class PluginJudge
         return digests.Distinct().Count() > 1 ? $"the digests differ: {string.Join("; ", digests)}" : null;
     }
 
-    /// <summary>Every replica knows what was so, as far back as it says that it does.</summary>
+    /// <summary>Checks that every node answers historical queries correctly, as far back as it claims to retain state.</summary>
     private static string? Past(PluginWorld world)
     {
         foreach (var name in PluginWorld.Names)
@@ -44,7 +46,9 @@ internal static class PluginJudge
         return null;
     }
 
-    /// <summary>What was done was run once, what was refused never, what is unknown at most once.</summary>
+    /// <summary>
+    /// Checks that successful commands ran exactly once, rejected commands never, and commands with an unknown outcome at most once.
+    /// </summary>
     private static string? Runs(PluginWorld world)
     {
         var runs = world.AskGroup<StoreRunsReply>(PluginWorld.Names[0], new StoreRuns()).Ids.GroupBy(id => id).ToDictionary(group => group.Key, group => group.Count());

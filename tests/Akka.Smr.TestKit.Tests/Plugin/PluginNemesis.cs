@@ -3,17 +3,17 @@ using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>The troubles of a run, drawn from its seed.</summary>
+/// <summary>Injects the faults of a run, chosen by its seed.</summary>
 internal sealed class PluginNemesis(PluginWorld plugin)
 {
     private readonly SeededRandom _chance = plugin.World.RandomOf("nemesis");
     private readonly List<Action<SimulatedNode, string>> _deck = [];
     private readonly SimulatedWorld _world = plugin.World;
 
-    // Those that are on their way out: who heals must not count on them.
+    // Actor systems that are shutting down. Healing must not treat them as running.
     private readonly HashSet<ActorSystem> _leaving = [];
 
-    /// <summary>What was dealt to the nodes.</summary>
+    /// <summary>The number of injected faults, by name.</summary>
     public SortedDictionary<string, long> Dealt { get; } = new(StringComparer.Ordinal);
 
     public TimeSpan Pause() => _chance.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
@@ -30,7 +30,7 @@ internal sealed class PluginNemesis(PluginWorld plugin)
                 node.Resume();
                 break;
             default:
-                // As from a deck of cards: every trouble comes once before any comes again.
+                // Draws without replacement: every fault is injected once before any is repeated.
                 if (_deck.Count == 0)
                     _deck.AddRange([.. Processes(), .. Network(), .. Disks(), .. Group()]);
                 var trouble = _chance.Pick(_deck);
@@ -40,7 +40,7 @@ internal sealed class PluginNemesis(PluginWorld plugin)
         }
     }
 
-    /// <summary>All that can be mended is mended, and everybody runs.</summary>
+    /// <summary>Repairs every fault that can be repaired, and gets all nodes running.</summary>
     public void Heal()
     {
         _world.Note("heal");
@@ -120,7 +120,7 @@ internal sealed class PluginNemesis(PluginWorld plugin)
         (node, _) => Member(node, "snapshot", DemandSnapshot.Instance),
     ];
 
-    /// <summary>Damage is found when it is read: the process starts anew.</summary>
+    /// <summary>Corrupts a record and restarts the process, because corruption is detected only on reading.</summary>
     private void Damage(SimulatedNode node)
     {
         node.Kill();
@@ -134,7 +134,7 @@ internal sealed class PluginNemesis(PluginWorld plugin)
         plugin.Start(node);
     }
 
-    /// <summary>The power fails while something is written, and leaves a part of it.</summary>
+    /// <summary>Cuts the power during a write, which leaves a torn write.</summary>
     private void Tear(SimulatedNode node)
     {
         var (disk, latency) = (node.Disk, node.Disk.WriteLatency);

@@ -5,15 +5,15 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
 /// <summary>
-/// What an operator does who watches the group: whoever has lost its disk is added anew, under its name; whose disk is damaged gets an
-/// empty one first; who was quarantined is started anew.
+/// Simulates an operator who monitors the group. A member that lost its storage is added again under the same name. A member with corrupt
+/// storage is wiped first. A quarantined node is restarted.
 /// </summary>
 internal sealed class PluginOperator(PluginWorld plugin)
 {
-    // A configuration in force may not be committed yet: a second disk is given up only when the first loss is surely healed.
+    // The active configuration may not be committed yet, so a second disk may be lost only once the first loss is certainly repaired.
     private static readonly TimeSpan RestAfterLoss = TimeSpan.FromSeconds(10);
 
-    // A damaged record may be one that nobody needs any more: the disk is replaced all the same.
+    // A corrupt record may never be read again. The disk is replaced after this time anyway.
     private static readonly TimeSpan PatienceWithDamage = TimeSpan.FromSeconds(5);
 
     private readonly SortedSet<string> _quarantined = new(StringComparer.Ordinal);
@@ -24,33 +24,33 @@ internal sealed class PluginOperator(PluginWorld plugin)
     private TimeSpan _replaceAt;
     private TimeSpan _nextLoss;
 
-    /// <summary>How often a replica found the damage that its disk had.</summary>
+    /// <summary>The number of times that a replica detected injected corruption.</summary>
     public int DamagesFound { get; private set; }
 
-    /// <summary>How often a process heard that it was quarantined.</summary>
+    /// <summary>The number of times that a process was notified of its quarantine.</summary>
     public int QuarantinesHeard { get; private set; }
 
-    /// <summary>What an operator would call a bug; null if there is nothing.</summary>
+    /// <summary>Describes the first replica fault that indicates a bug. Null if there was none.</summary>
     public string? Complaint { get; private set; }
 
-    /// <summary>Whether a disk may be lost: one at a time, for a group of three survives the loss of one.</summary>
+    /// <summary>True if a disk may be lost now. A group of three tolerates only one loss at a time.</summary>
     public bool MayLoseDisk => _lost is null && plugin.World.Now >= _nextLoss;
 
-    /// <summary>A member gets an empty disk.</summary>
+    /// <summary>Restarts a member with an empty disk.</summary>
     public void Wipe(SimulatedNode node)
     {
         (_lost, _isWiped, _isStranger) = (node.Name, true, true);
         plugin.Start(node, wiped: true);
     }
 
-    /// <summary>The disk of a member was damaged.</summary>
+    /// <summary>Records that a member's disk was corrupted.</summary>
     public void ExpectDamage(SimulatedNode node) =>
         (_lost, _isWiped, _replaceAt) = (node.Name, false, plugin.World.Now + PatienceWithDamage);
 
-    /// <summary>A process can't speak to all others any more.</summary>
+    /// <summary>Records that a process was quarantined and can no longer reach all other nodes.</summary>
     public void ExpectQuarantine(SimulatedNode node) => _quarantined.Add(node.Name);
 
-    /// <summary>Does what is to be done.</summary>
+    /// <summary>Performs the pending repairs.</summary>
     public void Operate()
     {
         var world = plugin.World;
@@ -70,7 +70,7 @@ internal sealed class PluginOperator(PluginWorld plugin)
             plugin.TellReplica(name, new ChangeMembership(MembershipStep.Add, _lost, $"akka.tcp://sim@{_lost}:2552"));
     }
 
-    /// <summary>Starts all processes anew that were quarantined and still run.</summary>
+    /// <summary>Restarts all processes that were quarantined.</summary>
     public void EndQuarantines()
     {
         foreach (var name in _quarantined)
@@ -78,7 +78,7 @@ internal sealed class PluginOperator(PluginWorld plugin)
         _quarantined.Clear();
     }
 
-    /// <summary>Takes note of what a node's event stream says.</summary>
+    /// <summary>Handles an event from a node's event stream.</summary>
     public void Hear(string node, object happened)
     {
         switch (happened)
@@ -109,8 +109,8 @@ internal sealed class PluginOperator(PluginWorld plugin)
     }
 
     /// <summary>
-    /// The member that was wiped counts again once a configuration without its old disk knows it as a voter. Before, it reads the older
-    /// ones, which don't know its new disk.
+    /// The wiped member counts again once a configuration lists it as a voter and no longer contains its old storage id. Until then it
+    /// replays older configurations, which do not contain its new storage id.
     /// </summary>
     private void MembershipChanged(string node, SmrMembershipChanged changed)
     {

@@ -3,9 +3,9 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
 /// <summary>
-/// Whole nodes in a simulated world: extension, proxies, replicas, journals, snapshot stores and state machines as users run them, on
-/// simulated network and disks. Clients on every node write and read while the seed's troubles befall the nodes; then all is healed,
-/// and what clients were told is judged.
+/// Runs complete nodes on a simulated network and simulated disks: the extension, proxies, replicas, journals, snapshot stores and state
+/// machines, as users run them. Clients on every node write and read while the seed's faults are injected. Then all faults are healed, and
+/// the replies that clients received are checked.
 /// </summary>
 internal sealed class PluginRun
 {
@@ -21,13 +21,13 @@ internal sealed class PluginRun
         _nemesis = new PluginNemesis(_plugin);
     }
 
-    /// <summary>How many operations were answered as done.</summary>
+    /// <summary>The number of operations that succeeded.</summary>
     public int Done => History.Done;
 
-    /// <summary>What happened.</summary>
+    /// <summary>The trace of the run.</summary>
     public SimulationTrace Trace => World.Trace;
 
-    /// <summary>What was dealt to the nodes, what befell them, and what of it they noticed, by name.</summary>
+    /// <summary>Counts, by name, of the faults that were injected, took effect or were detected, and of the checked reads.</summary>
     public IEnumerable<KeyValuePair<string, long>> Troubles =>
     [
         .. _nemesis.Dealt,
@@ -41,8 +41,8 @@ internal sealed class PluginRun
 
     private SimulatedWorld World => _plugin.World;
 
-    /// <summary>Runs a seed, and judges it.</summary>
-    /// <exception cref="SimulationException">A promise was broken.</exception>
+    /// <summary>Runs a seed and checks the result.</summary>
+    /// <exception cref="SimulationException">A guarantee was violated.</exception>
     public static PluginRun Of(ulong seed, PluginScene? scene = null) => SimulatedWorld.Run(() => Play(seed, scene));
 
     private static PluginRun Play(ulong seed, PluginScene? scene)
@@ -86,7 +86,7 @@ internal sealed class PluginRun
             throw Broken(complaint);
     }
 
-    /// <summary>The group serves again, and every client is answered or has died.</summary>
+    /// <summary>Waits until the group serves again and every client has received a reply or has stopped.</summary>
     private void AwaitService()
     {
         var before = History.Done;
@@ -101,11 +101,11 @@ internal sealed class PluginRun
 
         _plugin.IsOver = true;
 
-        // A proxy answers within its request timeout.
+        // A proxy replies within its request timeout.
         World.RunFor(TimeSpan.FromSeconds(5));
     }
 
-    /// <summary>All replicas are healthy and have applied the same.</summary>
+    /// <summary>Waits until all replicas are healthy and have applied the same entries.</summary>
     private void AwaitAgreement()
     {
         var deadline = World.Now + Convalescence;

@@ -4,13 +4,15 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>Whole nodes under the nemesis: linearizable, once only, equal digests, and alive again after healing.</summary>
+/// <summary>
+/// Runs complete nodes under the nemesis, and checks linearizability, exactly-once execution, equal digests and liveness after healing.
+/// </summary>
 public sealed class PluginTests(ITestOutputHelper output)
 {
     private const int RegularSeeds = 30;
     private const int SoakSeeds = 200;
 
-    // What is dealt proves nothing until it has met something, and been noticed by those who promise to.
+    // Injecting a fault proves nothing unless it took effect and the responsible component detected it.
     private static readonly string[] AllTroubles =
     [
         "all killed", "clock drifts", "clock jumped", "connection reset", "damage found", "disk full", "disk too slow", "frame held back",
@@ -30,7 +32,7 @@ public sealed class PluginTests(ITestOutputHelper output)
         var done = 0L;
         var played = 0;
 
-        // A regular run goes on until it has covered every fault.
+        // A regular run continues until it has covered every fault.
         for (; played < seeds || (needsCoverage && played < SoakSeeds && !AllTroubles.All(IsCovered)); played++)
         {
             var run = PluginRun.Of(from + (ulong)played);
@@ -57,7 +59,7 @@ public sealed class PluginTests(ITestOutputHelper output)
     [Fact]
     public async Task A_seed_has_the_same_run_in_another_process()
     {
-        // Hash codes of strings differ from process to process, and with them all that hangs on the order of a dictionary.
+        // String hash codes differ between processes, and so does everything that depends on the order of a dictionary.
         var there = await Program.RunElsewhere("plugin", 5);
         Assert.Equal(Program.Describe(PluginRun.Of(5).Trace), there);
     }

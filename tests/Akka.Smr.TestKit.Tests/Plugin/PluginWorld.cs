@@ -6,7 +6,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>Three nodes with replicas of one group and a fourth with only its proxy, and clients on all of them.</summary>
+/// <summary>Three nodes with replicas of one group and a fourth with only a proxy. All four run clients.</summary>
 internal sealed class PluginWorld
 {
     public const string Group = "store";
@@ -41,7 +41,7 @@ internal sealed class PluginWorld
 
     public CounterBook Counter { get; }
 
-    /// <summary>Whether clients ask no more.</summary>
+    /// <summary>If true, clients send no more requests.</summary>
     public bool IsOver { get; set; }
 
     public void Start(SimulatedNode node, bool wiped = false)
@@ -53,7 +53,7 @@ internal sealed class PluginWorld
         var isMember = Members.Contains(node.Name);
         var group = _groups[node.Name] = isMember ? Smr.Get(system).Start(Group, _scene.Machine(node.Name)) : Smr.Get(system).StartProxy(Group);
 
-        // A node with a second group sends in packets.
+        // A node with a second group sends its messages in batches.
         if (World.Seed % 3 == 1)
             Smr.Get(system).StartProxy(GroupSettings.Create(Group, system.Settings.Config) with { Name = "other" });
         for (var i = 0; i < ClientsPerNode; i++)
@@ -69,7 +69,7 @@ internal sealed class PluginWorld
 
     public T AskGroup<T>(string node, object question) => World.RunUntil(_groups[node].Ask<T>(question), Patience);
 
-    /// <summary>Asks for the counter as it was.</summary>
+    /// <summary>Queries the counter as of a past log index.</summary>
     public SmrResult<StoreReply> AskPast(string node, long index) =>
         World.RunUntil(Smr.Get(World[node].System).Client(Group).Query<StoreReply>(new StoreCounter(), new StateAt(index)), Patience);
 

@@ -3,7 +3,10 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
-/// <summary>Disks that are lost at bad moments. Which of two disks of a member stands first in a configuration hangs on their names, and so on the seed.</summary>
+/// <summary>
+/// Loses disks at critical moments. The order of a member's two storage ids in a configuration depends on their values, and therefore on
+/// the seed.
+/// </summary>
 public sealed class ReplacementTests
 {
     [Theory]
@@ -24,7 +27,7 @@ public sealed class ReplacementTests
             plugin.Start(node);
         world.RunUntil(() => plugin.History.Done > 10, TimeSpan.FromSeconds(30));
 
-        // Whoever is far away catches up slowly.
+        // A node with high latency catches up slowly.
         var way = world.Network.Around("n1").Delay(Latency.Of(TimeSpan.FromMilliseconds(300)));
         plugin.Operator.Wipe(world["n1"]);
         Operate(plugin, () => Status(plugin, "n2").Members.Count > PluginWorld.Members.Count);

@@ -15,40 +15,40 @@ internal sealed record StoreFailure(long Id, int Key);
 /// <summary>A query for the value of a key.</summary>
 internal sealed record StoreQuery(int Key);
 
-/// <summary>A query for how often each command was run.</summary>
+/// <summary>A query for how often each command was executed.</summary>
 internal sealed record StoreRuns;
 
-/// <summary>A command that raises the counter by one.</summary>
+/// <summary>A command that increments the counter.</summary>
 internal sealed record StoreRaise;
 
-/// <summary>The reply to <see cref="StoreRaise"/>: the counter, and where the command stands in the log.</summary>
+/// <summary>The reply to <see cref="StoreRaise"/>: the counter, and the log index of the command.</summary>
 internal sealed record StoreRaised(ulong Value, long Index);
 
 /// <summary>A query for the counter.</summary>
 internal sealed record StoreCounter;
 
-/// <summary>A reply.</summary>
+/// <summary>A reply with a single value.</summary>
 internal sealed record StoreReply(ulong Value);
 
-/// <summary>The reply to <see cref="StoreRuns"/>: the ids of all commands that were run, as often as they were.</summary>
+/// <summary>The reply to <see cref="StoreRuns"/>: the ids of all executed commands, once per execution.</summary>
 internal sealed record StoreRunsReply(IReadOnlyList<long> Ids);
 
-/// <summary>A piece of a snapshot: the value of a key, or the number of a command that was run.</summary>
+/// <summary>A part of a snapshot: the value of a key, or the id of an executed command.</summary>
 internal sealed record StorePart(bool IsRun, long Key, ulong Value);
 
 /// <summary>
-/// The state machine of the simulated nodes: the registers of the checker, and a book of all that was run, so that what runs twice
-/// can be seen.
+/// The state machine of the simulated nodes. It holds the registers of the linearizability checker, and a list of all executed commands
+/// that reveals duplicates.
 /// </summary>
 internal sealed class Store : StateMachineActor
 {
-    // No client's key.
+    // A key that no client uses.
     private const long Counter = -1;
 
     private readonly SortedDictionary<long, ulong> _values = [];
     private readonly List<long> _runs = [];
 
-    /// <param name="error">What is added to replies here alone: zero, but for a test of the judges.</param>
+    /// <param name="error">A value that this replica adds to its replies. Zero, except in tests of the checks themselves.</param>
     public Store(ulong error = 0)
     {
         Command<StoreCommand>(command =>
@@ -89,7 +89,7 @@ internal sealed class Store : StateMachineActor
     }
 }
 
-/// <summary>What the store's messages are as bytes.</summary>
+/// <summary>Serializes the store's messages.</summary>
 internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => 5001;

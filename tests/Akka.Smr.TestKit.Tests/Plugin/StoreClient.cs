@@ -4,8 +4,8 @@ using Akka.Smr.Simulation.Linearizability;
 namespace Akka.Smr.TestKit.Tests.Plugin;
 
 /// <summary>
-/// A client on a node: one operation at a time, by the group's ref, until it is told to stop. Half of its commands carry a session of
-/// its own, and those it repeats until their outcome is known: they must be done once.
+/// A client on a node that sends one operation at a time to the group until it is stopped. Half of its commands use its own session. It
+/// retries those until their outcome is known, and they must be applied exactly once.
 /// </summary>
 internal sealed class StoreClient : UntypedActor, IWithTimers
 {
@@ -64,7 +64,7 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
         }
     }
 
-    /// <summary>A rejection says that this attempt has no effect; with a session, earlier attempts may have had theirs.</summary>
+    /// <summary>A rejection means that this attempt had no effect. With a session, an earlier attempt may have been applied.</summary>
     private void Refused()
     {
         if (_message is SmrCommand && _asked is not null)

@@ -3,19 +3,21 @@ using Akka.Persistence;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>Answers what it is told.</summary>
+/// <summary>Sends every message back to its sender.</summary>
 internal sealed class Echo : UntypedActor
 {
     protected override void OnReceive(object message) => Sender.Tell(message);
 }
 
-/// <summary>Keeps what it is told.</summary>
+/// <summary>Adds every message that it receives to a list.</summary>
 internal sealed class Collector(List<object> received) : UntypedActor
 {
     protected override void OnReceive(object message) => received.Add(message);
 }
 
-/// <summary>Stores the numbers it is told and answers each when it is stored; says what it has when asked for "all".</summary>
+/// <summary>
+/// Persists the numbers that it receives and acknowledges each once it is stored. Replies to "all" with the stored numbers.
+/// </summary>
 internal sealed class Ledger(string persistenceId, bool batches = false) : UntypedPersistentActor
 {
     private readonly List<long> _stored = [];

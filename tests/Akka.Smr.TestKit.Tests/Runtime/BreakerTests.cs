@@ -5,7 +5,10 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>No life of a replica begins without its snapshot store, which keeps the high-water mark. Akka's own circuit breaker shuts that for a minute (seed 301064).</summary>
+/// <summary>
+/// A replica cannot start without its snapshot store, which holds the high-water mark. Akka's default circuit breaker would block that
+/// store for a minute (seed 301064).
+/// </summary>
 public sealed class BreakerTests
 {
     private const int FailuresThatOpen = 5;
@@ -30,7 +33,7 @@ public sealed class BreakerTests
             Assert.IsType<LoadSnapshotFailed>(Load());
         }
 
-        // The disk is well now, and the breaker open.
+        // The disk has recovered, but the circuit breaker is open.
         Assert.IsType<LoadSnapshotFailed>(Load());
         world.RunFor(1.1 * Second);
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>What the knobs of a disk do to the persistent actors above it, and what crashes leave.</summary>
+/// <summary>Tests how simulated disk faults affect persistent actors, and which data survives a crash.</summary>
 public sealed class DiskTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>Actors of one node in the loop: order, time, chance and what goes wrong.</summary>
+/// <summary>Tests the actors of one node on the event loop: ordering, virtual time, randomness and error reporting.</summary>
 public class LoopTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -202,7 +202,7 @@ public class LoopTests
         var leaving = node.Leave();
         world.RunUntil(() => hasBegun, Second);
 
-        // Real time passes for this, and a timer would go off on another thread.
+        // The restarts take real time, during which a real timer would fire on another thread.
         node.Pause();
         for (var i = 0; i < 200; i++)
             busy.Restart();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>What the knobs of the network do to the remoting above it.</summary>
+/// <summary>Tests how simulated network faults affect Akka.Remote.</summary>
 public class NetworkTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

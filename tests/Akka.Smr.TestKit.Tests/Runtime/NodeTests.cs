@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>What crashes, pauses and clocks do to a node.</summary>
+/// <summary>Tests how crashes, pauses and clock faults affect a simulated node.</summary>
 public class NodeTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
-/// <summary>Chance, drawn from a seed.</summary>
+/// <summary>Tests the seeded random number generator.</summary>
 public class RandomTests
 {
     [Fact]

@@ -4,8 +4,8 @@ using Xunit.Abstractions;
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
 /// <summary>
-/// One seed, one run, in this process and in any other, and whatever befalls a cluster. These tests hold the version of Akka.NET: one that
-/// takes chance, time or threads from elsewhere shows here.
+/// A seed gives the same run in this process and in any other, regardless of the faults injected into the cluster. These tests also guard
+/// Akka.NET upgrades: they fail if a version takes randomness, time or threads from outside the simulation.
 /// </summary>
 public class ReplayTests(ITestOutputHelper output)
 {

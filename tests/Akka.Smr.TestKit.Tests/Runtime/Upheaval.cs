@@ -5,8 +5,8 @@ using Akka.Configuration;
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
 /// <summary>
-/// Five nodes of one cluster that write to each other's ledgers, while partitions, crashes, pauses, disk faults and clocks
-/// befall them as the seed decides. In the end all is healed.
+/// Five cluster nodes that write to each other's ledgers, while the seed injects partitions, crashes, pauses, disk faults and clock faults.
+/// All faults are healed at the end.
 /// </summary>
 internal sealed class Upheaval
 {
@@ -26,15 +26,15 @@ internal sealed class Upheaval
     private readonly List<Action<SimulatedNode, string>> _deck = [];
 
     /// <summary>Runs a seed.</summary>
-    /// <param name="seed">What decides everything.</param>
-    /// <param name="keepsText">Whether the trace keeps its text.</param>
-    /// <param name="choose">What a writer makes of the number it is to write: the place for a leak.</param>
+    /// <param name="seed">The seed that determines the whole run.</param>
+    /// <param name="keepsText">If true, the trace keeps its text.</param>
+    /// <param name="choose">Transforms each number before it is written. Tests use it to introduce nondeterminism.</param>
     public static Upheaval Of(ulong seed, bool keepsText = false, Func<long, long>? choose = null) =>
         SimulatedWorld.Run(() => new Upheaval(seed, keepsText, choose).Run());
 
-    /// <param name="seed">What decides everything.</param>
-    /// <param name="keepsText">Whether the trace keeps its text.</param>
-    /// <param name="choose">What a writer makes of the number it is to write: the place for a leak.</param>
+    /// <param name="seed">The seed that determines the whole run.</param>
+    /// <param name="keepsText">If true, the trace keeps its text.</param>
+    /// <param name="choose">Transforms each number before it is written. Tests use it to introduce nondeterminism.</param>
     private Upheaval(ulong seed, bool keepsText, Func<long, long>? choose = null)
     {
         World = new SimulatedWorld(seed, keepsText);
@@ -47,13 +47,15 @@ internal sealed class Upheaval
 
     public SimulationTrace Trace => World.Trace;
 
-    /// <summary>What each node's ledger had acknowledged in the end, and what it held then, as it said itself.</summary>
+    /// <summary>
+    /// For each node's ledger, the numbers that it had acknowledged at the end and the numbers that it then reported as stored.
+    /// </summary>
     public List<(long[] Acknowledged, long[] Stored)> Ledgers { get; } = [];
 
-    /// <summary>What was acknowledged, by the node that has stored it.</summary>
+    /// <summary>The acknowledged numbers, by the node that stored them.</summary>
     public Dictionary<string, SortedSet<long>> Acknowledged { get; } = Names.ToDictionary(name => name, _ => new SortedSet<long>());
 
-    /// <summary>How many nodes were members that are up, when there were most.</summary>
+    /// <summary>The peak number of cluster members that were Up.</summary>
     public int MostMembers { get; private set; }
 
     private Upheaval Run()
@@ -72,7 +74,7 @@ internal sealed class Upheaval
         World.RunFor(20 * Second);
         foreach (var name in Names)
         {
-            // Writing goes on while the ledger is read: what counts is what was acknowledged before.
+            // Writes continue while the ledger is read, so only earlier acknowledgements count.
             var acknowledged = Acknowledged[name].ToArray();
             var ledger = World[name].System.ActorOf(Props.Create(() => new Ledger($"ledger-{name}", true)));
             Ledgers.Add((acknowledged, World.RunUntil(ledger.Ask<long[]>("all"), 60 * Second)));
@@ -109,7 +111,7 @@ internal sealed class Upheaval
             return;
         }
 
-        // As from a deck of cards: every trouble comes once before any comes again.
+        // Draws without replacement: every fault is injected once before any is repeated.
         if (_deck.Count == 0) _deck.AddRange(Troubles());
         var trouble = _chance.Pick(_deck);
         _deck.Remove(trouble);
@@ -154,7 +156,7 @@ internal sealed class Upheaval
         }
     }
 
-    /// <summary>Keeps a ledger running: a persistent actor whose storage fails stops.</summary>
+    /// <summary>Restarts a ledger when it stops, as a persistent actor does when its storage fails.</summary>
     private sealed class Keeper(string node) : UntypedActor
     {
         protected override void PreStart() => Open();
@@ -167,7 +169,7 @@ internal sealed class Upheaval
         private void Open() => Context.Watch(Context.ActorOf(Props.Create(() => new Ledger($"ledger-{node}", true)), "ledger"));
     }
 
-    /// <summary>Writes numbers of its own to all ledgers in turn, a few dozen a second.</summary>
+    /// <summary>Writes unique numbers to all ledgers in turn, a few dozen per second.</summary>
     private sealed class Writer(int index, IActorRef[] peers, Func<long, long> choose, Action<int, long> acknowledged)
         : UntypedActor, IWithTimers
     {
@@ -175,7 +177,7 @@ internal sealed class Upheaval
 
         public ITimerScheduler Timers { get; set; } = null!;
 
-        // Numbers never meet: each life of each writer begins at a time of its own.
+        // Numbers never collide, because each incarnation of each writer derives its first number from its start time and index.
         private long First { get; } = (Context.System.Scheduler.MonotonicClock.Ticks * 10) + index;
 
         protected override void PreStart() => Timers.StartPeriodicTimer("write", "write", TimeSpan.FromMilliseconds(20));
@@ -193,7 +195,7 @@ internal sealed class Upheaval
             }
         }
 
-        /// <summary>The answer of this node's own ledger comes from a local ref, which has no host.</summary>
+        /// <summary>The reply of this node's own ledger comes from a local ref, which has no host.</summary>
         private string Host(IActorRef ledger) => ledger.Path.Address.Host ?? ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.Host!;
     }
 }

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Systems;
 
-/// <summary>Actor systems in real time. What is waited for is a condition, never a time.</summary>
+/// <summary>Tests actor systems that run in real time. The tests wait for conditions, never for a fixed time.</summary>
 public sealed class ReplicatedSystemsTests
 {
     [Fact]
