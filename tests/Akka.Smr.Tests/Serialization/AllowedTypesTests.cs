@@ -12,7 +12,7 @@ namespace Akka.Smr.Tests.Serialization;
 /// <summary>With restricted payload types, a client's request instantiates only declared and listed types.</summary>
 public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     akka.loglevel = WARNING
-    akka.smr.allowed-payload-types = ["{{typeof(Listed).FullName}}", "Akka.Smr.Tests.Agendas.*"]
+    akka.smr.allowed-payload-types = ["{{typeof(Listed).FullName}}", "Akka.Smr.Tests.Scheduling.*"]
     """)
 {
     private static readonly PayloadFormatVersion[] Forms = [PayloadFormatVersion.First, PayloadFormatVersion.Second];
