@@ -12,7 +12,7 @@ internal sealed partial class UnreachableNodes : LogFilterBase
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<string, DateTime> _told = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DateTime> _lastLogged = new(StringComparer.Ordinal);
 
     /// <inheritdoc />
     public override LogFilterType FilterType => LogFilterType.Content;
@@ -26,12 +26,12 @@ internal sealed partial class UnreachableNodes : LogFilterBase
         if (Attempt().Match(expandedMessage ?? "") is not { Success: true } attempt)
             return LogFilterDecision.Keep;
         var node = attempt.Groups["node"].Value.TrimEnd('.', ':', ']');
-        lock (_told)
+        lock (_lastLogged)
         {
             // Each logger calls the filter for the same event, and must get the same decision.
-            if (_told.TryGetValue(node, out var last) && content.Timestamp != last && content.Timestamp - last < Interval)
+            if (_lastLogged.TryGetValue(node, out var last) && content.Timestamp != last && content.Timestamp - last < Interval)
                 return LogFilterDecision.Drop;
-            _told[node] = content.Timestamp;
+            _lastLogged[node] = content.Timestamp;
             return LogFilterDecision.Keep;
         }
     }

@@ -8,28 +8,28 @@ namespace Accounts;
 internal sealed class Counter(IRequiredActor<Ledger> ledger)
 {
     // Longer than the ledger's request-timeout, so that the ledger always replies before the Ask times out.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Sends a message to the ledger. With an <c>Idempotency-Key</c> header, a command is applied once, however often and through whichever
     /// node it is retried.
     /// </summary>
-    public async Task<IResult> Do(object message, HttpRequest request)
+    public async Task<IResult> Send(object message, HttpRequest request)
     {
         var key = request.Headers["Idempotency-Key"].ToString();
         if (key.Length > 0 && message is not GetBalance)
             message = new SmrCommand(message, key, Sequence: 1);
         try
         {
-            return Results.Ok(await ledger.ActorRef.Ask<Balance>(message, Patience));
+            return Results.Ok(await ledger.ActorRef.Ask<Balance>(message, AskTimeout));
         }
         catch (SmrCommandFailedException refused)
         {
             return Results.Problem(refused.Message, statusCode: StatusCodes.Status409Conflict);
         }
-        catch (SmrRejectedException notDone)
+        catch (SmrRejectedException rejected)
         {
-            return Results.Problem($"The request was not applied, and can be retried. {notDone.Message}", statusCode: StatusCodes.Status503ServiceUnavailable);
+            return Results.Problem($"The request was not applied, and can be retried. {rejected.Message}", statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         catch (Exception unknown) when (unknown is SmrUnknownOutcomeException or AskTimeoutException)
         {

@@ -9,7 +9,7 @@ namespace Accounts;
 /// </summary>
 public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string, decimal>>
 {
-    private static readonly ImmutableSortedDictionary<string, decimal> Nothing = ImmutableSortedDictionary.Create<string, decimal>(StringComparer.Ordinal);
+    private static readonly ImmutableSortedDictionary<string, decimal> NoAccounts = ImmutableSortedDictionary.Create<string, decimal>(StringComparer.Ordinal);
 
     private readonly Terms _terms;
 
@@ -17,7 +17,7 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
     /// The terms are injected by the service provider. They must be the same on every node, because each replica uses its own copy.
     /// </summary>
     public Ledger(Terms terms)
-        : base(Nothing)
+        : base(NoAccounts)
     {
         _terms = terms;
         Command<Open>((accounts, open) => accounts.ContainsKey(open.Account)
@@ -29,7 +29,7 @@ public sealed class Ledger : StateMachineActor<ImmutableSortedDictionary<string,
         Query<GetBalance>((accounts, get) => accounts.TryGetValue(get.Account, out var amount)
             ? new Balance(get.Account, amount)
             : Fail(Missing(get.Account)));
-        Snapshot(accounts => accounts.Select(account => new Balance(account.Key, account.Value)), Nothing, (accounts, saved) => accounts.Add(saved.Account, saved.Amount));
+        Snapshot(accounts => accounts.Select(account => new Balance(account.Key, account.Value)), NoAccounts, (accounts, saved) => accounts.Add(saved.Account, saved.Amount));
     }
 
     private (ImmutableSortedDictionary<string, decimal> Next, object? Reply) Move(

@@ -9,26 +9,26 @@ namespace KeyValue;
 /// </summary>
 internal static class Program
 {
-    private static async Task<int> Main(string[] words)
+    private static async Task<int> Main(string[] args)
     {
         try
         {
-            if (words is ["--help"] or ["-h"])
+            if (args is ["--help"] or ["-h"])
             {
                 Console.WriteLine(Resource.Text("usage.txt"));
-                return ExitCode.Left;
+                return ExitCode.Success;
             }
 
-            if (words is ["backup", var node, var file])
+            if (args is ["backup", var node, var file])
                 return await Backup.Fetch(HostPort.Parse(node), file).ConfigureAwait(false);
 
-            return words.Any(word => word == "--node" || word.StartsWith("--node=", StringComparison.Ordinal))
-                ? await NodeHost.Run(NodeOptionsReader.Read(words)).ConfigureAwait(false)
-                : await Launcher.Run(LaunchOptions.Read(words)).ConfigureAwait(false);
+            return args.Any(arg => arg == "--node" || arg.StartsWith("--node=", StringComparison.Ordinal))
+                ? await NodeHost.Run(NodeOptionsReader.Read(args)).ConfigureAwait(false)
+                : await Launcher.Run(LaunchOptions.Read(args)).ConfigureAwait(false);
         }
-        catch (OptionException mistake)
+        catch (OptionException error)
         {
-            await Console.Error.WriteLineAsync(mistake.Message).ConfigureAwait(false);
+            await Console.Error.WriteLineAsync(error.Message).ConfigureAwait(false);
             return ExitCode.BadConfiguration;
         }
         catch (StorageException failure)

@@ -22,22 +22,22 @@ internal sealed class Books : IDisposable
     }
 
     /// <summary>The offset of the last processed event of each shard.</summary>
-    public IReadOnlyDictionary<int, long> Places
+    public IReadOnlyDictionary<int, long> Offsets
     {
         get
         {
             using var command = _database.CreateCommand();
             command.CommandText = "SELECT shard, place FROM places";
             using var rows = command.ExecuteReader();
-            var places = new Dictionary<int, long>();
+            var offsets = new Dictionary<int, long>();
             while (rows.Read())
-                places.Add(rows.GetInt32(0), rows.GetInt64(1));
-            return places;
+                offsets.Add(rows.GetInt32(0), rows.GetInt64(1));
+            return offsets;
         }
     }
 
     /// <summary>The number of orders that are not cancelled, and their total amount.</summary>
-    public (long Orders, long Cents) Sums
+    public (long Orders, long Cents) Totals
     {
         get
         {
@@ -50,10 +50,10 @@ internal sealed class Books : IDisposable
     }
 
     /// <summary>Applies a batch of events in one transaction.</summary>
-    public void Take(IEnumerable<RegionEvent> events)
+    public void Apply(IEnumerable<RegionEvent> events)
     {
         var (orders, cents) = (0L, 0L);
-        var places = new Dictionary<int, long>();
+        var offsets = new Dictionary<int, long>();
         foreach (var read in events)
         {
             (orders, cents) = read.Happened.Event switch
@@ -62,13 +62,13 @@ internal sealed class Books : IDisposable
                 Cancelled cancelled => (orders - 1, cents - cancelled.Cents),
                 _ => (orders, cents),
             };
-            places[read.Shard] = read.Offset;
+            offsets[read.Shard] = read.Offset;
         }
 
         using var transaction = _database.BeginTransaction();
         Execute(transaction, "UPDATE sums SET orders = orders + $1, cents = cents + $2", orders, cents);
-        foreach (var (shard, place) in places)
-            Execute(transaction, "INSERT INTO places VALUES ($1, $2) ON CONFLICT (shard) DO UPDATE SET place = $2", shard, place);
+        foreach (var (shard, offset) in offsets)
+            Execute(transaction, "INSERT INTO places VALUES ($1, $2) ON CONFLICT (shard) DO UPDATE SET place = $2", shard, offset);
         transaction.Commit();
     }
 

@@ -11,10 +11,10 @@ namespace Orders;
 /// </summary>
 internal sealed class Customers(IActorRef orders)
 {
-    private const int AtOnce = 64;
+    private const int Concurrency = 64;
 
-    private readonly Lock _counting = new();
-    private long _lastAnswer = Stopwatch.GetTimestamp();
+    private readonly Lock _lock = new();
+    private long _lastReply = Stopwatch.GetTimestamp();
     private int _ordered;
 
     /// <summary>The number of orders that are not cancelled, according to the replies.</summary>
@@ -24,13 +24,13 @@ internal sealed class Customers(IActorRef orders)
     public long Cents { get; private set; }
 
     /// <summary>The longest interval in which no customer received a reply.</summary>
-    public TimeSpan LongestSilence { get; private set; }
+    public TimeSpan MaxReplyGap { get; private set; }
 
     /// <summary>Places orders until the given number is reached, including cancelled orders.</summary>
     public async Task OrderUntil(int number)
     {
-        (_lastAnswer, LongestSilence) = (Stopwatch.GetTimestamp(), TimeSpan.Zero);
-        await Task.WhenAll(Enumerable.Range(0, AtOnce).Select(async _ =>
+        (_lastReply, MaxReplyGap) = (Stopwatch.GetTimestamp(), TimeSpan.Zero);
+        await Task.WhenAll(Enumerable.Range(0, Concurrency).Select(async _ =>
         {
             for (int next; (next = Interlocked.Increment(ref _ordered)) <= number;)
                 await Order(next);
@@ -42,9 +42,9 @@ internal sealed class Customers(IActorRef orders)
     {
         var id = $"order-{number}";
         var cents = await Ask(id, new Place(100 + (number * 7919L % 100_000)));
-        Note(1, cents);
+        Record(1, cents);
         if (number % 10 == 0)
-            Note(-1, -await Ask(id, new Cancel()));
+            Record(-1, -await Ask(id, new Cancel()));
     }
 
     /// <summary>
@@ -58,22 +58,22 @@ internal sealed class Customers(IActorRef orders)
             {
                 return await orders.Ask<long>(new ShardingEnvelope(id, message), Timeout.InfiniteTimeSpan);
             }
-            catch (Exception unanswered) when (unanswered is SmrUnknownOutcomeException or SmrRejectedException { Reason: not SmrRejection.NotHandled })
+            catch (Exception failure) when (failure is SmrUnknownOutcomeException or SmrRejectedException { Reason: not SmrRejection.NotHandled })
             {
                 await Task.Delay(100);
             }
         }
     }
 
-    private void Note(int orders, long cents)
+    private void Record(int orders, long cents)
     {
-        lock (_counting)
+        lock (_lock)
         {
-            var silence = Stopwatch.GetElapsedTime(_lastAnswer);
-            _lastAnswer = Stopwatch.GetTimestamp();
+            var gap = Stopwatch.GetElapsedTime(_lastReply);
+            _lastReply = Stopwatch.GetTimestamp();
             (Count, Cents) = (Count + orders, Cents + cents);
-            if (silence > LongestSilence)
-                LongestSilence = silence;
+            if (gap > MaxReplyGap)
+                MaxReplyGap = gap;
         }
     }
 }

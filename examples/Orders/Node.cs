@@ -16,7 +16,7 @@ internal static class Node
     /// <summary>A small number, because all four nodes share one machine.</summary>
     public const int Shards = 8;
 
-    private const int Founders = 3;
+    private const int InitialMembers = 3;
 
     /// <summary>Starts a node that hosts a share of the orders.</summary>
     /// <param name="name">The node's name, n1 to n4.</param>
@@ -50,7 +50,7 @@ internal static class Node
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           remote.log-remote-lifecycle-events = off
           smr.regions.{{Region}} {
-            members = [{{string.Join(", ", ports.Take(Founders).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
+            members = [{{string.Join(", ", ports.Take(InitialMembers).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
             shards = {{Shards}}
             group.request-timeout = 20 s       # the first orders wait until the region has bootstrapped
           }

@@ -18,8 +18,8 @@ internal sealed class NodeProcess : IDisposable
         var process = new Process { StartInfo = new ProcessStartInfo(program, [.. dll, "node", name]) { RedirectStandardInput = true, RedirectStandardOutput = true } };
         process.OutputDataReceived += (_, line) =>
         {
-            if (line.Data is { Length: > 0 } said)
-                Console.Error.WriteLine($"{name}: {said}");
+            if (line.Data is { Length: > 0 } text)
+                Console.Error.WriteLine($"{name}: {text}");
         };
         process.Start();
         process.BeginOutputReadLine();

@@ -18,7 +18,7 @@ switch (args)
         return 0;
 
     case [] or [_] when args is [] || int.TryParse(args[0], CultureInfo.InvariantCulture, out var number) && number >= 100:
-        return await new Story(ports, folder, args is [] ? 100_000 : int.Parse(args[0], CultureInfo.InvariantCulture)).Tell() ? 0 : 1;
+        return await new Story(ports, folder, args is [] ? 100_000 : int.Parse(args[0], CultureInfo.InvariantCulture)).Run() ? 0 : 1;
 
     default:
         Console.Error.WriteLine("Usage: Orders [COUNT], where COUNT is the number of orders: at least 100, and 100000 by default.");

@@ -13,13 +13,13 @@ namespace Orders;
 /// </summary>
 internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
 {
-    private const int Chapters = 5;
+    private const int Steps = 5;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>Deletes the data of the previous run, and runs all steps.</summary>
     /// <returns>True if the books matched after every step.</returns>
-    public async Task<bool> Tell()
+    public async Task<bool> Run()
     {
         if (Directory.Exists(folder))
             Directory.Delete(folder, recursive: true);
@@ -28,26 +28,26 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         var nodes = Enumerable.Range(1, 3).Select(number => $"n{number}").ToDictionary(name => name, NodeProcess.Start);
         var (system, orders) = Node.StartShop(ports);
         using var books = new Books(Path.Combine(folder, "books.db"));
-        var reading = Smr.Get(system).AggregateEvents(Node.Region, books.Places)
+        var reading = Smr.Get(system).AggregateEvents(Node.Region, books.Offsets)
             .GroupedWithin(1000, TimeSpan.FromMilliseconds(100))
-            .RunForeach(books.Take, system.Materializer());
+            .RunForeach(books.Apply, system.Materializer());
         var customers = new Customers(orders);
         try
         {
-            return await Chapter(1, "three nodes", () => Task.CompletedTask)
-                && await Chapter(2, "n2 is killed", () => nodes["n2"].Kill())
-                && await Chapter(3, "n2 is back, and n4 joins", () =>
+            return await RunStep(1, "three nodes", () => Task.CompletedTask)
+                && await RunStep(2, "n2 is killed", () => nodes["n2"].Kill())
+                && await RunStep(3, "n2 is back, and n4 joins", () =>
                 {
                     nodes["n2"] = NodeProcess.Start("n2");
                     nodes["n4"] = NodeProcess.Start("n4");
                     return Task.CompletedTask;
                 })
-                && await Chapter(4, "n1 leaves permanently", async () =>
+                && await RunStep(4, "n1 leaves permanently", async () =>
                 {
-                    await Empty("n1", Smr.Get(system).Region(Node.Region));
+                    await Drain("n1", Smr.Get(system).Region(Node.Region));
                     await nodes["n1"].Leave();
                 })
-                && await Chapter(5, "a shard splits, and two merge", async () =>
+                && await RunStep(5, "a shard splits, and two merge", async () =>
                 {
                     var region = Smr.Get(system).Region(Node.Region);
                     await Reshape(region, () => region.Split(1), plan => plan.Slices.Distinct().Count() > Node.Shards);
@@ -62,14 +62,14 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         }
 
         // Moves a node's replicas to other nodes before the node leaves.
-        static async Task Empty(string node, RegionClient region)
+        static async Task Drain(string node, RegionClient region)
         {
-            while (await region.Dismiss(node) is not { IsDone: true, Value: { } plan } || plan.Groups.Any(group => group.Members.Contains(node)))
+            while (await region.Drain(node) is not { IsDone: true, Value: { } plan } || plan.Groups.Any(group => group.Members.Contains(node)))
                 await Task.Delay(100);
         }
 
         // Shards split and merge automatically, based on size and load. These shards are too small for that, so it is requested explicitly.
-        static async Task Reshape(RegionClient region, Func<Task> order, Predicate<RegionPlan> isDone)
+        static async Task Reshape(RegionClient region, Func<Task> request, Predicate<RegionPlan> isDone)
         {
             while (true)
             {
@@ -77,7 +77,7 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
                 {
                     if (isDone(plan))
                         return;
-                    await order();
+                    await request();
                 }
 
                 await Task.Delay(100);
@@ -85,27 +85,27 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         }
 
         // The books lag slightly. If they stop changing while they are wrong, they will stay wrong.
-        async Task<bool> BooksSay((long Orders, long Cents) sums)
+        async Task<bool> BooksMatch((long Orders, long Cents) totals)
         {
-            var (last, changedAt) = (books.Sums, Stopwatch.GetTimestamp());
-            while (last != sums && !reading.IsCompleted && Stopwatch.GetElapsedTime(changedAt) < Patience)
+            var (last, changedAt) = (books.Totals, Stopwatch.GetTimestamp());
+            while (last != totals && !reading.IsCompleted && Stopwatch.GetElapsedTime(changedAt) < StallTimeout)
             {
                 await Task.Delay(20);
-                if (books.Sums is var now && now != last)
+                if (books.Totals is var now && now != last)
                     (last, changedAt) = (now, Stopwatch.GetTimestamp());
             }
 
-            return last == sums;
+            return last == totals;
         }
 
-        async Task<bool> Chapter(int number, string title, Func<Task> happens)
+        async Task<bool> RunStep(int number, string title, Func<Task> action)
         {
-            var ordering = customers.OrderUntil(total * number / Chapters);
-            await Task.WhenAll(ordering, happens());
-            var isRight = await BooksSay((customers.Count, customers.Cents));
+            var ordering = customers.OrderUntil(total * number / Steps);
+            await Task.WhenAll(ordering, action());
+            var isRight = await BooksMatch((customers.Count, customers.Cents));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in total; the books {(isRight ? "match" : $"differ: {books.Sums}")}. Longest time without a reply: {customers.LongestSilence.TotalSeconds:0.0} s"));
+                $"{title}: {customers.Count} orders, {customers.Cents / 100m} in total; the books {(isRight ? "match" : $"differ: {books.Totals}")}. Longest time without a reply: {customers.MaxReplyGap.TotalSeconds:0.0} s"));
             return isRight;
         }
     }

@@ -55,7 +55,7 @@ internal sealed class FileSnapshotStore : SnapshotStore
     protected override async Task<SelectedSnapshot> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         // Serializers are application code, and must not run on the thread that serves all snapshots.
-        var found = await _readers.Take(Snapshots.Load(persistenceId, criteria)).ConfigureAwait(false);
+        var found = await _readers.ContinueOn(Snapshots.Load(persistenceId, criteria)).ConfigureAwait(false);
         return found is null
             ? null!
             : new SelectedSnapshot(new SnapshotMetadata(persistenceId, found.SequenceNr, new DateTime(found.Time, DateTimeKind.Utc)), found.Payload.Read(_system));

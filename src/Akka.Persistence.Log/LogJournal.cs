@@ -19,7 +19,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     private readonly string _path;
     private readonly MessageDispatcher _readers;
     private readonly CircuitBreaker _breaker;
-    private readonly object _answering = new();
+    private readonly object _replyLock = new();
     private LogFolder? _folder;
 
     /// <summary>Called by Akka.Persistence with the plugin's section.</summary>
@@ -52,7 +52,7 @@ internal sealed class LogJournal : AsyncWriteJournal
         for (var (from, left) = (fromSequenceNr, max); left > 0 && from <= toSequenceNr;)
         {
             // Serializers and event adapters are application code, and must not run on the log's thread.
-            var events = await _readers.Take(Log.Read(persistenceId, from, toSequenceNr, left)).ConfigureAwait(false);
+            var events = await _readers.ContinueOn(Log.Read(persistenceId, from, toSequenceNr, left)).ConfigureAwait(false);
             if (events.Count == 0)
                 return;
             foreach (var read in events)
@@ -88,7 +88,7 @@ internal sealed class LogJournal : AsyncWriteJournal
         // An await continues on the thread pool if its task completes while it subscribes. So the write starts after all awaits have
         // subscribed.
         var subscribed = new TaskCompletionSource();
-        _ = Answer(write, Self, subscribed.Task);
+        _ = WriteAndReply(write, Self, subscribed.Task);
         subscribed.SetResult();
         return true;
     }
@@ -125,7 +125,7 @@ internal sealed class LogJournal : AsyncWriteJournal
     private StoredEvent Store(IPersistentRepresentation message, long now) => new(
         message.SequenceNr, now, StoredPayload.Storable(message.WriterGuid), StoredPayload.Storable(message.Manifest), StoredPayload.Of(_system, message.Payload));
 
-    private async Task Answer(WriteMessages write, IActorRef self, Task start)
+    private async Task WriteAndReply(WriteMessages write, IActorRef self, Task start)
     {
         IReadOnlyList<Exception?>? rejections = null;
         Exception? failure = null;
@@ -146,7 +146,7 @@ internal sealed class LogJournal : AsyncWriteJournal
 
         // An actor sends its next write when it receives the first message of this result. An immediate failure of that write must not
         // overtake the remaining messages.
-        lock (_answering)
-            WriteAnswer.Tell(write, rejections, failure, self);
+        lock (_replyLock)
+            WriteResultSender.Send(write, rejections, failure, self);
     }
 }

@@ -44,7 +44,7 @@ public static class AkkaSmrAggregatesHostingExtensions
                 || system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(settings.Role);
             if (hasRole && !options.InMemory)
                 StorageCheck.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
-            SharedStorage.Place((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
+            SharedStorage.ApplyDataFolder((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
             registry.Register<TAggregate>(smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
         });
     }

@@ -28,8 +28,8 @@ public static class RegionEndpointRouteBuilderExtensions
     public static IEndpointConventionBuilder MapSmrRegion(this IEndpointRouteBuilder endpoints, string pattern, string region)
     {
         ArgumentException.ThrowIfNullOrEmpty(region);
-        var (routes, desk) = SmrEndpointRouteBuilderExtensions.Begin(endpoints, pattern, nameof(MapSmrRegion));
-        new RegionRoutes(desk, region).Map(routes);
+        var (routes, responder) = SmrEndpointRouteBuilderExtensions.CreateRouteGroup(endpoints, pattern, nameof(MapSmrRegion));
+        new RegionRoutes(responder, region).Map(routes);
         return routes;
     }
 }

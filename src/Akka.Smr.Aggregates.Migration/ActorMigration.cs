@@ -14,11 +14,11 @@ namespace Akka.Smr.Aggregates.Migration;
 /// </summary>
 public sealed class ActorMigration
 {
-    private const int MostEventsAtOnce = 50;
-    private const int MostActorsAtOnce = 16;
+    private const int MaxEventsPerCommand = 50;
+    private const int MaxConcurrentActors = 16;
 
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(60);
 
     private readonly IActorRef _region;
     private readonly IPastAdapter _adapter;
@@ -26,7 +26,7 @@ public sealed class ActorMigration
     private readonly SnapshotReader _snapshots;
 
     // For each actor, the sequence number of the last event that its aggregate has imported.
-    private readonly ConcurrentDictionary<string, long> _arrived = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, long> _lastImported = new(StringComparer.Ordinal);
 
     /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
     /// <param name="system">
@@ -80,79 +80,79 @@ public sealed class ActorMigration
     /// <exception cref="SmrCommandFailedException">
     /// The aggregate refused the import, because it was created by a command or an event handler threw. The message gives the reason.
     /// </exception>
-    public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) => Move(persistenceId, isLast: false, cancellationToken);
+    public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) => Migrate(persistenceId, isLast: false, cancellationToken);
 
     /// <summary>
     /// Copies the remaining events and lets the aggregate accept commands. The actor must have stopped on all nodes. Events that it
     /// persists later are not imported, and make the next call of this method fail.
     /// </summary>
     /// <inheritdoc cref="Copy(string, CancellationToken)" />
-    public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) => Move(persistenceId, isLast: true, cancellationToken);
+    public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) => Migrate(persistenceId, isLast: true, cancellationToken);
 
     /// <summary>As <see cref="Copy(string, CancellationToken)"/>, for many actors.</summary>
     /// <returns>The number of newly copied events. A small number means that it is time to switch over.</returns>
-    public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MoveAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
+    public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MigrateAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
 
     /// <summary>As <see cref="Finish(string, CancellationToken)"/>, for many actors.</summary>
     /// <returns>The number of newly copied events.</returns>
-    public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MoveAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
+    public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) => await MigrateAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
 
-    private async Task<long> MoveAll(IEnumerable<string> persistenceIds, bool isLast, CancellationToken cancellationToken)
+    private async Task<long> MigrateAll(IEnumerable<string> persistenceIds, bool isLast, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(persistenceIds);
-        var news = 0L;
-        var options = new ParallelOptions { MaxDegreeOfParallelism = MostActorsAtOnce, CancellationToken = cancellationToken };
+        var copied = 0L;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentActors, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(persistenceIds, options, async (persistenceId, cancelled) =>
         {
-            var before = _arrived.GetValueOrDefault(persistenceId);
-            var arrived = await Move(persistenceId, isLast, cancelled).ConfigureAwait(false);
-            Interlocked.Add(ref news, arrived - before);
+            var before = _lastImported.GetValueOrDefault(persistenceId);
+            var lastImported = await Migrate(persistenceId, isLast, cancelled).ConfigureAwait(false);
+            Interlocked.Add(ref copied, lastImported - before);
         }).ConfigureAwait(false);
-        return news;
+        return copied;
     }
 
-    private async Task<long> Move(string persistenceId, bool isLast, CancellationToken cancellationToken)
+    private async Task<long> Migrate(string persistenceId, bool isLast, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         if (_adapter.AggregateIdOf(persistenceId) is not { } id)
             return 0;
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
             return ended;
-        if (!_arrived.TryGetValue(persistenceId, out var arrived))
-            arrived = await Tell(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
+        if (!_lastImported.TryGetValue(persistenceId, out var lastImported))
+            lastImported = await SendImport(id, new ImportEvents(0, []), cancellationToken).ConfigureAwait(false);
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
-        if (arrived == 0)
-            arrived = await Take(await _snapshots.FindBehind(persistenceId, 0, cancellationToken).ConfigureAwait(false), id, 0, cancellationToken).ConfigureAwait(false);
-        arrived = await TakeEvents(persistenceId, id, arrived, cancellationToken).ConfigureAwait(false);
-        while (await _snapshots.FindBehind(persistenceId, arrived, cancellationToken).ConfigureAwait(false) is { } found)
+        if (lastImported == 0)
+            lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, 0, cancellationToken).ConfigureAwait(false), id, 0, cancellationToken).ConfigureAwait(false);
+        lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
+        while (await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false) is { } found)
         {
             // The events before the snapshot were persisted before it. If they cannot be read now, the actor has deleted them.
-            var before = arrived;
-            arrived = await TakeEvents(persistenceId, id, arrived, cancellationToken).ConfigureAwait(false);
-            if (arrived == before)
-                arrived = await Take(found, id, arrived, cancellationToken).ConfigureAwait(false);
+            var before = lastImported;
+            lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
+            if (lastImported == before)
+                lastImported = await ImportSnapshot(found, id, lastImported, cancellationToken).ConfigureAwait(false);
         }
 
         if (!isLast)
-            return _arrived[persistenceId] = arrived;
+            return _lastImported[persistenceId] = lastImported;
 
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
             return endedMeanwhile;
-        arrived = await Tell(id, new ImportEvents(arrived, []) { IsWhole = true }, cancellationToken).ConfigureAwait(false);
-        return _arrived[persistenceId] = arrived;
+        lastImported = await SendImport(id, new ImportEvents(lastImported, []) { IsComplete = true }, cancellationToken).ConfigureAwait(false);
+        return _lastImported[persistenceId] = lastImported;
     }
 
     /// <summary>Returns the last imported event number if the actor was imported and its aggregate has ended since.</summary>
     private async Task<long?> FindEnded(string persistenceId, string id, CancellationToken cancellationToken)
     {
         var query = new SmrQuery(GetEndedImport.Instance, ReadConsistency.Linearizable);
-        var imported = await Insist(id, query, cancellationToken).ConfigureAwait(false);
+        var imported = await AskWithRetry(id, query, cancellationToken).ConfigureAwait(false);
         if (imported == 0)
             return null;
         if (await _journal.ReadAfter(persistenceId, imported, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)
-            || await _snapshots.FindBehind(persistenceId, imported, cancellationToken).ConfigureAwait(false) is not null)
+            || await _snapshots.FindAfter(persistenceId, imported, cancellationToken).ConfigureAwait(false) is not null)
         {
             throw new SmrCommandFailedException(
                 $"{id} was imported up to event {imported} and has ended, but {persistenceId} has persisted events elsewhere since. " +
@@ -160,85 +160,85 @@ public sealed class ActorMigration
                 index: 0);
         }
 
-        return _arrived[persistenceId] = imported;
+        return _lastImported[persistenceId] = imported;
     }
 
-    private async Task<long> Take(SelectedSnapshot? found, string id, long arrived, CancellationToken cancellationToken) => found is null
-        ? arrived
-        : await Tell(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) }, cancellationToken).ConfigureAwait(false);
+    private async Task<long> ImportSnapshot(SelectedSnapshot? found, string id, long lastImported, CancellationToken cancellationToken) => found is null
+        ? lastImported
+        : await SendImport(id, new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = _adapter.State(found.Snapshot) }, cancellationToken).ConfigureAwait(false);
 
-    private async Task<long> TakeEvents(string persistenceId, string id, long arrived, CancellationToken cancellationToken)
+    private async Task<long> ImportJournalEvents(string persistenceId, string id, long lastImported, CancellationToken cancellationToken)
     {
-        var events = new List<PastEvent>(MostEventsAtOnce);
-        await foreach (var envelope in _journal.ReadAfter(persistenceId, arrived, cancellationToken).ConfigureAwait(false))
+        var events = new List<ImportedEvent>(MaxEventsPerCommand);
+        await foreach (var envelope in _journal.ReadAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false))
         {
             // A full batch is sent only now, when the reader has shown that the batch's last event has no further parts.
-            if (events.Count == MostEventsAtOnce)
-                arrived = await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
-            var expected = arrived + events.Count + 1;
+            if (events.Count == MaxEventsPerCommand)
+                lastImported = await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
+            var expected = lastImported + events.Count + 1;
             if (envelope.SequenceNr < expected)
                 continue;
             if (envelope.SequenceNr > expected)
             {
-                arrived = await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
-                arrived = await Take(await _snapshots.FindBehind(persistenceId, arrived, cancellationToken).ConfigureAwait(false), id, arrived, cancellationToken).ConfigureAwait(false);
-                if (arrived < envelope.SequenceNr - 1)
-                    throw new MissingPastException($"Events {arrived + 1} to {envelope.SequenceNr - 1} of {persistenceId} are neither in the journal nor in a snapshot.");
-                if (arrived >= envelope.SequenceNr)
+                lastImported = await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
+                lastImported = await ImportSnapshot(await _snapshots.FindAfter(persistenceId, lastImported, cancellationToken).ConfigureAwait(false), id, lastImported, cancellationToken).ConfigureAwait(false);
+                if (lastImported < envelope.SequenceNr - 1)
+                    throw new MissingPastException($"Events {lastImported + 1} to {envelope.SequenceNr - 1} of {persistenceId} are neither in the journal nor in a snapshot.");
+                if (lastImported >= envelope.SequenceNr)
                     continue;
             }
 
             var converted = envelope.Events is [var only]
                 ? _adapter.Event(only)
                 : new EventGroup([.. envelope.Events.Select(_adapter.Event)]);
-            events.Add(new PastEvent(converted, UtcTicksOf(envelope.Timestamp)));
+            events.Add(new ImportedEvent(converted, UtcTicksOf(envelope.Timestamp)));
         }
 
-        return await TakeEvents(id, arrived, events, cancellationToken).ConfigureAwait(false);
+        return await ImportJournalEvents(id, lastImported, events, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<long> TakeEvents(string id, long arrived, List<PastEvent> events, CancellationToken cancellationToken)
+    private async Task<long> ImportJournalEvents(string id, long lastImported, List<ImportedEvent> events, CancellationToken cancellationToken)
     {
         if (events.Count == 0)
-            return arrived;
-        arrived = await Tell(id, new ImportEvents(arrived, [.. events]), cancellationToken).ConfigureAwait(false);
+            return lastImported;
+        lastImported = await SendImport(id, new ImportEvents(lastImported, [.. events]), cancellationToken).ConfigureAwait(false);
         events.Clear();
-        return arrived;
+        return lastImported;
     }
 
     /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
-    private async Task<long> Tell(string id, ImportEvents history, CancellationToken cancellationToken)
+    private async Task<long> SendImport(string id, ImportEvents import, CancellationToken cancellationToken)
     {
         try
         {
-            object command = history.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(history) : history;
-            return await Insist(id, command, cancellationToken).ConfigureAwait(false);
+            object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;
+            return await AskWithRetry(id, command, cancellationToken).ConfigureAwait(false);
         }
-        catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge && history.Events.Count > 1)
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge && import.Events.Count > 1)
         {
-            var half = history.Events.Count / 2;
-            await Tell(id, new ImportEvents(history.After, [.. history.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
-            return await Tell(id, new ImportEvents(history.After + half, [.. history.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
+            var half = import.Events.Count / 2;
+            await SendImport(id, new ImportEvents(import.After, [.. import.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
+            return await SendImport(id, new ImportEvents(import.After + half, [.. import.Events.Skip(half)]), cancellationToken).ConfigureAwait(false);
         }
-        catch (SmrRejectedException refused) when (refused.Reason == SmrRejection.TooLarge)
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge)
         {
-            var what = history.Snapshot is null ? $"Event {history.After + 1}" : "The snapshot";
-            throw new SmrRejectedException(refused.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {refused.Message}");
+            var what = import.Snapshot is null ? $"Event {import.After + 1}" : "The snapshot";
+            throw new SmrRejectedException(rejected.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
         }
     }
 
     /// <summary>Sends a message and retries after transient failures. That is safe because imports are idempotent.</summary>
-    private async Task<long> Insist(string id, object message, CancellationToken cancellationToken)
+    private async Task<long> AskWithRetry(string id, object message, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                return await _region.Ask<long>(new ShardingEnvelope(id, message), Patience, cancellationToken).ConfigureAwait(false);
+                return await _region.Ask<long>(new ShardingEnvelope(id, message), AskTimeout, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception passing) when (passing is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
+            catch (Exception transient) when (transient is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable or SmrRejection.NotYetHandled })
             {
-                await Task.Delay(Rest, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
             }
         }
     }

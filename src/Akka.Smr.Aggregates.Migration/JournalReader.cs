@@ -87,13 +87,13 @@ internal sealed class JournalReader(ActorSystem system, ICurrentEventsByPersiste
     private IAsyncEnumerable<EventEnvelope> Envelopes(string persistenceId, long from, long to) =>
         query.CurrentEventsByPersistenceId(persistenceId, from, to).RunAsAsyncEnumerable(_materializer);
 
-    private async Task<Replayed> Replay(string persistenceId, long from, long to, long most, CancellationToken cancelled)
+    private async Task<Replayed> Replay(string persistenceId, long from, long to, long max, CancellationToken cancelled)
     {
         var result = new TaskCompletionSource<Replayed>(TaskCreationOptions.RunContinuationsAsynchronously);
         var receiver = system.ActorOf(Props.Create(() => new ReplayReceiver(persistenceId, result)).WithDeploy(Deploy.Local));
         try
         {
-            _journal!.Tell(new ReplayMessages(from, to, most, persistenceId, receiver), receiver);
+            _journal!.Tell(new ReplayMessages(from, to, max, persistenceId, receiver), receiver);
             return await result.Task.WaitAsync(cancelled).ConfigureAwait(false);
         }
         finally

@@ -16,26 +16,26 @@ namespace Akka.Smr.Aggregates;
 /// </remarks>
 public sealed class RegionClient
 {
-    private readonly SmrClient _keepers;
+    private readonly SmrClient _coordinator;
 
-    internal RegionClient(SmrClient keepers) => _keepers = keepers;
+    internal RegionClient(SmrClient coordinator) => _coordinator = coordinator;
 
     /// <summary>Returns the current placement plan.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<SmrResult<RegionPlan>> Plan(CancellationToken cancellationToken = default) =>
-        PlanRequest.Ask<RegionPlan>(_keepers, new ShowPlan(), MessageKind.Query, cancellationToken);
+        PlanRequest.Ask<RegionPlan>(_coordinator, new ShowPlan(), MessageKind.Query, cancellationToken);
 
     /// <summary>
-    /// Pauses automatic moves, splits, merges and node replacement until <see cref="Release"/>. Operations in progress continue.
+    /// Pauses automatic moves, splits, merges and node replacement until <see cref="ResumeRebalancing"/>. Operations in progress continue.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
-    public Task<SmrResult<RegionPlan>> Hold(CancellationToken cancellationToken = default) =>
-        Order(new HoldPlan(IsHeld: true), cancellationToken);
+    public Task<SmrResult<RegionPlan>> PauseRebalancing(CancellationToken cancellationToken = default) =>
+        Execute(new HoldPlan(IsHeld: true), cancellationToken);
 
     /// <summary>Resumes automatic moves, splits, merges and node replacement.</summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
-    public Task<SmrResult<RegionPlan>> Release(CancellationToken cancellationToken = default) =>
-        Order(new HoldPlan(IsHeld: false), cancellationToken);
+    public Task<SmrResult<RegionPlan>> ResumeRebalancing(CancellationToken cancellationToken = default) =>
+        Execute(new HoldPlan(IsHeld: false), cancellationToken);
 
     /// <summary>
     /// Drains a node before it is removed permanently. The node may be stopped when no group lists it any more. It keeps its replicas if
@@ -43,14 +43,14 @@ public sealed class RegionClient
     /// </summary>
     /// <param name="node">The node's name.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
-    public Task<SmrResult<RegionPlan>> Dismiss(string node, CancellationToken cancellationToken = default) =>
-        Order(new DismissNode(node, IsLeaving: true), cancellationToken);
+    public Task<SmrResult<RegionPlan>> Drain(string node, CancellationToken cancellationToken = default) =>
+        Execute(new DismissNode(node, IsLeaving: true), cancellationToken);
 
-    /// <summary>Undoes <see cref="Dismiss"/>: the node may host replicas again.</summary>
+    /// <summary>Undoes <see cref="Drain"/>: the node may host replicas again.</summary>
     /// <param name="node">The node's name.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
-    public Task<SmrResult<RegionPlan>> Recall(string node, CancellationToken cancellationToken = default) =>
-        Order(new DismissNode(node, IsLeaving: false), cancellationToken);
+    public Task<SmrResult<RegionPlan>> Undrain(string node, CancellationToken cancellationToken = default) =>
+        Execute(new DismissNode(node, IsLeaving: false), cancellationToken);
 
     /// <summary>
     /// Moves a replica manually, even while rebalancing is paused. Unless it is paused, rebalancing reverts a move that needlessly violates
@@ -61,12 +61,12 @@ public sealed class RegionClient
     /// <param name="to">The node that replaces it.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<RegionPlan>> Move(int group, string from, string to, CancellationToken cancellationToken = default) =>
-        Order(new MoveMember(group, from, to), cancellationToken);
+        Execute(new MoveMember(group, from, to), cancellationToken);
 
     /// <summary>Returns the size and load of each shard as last measured; see <see cref="GrowthSettings.WeighInterval"/>.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public Task<SmrResult<RegionLoad>> Load(CancellationToken cancellationToken = default) =>
-        _keepers.Query<RegionLoad>(new ShowLoad(), cancellationToken: cancellationToken);
+    public Task<SmrResult<RegionLoad>> GetLoad(CancellationToken cancellationToken = default) =>
+        _coordinator.Query<RegionLoad>(new ShowLoad(), cancellationToken: cancellationToken);
 
     /// <summary>
     /// Moves half of a shard's slices to an empty or new shard, even while rebalancing is paused. The split is over when no entry of
@@ -76,7 +76,7 @@ public sealed class RegionClient
     /// <param name="shard">The shard's group number. The command fails if the shard has fewer than two slices or is in a handover.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<RegionPlan>> Split(int shard, CancellationToken cancellationToken = default) =>
-        Order(new SplitShard(shard), cancellationToken);
+        Execute(new SplitShard(shard), cancellationToken);
 
     /// <summary>
     /// Moves all of a shard's slices to another shard, even while rebalancing is paused. It completes like a <see cref="Split"/>.
@@ -85,8 +85,8 @@ public sealed class RegionClient
     /// <param name="into">The group number of the target shard.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<RegionPlan>> Merge(int shard, int into, CancellationToken cancellationToken = default) =>
-        Order(new MergeShard(shard, into), cancellationToken);
+        Execute(new MergeShard(shard, into), cancellationToken);
 
-    private Task<SmrResult<RegionPlan>> Order(object command, CancellationToken cancellationToken) =>
-        PlanRequest.Ask<RegionPlan>(_keepers, command, MessageKind.Command, cancellationToken);
+    private Task<SmrResult<RegionPlan>> Execute(object command, CancellationToken cancellationToken) =>
+        PlanRequest.Ask<RegionPlan>(_coordinator, command, MessageKind.Command, cancellationToken);
 }

@@ -10,15 +10,15 @@ namespace Akka.Smr.Analyzers.CodeFixes;
 internal static class FixRewriter
 {
     /// <summary>Returns the whole expression that the fix applies to. The diagnostic for a call covers only the method name.</summary>
-    public static ExpressionSyntax WholeOf(ExpressionSyntax marked, Fix fix)
+    public static ExpressionSyntax WholeOf(ExpressionSyntax reported, Fix fix)
     {
-        if (marked.Parent is ParenthesizedExpressionSyntax around && fix.Text[0] == '(')
+        if (reported.Parent is ParenthesizedExpressionSyntax around && fix.Text[0] == '(')
             return around;
-        if (marked.Parent is MemberAccessExpressionSyntax access && access.Name == marked)
-            marked = access;
-        else if (marked.Parent is MemberBindingExpressionSyntax binding && binding.Name == marked)
-            marked = binding;
-        return marked.Parent is InvocationExpressionSyntax call && call.Expression == marked ? call : marked;
+        if (reported.Parent is MemberAccessExpressionSyntax access && access.Name == reported)
+            reported = access;
+        else if (reported.Parent is MemberBindingExpressionSyntax binding && binding.Name == reported)
+            reported = binding;
+        return reported.Parent is InvocationExpressionSyntax call && call.Expression == reported ? call : reported;
     }
 
     /// <summary>

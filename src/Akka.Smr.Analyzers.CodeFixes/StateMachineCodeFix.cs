@@ -26,22 +26,22 @@ public sealed class StateMachineCodeFix : CodeFixProvider
             return;
         foreach (var diagnostic in context.Diagnostics)
         {
-            if (Fix.From(diagnostic.Properties) is not { } fix || root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true) is not ExpressionSyntax marked)
+            if (Fix.From(diagnostic.Properties) is not { } fix || root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true) is not ExpressionSyntax reported)
                 continue;
-            var old = FixRewriter.WholeOf(marked, fix);
-            if (FixRewriter.Of(old, fix) is not { } mended)
+            var old = FixRewriter.WholeOf(reported, fix);
+            if (FixRewriter.Of(old, fix) is not { } replacement)
                 continue;
             var title = TitleOf(fix);
-            context.RegisterCodeFix(CodeAction.Create(title, cancellation => Apply(context.Document, root, old, mended, cancellation), title), diagnostic);
+            context.RegisterCodeFix(CodeAction.Create(title, cancellation => Apply(context.Document, root, old, replacement, cancellation), title), diagnostic);
         }
     }
 
-    private static async Task<Document> Apply(Document document, SyntaxNode root, ExpressionSyntax old, ExpressionSyntax mended, CancellationToken cancellation)
+    private static async Task<Document> Apply(Document document, SyntaxNode root, ExpressionSyntax old, ExpressionSyntax replacement, CancellationToken cancellation)
     {
         var model = await document.GetSemanticModelAsync(cancellation).ConfigureAwait(false);
-        var knowsCultures = model?.LookupNamespacesAndTypes(old.SpanStart, name: "CultureInfo").IsEmpty == false;
-        var changed = root.ReplaceNode(old, mended);
-        return document.WithSyntaxRoot(knowsCultures || !mended.ToString().Contains(Usings.Globalization) ? changed : Usings.Add(changed));
+        var isCultureInfoInScope = model?.LookupNamespacesAndTypes(old.SpanStart, name: "CultureInfo").IsEmpty == false;
+        var changed = root.ReplaceNode(old, replacement);
+        return document.WithSyntaxRoot(isCultureInfoInScope || !replacement.ToString().Contains(Usings.Globalization) ? changed : Usings.Add(changed));
     }
 
     private static string TitleOf(Fix fix)

@@ -26,7 +26,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(Report.Machine) is null)
                 return;
-            var findings = new Findings(start.Compilation, HasCultures(start.Compilation, start.Options.AnalyzerConfigOptionsProvider.GlobalOptions));
+            var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, start.Options.AnalyzerConfigOptionsProvider.GlobalOptions));
             start.RegisterSemanticModelAction(file =>
             {
                 foreach (var diagnostic in findings.In(file.SemanticModel.SyntaxTree, file.CancellationToken))

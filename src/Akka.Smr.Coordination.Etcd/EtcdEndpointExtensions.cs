@@ -25,7 +25,7 @@ public static class EtcdEndpointExtensions
         services.AddGrpc();
         services.TryAddSingleton<AuthInterceptor>();
         services.TryAddSingleton(static provider =>
-            Fronts.Open(provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+            EtcdServiceContextFactory.Create(provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         return services
             .AddService<KvService>().AddService<WatchService>().AddService<LeaseService>().AddService<ClusterService>()
             .AddService<MaintenanceService>().AddService<AuthService>().AddService<LockService>().AddService<ElectionService>();
@@ -60,12 +60,12 @@ public static class EtcdEndpointExtensions
         where TService : class
     {
         services.TryAddSingleton<TService>();
-        services.AddOptions<GrpcServiceOptions<TService>>().Configure<EtcdServiceContext>(static (options, front) =>
+        services.AddOptions<GrpcServiceOptions<TService>>().Configure<EtcdServiceContext>(static (options, etcd) =>
         {
             options.Interceptors.Add<AuthInterceptor>();
 
             // Allow for overhead around the largest request, and let the store reject oversized requests with etcd's own error.
-            options.MaxReceiveMessageSize = front.Settings.MaxRequestBytes + (512 * 1024);
+            options.MaxReceiveMessageSize = etcd.Settings.MaxRequestBytes + (512 * 1024);
         });
         return services;
     }

@@ -13,9 +13,9 @@ public sealed class EtcdServer : IExtension
 {
     internal EtcdServer(ExtendedActorSystem system)
     {
-        var listener = Listener.Start(system);
+        var listener = EtcdWebServer.Start(system);
         Address = listener.Address;
-        ClientUrlAdvertiser.PutUp(system, Address);
+        ClientUrlAdvertiser.Start(system, Address);
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-etcd-stop", listener.Stop);
 
         // An actor system may terminate without a coordinated shutdown.

@@ -18,7 +18,7 @@ internal sealed record EtcdServiceContext(EtcdSettings Settings, GroupStore Stor
 {
     /// <summary>Creates a header with the current revision, for a response that took several steps.</summary>
     public async Task<ResponseHeader> HeaderNow(CancellationToken cancellationToken) =>
-        await Members.Complete(new ResponseHeader { Revision = await Store.Revision(cancellationToken).ConfigureAwait(false) }).ConfigureAwait(false);
+        await Members.CompleteHeader(new ResponseHeader { Revision = await Store.Revision(cancellationToken).ConfigureAwait(false) }).ConfigureAwait(false);
 
     public void Dispose() => Users?.Dispose();
 }

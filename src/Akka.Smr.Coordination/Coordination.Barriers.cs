@@ -17,6 +17,6 @@ public sealed partial class Coordination
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(parties, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(parties, ClusterBarrier.MostParties);
-        return new ClusterBarrier(this, name, parties, LineOf(name, ".barrier/in/", options));
+        return new ClusterBarrier(this, name, parties, CreateSessionQueue(name, ".barrier/in/", options));
     }
 }

@@ -13,5 +13,5 @@ public sealed partial class Coordination
     /// <param name="options">
     /// Session options that determine how soon an unresponsive leader is replaced; null for the configured defaults.
     /// </param>
-    public Election Election(string name, SessionOptions? options = null) => new(this, name, LineOf(name, "/", options));
+    public Election Election(string name, SessionOptions? options = null) => new(this, name, CreateSessionQueue(name, "/", options));
 }

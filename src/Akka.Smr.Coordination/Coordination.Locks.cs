@@ -11,7 +11,7 @@ public sealed partial class Coordination
     /// <param name="options">
     /// Session options that determine how soon an unresponsive holder loses the lock; null for the configured defaults.
     /// </param>
-    public ClusterLock Lock(string name, SessionOptions? options = null) => new(name, LineOf(name, "/", options));
+    public ClusterLock Lock(string name, SessionOptions? options = null) => new(name, CreateSessionQueue(name, "/", options));
 
     /// <summary>
     /// Returns a lock that can be held by many readers or by one writer. It is independent of a <see cref="Lock"/> with the same name.
@@ -20,7 +20,7 @@ public sealed partial class Coordination
     /// <param name="options">
     /// Session options that determine how soon an unresponsive holder loses the lock; null for the configured defaults.
     /// </param>
-    public ClusterReadWriteLock ReadWriteLock(string name, SessionOptions? options = null) => new(name, LineOf(name, ".rw/", options));
+    public ClusterReadWriteLock ReadWriteLock(string name, SessionOptions? options = null) => new(name, CreateSessionQueue(name, ".rw/", options));
 
     /// <summary>Returns a semaphore with a fixed number of permits, each of which has at most one holder at a time.</summary>
     /// <param name="name">The name of the semaphore, shared by all of its users.</param>
@@ -31,10 +31,10 @@ public sealed partial class Coordination
     public ClusterSemaphore Semaphore(string name, int permits, SessionOptions? options = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);
-        return new ClusterSemaphore(this, name, permits, LineOf(name, ".permits/line/", options));
+        return new ClusterSemaphore(this, name, permits, CreateSessionQueue(name, ".permits/line/", options));
     }
 
-    private SessionQueue LineOf(string name, string kind, SessionOptions? options)
+    private SessionQueue CreateSessionQueue(string name, string kind, SessionOptions? options)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         return new SessionQueue(this, name + kind, options);

@@ -18,10 +18,10 @@ namespace Akka.Smr.Coordination;
 /// <summary>The entry point for cluster-wide coordination, backed by one replicated group. Thread-safe.</summary>
 public sealed partial class Coordination : IExtension
 {
-    private const int BytesAroundAnswers = 1024;
-    private const int LargestAnswer = 1 << 20;
+    private const int ReplyOverheadBytes = 1024;
+    private const int MaxPageBytes = 1 << 20;
 
-    private readonly IActorRef _keeper;
+    private readonly IActorRef _sessionManager;
 
     /// <summary>
     /// Does not block, so that other extensions can resolve this one during their construction, and the cluster during its start-up.
@@ -35,15 +35,15 @@ public sealed partial class Coordination : IExtension
         Time = new NodeTime(system);
         Host = system;
         Store = StartGroup(system, Settings, Time, out var isMember);
-        var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnThreads(SmrDispatchers.Replicas), "smr-coordination-watches");
+        var hub = system.SystemActorOf(WatchHub.Props(Store, Settings.WatchBufferBytes).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-watches");
         Changes = new ChangeReader(Store, Time, hub);
         var caches = system.SystemActorOf(
-            CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnThreads(SmrDispatchers.Replicas), "smr-coordination-caches");
+            CacheManager.Props(Store, Time, Settings.Cache, options => OpenSession(options)).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-caches");
         Keys = new KeyStore(Store, Changes, (store, keys) => new KeyCache(keys, store, Time, caches));
-        _keeper = system.SystemActorOf(SessionManager.Props(Store, Time, Settings.Session).OnThreads(SmrDispatchers.Replicas), "smr-coordination-sessions");
+        _sessionManager = system.SystemActorOf(SessionManager.Props(Store, Time, Settings.Session).OnDispatcher(SmrDispatchers.Replicas), "smr-coordination-sessions");
 
         // By this phase, the users of sessions have stopped: singletons, shards and the node's cluster membership.
-        ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _keeper, CloseAllSessions.Instance);
+        ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-coordination-sessions", system, _sessionManager, CloseAllSessions.Instance);
         if (isMember)
             _ = HistoryLimitsPublisher.Publish(this);
     }
@@ -81,7 +81,7 @@ public sealed partial class Coordination : IExtension
     public Task<Session> OpenSession(SessionOptions? options = null, CancellationToken cancellationToken = default)
     {
         var opening = SessionOpening.Of(options ?? new SessionOptions(), Settings.Session, Store.Promise<Session>(cancellationToken));
-        _keeper.Tell(opening, ActorRefs.NoSender);
+        _sessionManager.Tell(opening, ActorRefs.NoSender);
         return opening.Opened.Task;
     }
 
@@ -96,10 +96,10 @@ public sealed partial class Coordination : IExtension
             smr.StartProxy(group);
 
         // A reply has the same size limit as a command.
-        var answerBytes = NodeSettingsResolver.Complete(system, group, hostsReplica: false).MaxCommandBytes - BytesAroundAnswers;
-        return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, LargestAnswer))
+        var answerBytes = NodeSettingsResolver.Complete(system, group, hostsReplica: false).MaxCommandBytes - ReplyOverheadBytes;
+        return new StoreClient(smr.Client(group.Name), time, Math.Clamp(answerBytes, 1, MaxPageBytes))
         {
-            EntryBytes = answerBytes,
+            MaxEntryBytes = answerBytes,
             TransactionReplyBytes = Math.Max(settings.MaxTransactionReplyBytes, answerBytes),
         };
     }

@@ -18,7 +18,7 @@ internal static class HistoryLimitsPublisher
         var log = Logging.GetLogger(coordination.Host, typeof(Coordination));
         try
         {
-            await coordination.PatientKeys.Insist(Attempt, CancellationToken.None).ConfigureAwait(false);
+            await coordination.RetryingKeys.Retry(Attempt, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -43,12 +43,12 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            return Screen(await client.ReadEntries(position.After).ConfigureAwait(false), position);
+            return CutAtUnreadable(await client.ReadEntries(position.After).ConfigureAwait(false), position);
         }
-        catch (SmrRejectedException rejected) when (SmrEvents.IsPassing(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
+        catch (SmrRejectedException rejected) when (SmrEvents.IsTransient(rejected.Reason) || rejected.Reason == SmrRejection.NodeLeaving)
         {
             // On a node that is leaving, the stream retries until its materializer shuts down.
-            await Task.Delay(SmrEvents.Rest).ConfigureAwait(false);
+            await Task.Delay(SmrEvents.RetryDelay).ConfigureAwait(false);
             return (position, []);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
@@ -99,7 +99,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options)
     }
 
     /// <summary>Ends a page at its first unreadable event that must not be skipped. Returns no next position then.</summary>
-    private (FeedPosition?, List<FeedEntry>) Screen(List<FeedEntry> page, FeedPosition position)
+    private (FeedPosition?, List<FeedEntry>) CutAtUnreadable(List<FeedEntry> page, FeedPosition position)
     {
         for (var i = 0; i < page.Count; i++)
         {

@@ -14,7 +14,7 @@ namespace Akka.Smr.Events;
 /// </remarks>
 public static class SmrEvents
 {
-    internal static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
+    internal static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Streams the events after an offset that the reader stores itself, ideally together with its read model.</summary>
     /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
@@ -85,7 +85,7 @@ public static class SmrEvents
         ArgumentNullException.ThrowIfNull(smr);
         var (client, sequence) = (smr.Client(group), SequenceOf(offset));
         while (!IsDone(await client.CommitEvents(subscription, sequence, cancellationToken).ConfigureAwait(false)))
-            await Task.Delay(Rest, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
     }
 
     private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options) =>
@@ -106,10 +106,10 @@ public static class SmrEvents
     {
         SmrOutcome.Done => true,
         SmrOutcome.Failed => throw new SmrCommandFailedException(result.Detail ?? "", result.Index),
-        SmrOutcome.Rejected when !IsPassing(result.Rejection) => throw new SmrRejectedException(result.Rejection, result.Detail ?? ""),
+        SmrOutcome.Rejected when !IsTransient(result.Rejection) => throw new SmrRejectedException(result.Rejection, result.Detail ?? ""),
         _ => false,
     };
 
-    internal static bool IsPassing(SmrRejection reason) =>
+    internal static bool IsTransient(SmrRejection reason) =>
         reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable;
 }

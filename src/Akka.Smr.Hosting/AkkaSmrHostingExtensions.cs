@@ -125,6 +125,6 @@ public static class AkkaSmrHostingExtensions
         builder.AddHocon(options.ToConfig(groupName), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         if (options.HealthChecks)
-            builder.WithHealthCheck(AliveCheck.For(groupName)).WithHealthCheck(ReadyCheck.For(groupName));
+            builder.WithHealthCheck(LivenessCheck.For(groupName)).WithHealthCheck(ReadinessCheck.For(groupName));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class EffectBuffer
     /// <summary>
     /// Discards the effects of a failed step, except for replies to waiters. Reads that were about to be served fail instead.
     /// </summary>
-    public void KeepOnlyAnswers()
+    public void KeepOnlyReplies()
     {
         var kept = 0;
         for (var i = 0; i < _count; i++)

@@ -21,24 +21,24 @@ internal sealed class Invariants
     public void CheckStep(RaftState state, Role role)
     {
         // Invariants of the transition from the previous step.
-        Hold(state.Term >= _term, "the term never decreases");
-        Hold(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never withdrawn");
-        Hold(state.Commit >= _commit, "the commit index never decreases");
-        Hold(state.ApplyIssued >= _issued, "no entry is applied twice");
-        Hold(role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
+        Require(state.Term >= _term, "the term never decreases");
+        Require(state.Term > _term || _vote == Identity.None || state.Hard.Vote == _vote, "a vote is never withdrawn");
+        Require(state.Commit >= _commit, "the commit index never decreases");
+        Require(state.ApplyIssued >= _issued, "no entry is applied twice");
+        Require(role is not Leader || !ReferenceEquals(role, _role) || state.Log.Last.Index >= _last, "a leader never truncates its own log");
 
         // Invariants of every state.
-        Hold(state.Log.Base.Index <= state.Commit, "only committed entries are compacted");
-        Hold(state.Commit <= state.Log.Last.Index, "committed entries are in the log");
-        Hold(state.ApplyIssued <= state.Commit, "applied entries are committed");
-        Hold(state.ApplyIssued <= state.Storage.Durable, "applied entries are locally durable");
-        Hold(state.Applied <= state.ApplyIssued, "applied entries were issued to the host");
-        Hold(state.Storage.Durable <= state.Log.Last.Index, "durable entries are in the log");
-        Hold(state.Log.Last.Term <= state.Term, "the log holds no entry of a later term");
-        Hold(state.Configurations.LatestIndex <= state.Log.Last.Index, "the active configuration is in the log");
-        Hold((role is Leader) == (state.Leader == state.Self), "a replica names itself as leader exactly when it has the leader role");
-        Hold(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "a candidate or leader has voted for itself");
-        Hold(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness never campaigns or leads");
+        Require(state.Log.Base.Index <= state.Commit, "only committed entries are compacted");
+        Require(state.Commit <= state.Log.Last.Index, "committed entries are in the log");
+        Require(state.ApplyIssued <= state.Commit, "applied entries are committed");
+        Require(state.ApplyIssued <= state.Storage.Durable, "applied entries are locally durable");
+        Require(state.Applied <= state.ApplyIssued, "applied entries were issued to the host");
+        Require(state.Storage.Durable <= state.Log.Last.Index, "durable entries are in the log");
+        Require(state.Log.Last.Term <= state.Term, "the log holds no entry of a later term");
+        Require(state.Configurations.LatestIndex <= state.Log.Last.Index, "the active configuration is in the log");
+        Require((role is Leader) == (state.Leader == state.Self), "a replica names itself as leader exactly when it has the leader role");
+        Require(role is Follower or PreCandidate || state.Hard.Vote == state.Self, "a candidate or leader has voted for itself");
+        Require(role is not (PreCandidate or Candidate or Leader) || state.Kind == MemberKind.Full, "a witness never campaigns or leads");
 
         _term = state.Term;
         _vote = state.Hard.Vote;
@@ -58,12 +58,12 @@ internal sealed class Invariants
         for (var index = state.Log.Base.Index.Next; index <= state.Log.Last.Index; index = index.Next)
         {
             var entry = state.Log[index];
-            Hold(entry.Index == last.Index.Next, "the log has no gap");
-            Hold(entry.Term >= last.Term, "terms never decrease along the log");
-            Hold(entry.ClusterTimeTicks >= time, "cluster time never decreases along the log");
-            Hold(entry.IsSound, "every entry matches its hash");
-            Hold(state.Log.TermAt(index) == entry.Term, "the term lookup agrees with the entries");
-            Hold(state.Log.LastWithTermAtMost(entry.Term, index) == entry.Id, "the index of term runs agrees with the entries");
+            Require(entry.Index == last.Index.Next, "the log has no gap");
+            Require(entry.Term >= last.Term, "terms never decrease along the log");
+            Require(entry.ClusterTimeTicks >= time, "cluster time never decreases along the log");
+            Require(entry.IsSound, "every entry matches its hash");
+            Require(state.Log.TermAt(index) == entry.Term, "the term lookup agrees with the entries");
+            Require(state.Log.LastWithTermAtMost(entry.Term, index) == entry.Id, "the index of term runs agrees with the entries");
             bytes += entry.Size;
             time = entry.ClusterTimeTicks;
             last = entry.Id;
@@ -71,15 +71,15 @@ internal sealed class Invariants
                 configurations++;
         }
 
-        Hold(last == state.Log.Last, "the recorded last entry is the last entry of the log");
-        Hold(bytes == state.Log.Bytes, "the recorded size of the log is the sum of its entries");
-        Hold(configurations == state.Configurations.Count - 1, "the configuration history holds exactly the configurations of the log");
+        Require(last == state.Log.Last, "the recorded last entry is the last entry of the log");
+        Require(bytes == state.Log.Bytes, "the recorded size of the log is the sum of its entries");
+        Require(configurations == state.Configurations.Count - 1, "the configuration history holds exactly the configurations of the log");
     }
 
-    private static void Hold(bool condition, string sentence)
+    private static void Require(bool condition, string invariant)
     {
         if (!condition)
-            throw new InvariantException($"Invariant violated: {sentence}.");
+            throw new InvariantException($"Invariant violated: {invariant}.");
     }
 
     public Invariants Clone(Role role) => new() { _term = _term, _vote = _vote, _commit = _commit, _issued = _issued, _last = _last, _role = _role is null ? null : role };

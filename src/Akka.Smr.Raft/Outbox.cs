@@ -43,7 +43,7 @@ internal sealed class Outbox(GroupId group, Identity self, int maxHeld, EffectBu
     }
 
     /// <summary>Discards the held messages when the term increases, because they are obsolete.</summary>
-    public void Forget() => _held.Clear();
+    public void DiscardHeld() => _held.Clear();
 
     public Outbox Clone(EffectBuffer into)
     {

@@ -122,29 +122,29 @@ public sealed record RaftOptions
         Require(LeadershipTransferTimeout > TimeSpan.Zero, nameof(LeadershipTransferTimeout), "must be positive");
         Require(SnapshotTransferTimeout > TimeSpan.Zero, nameof(SnapshotTransferTimeout), "must be positive");
         Require(ReadTimeout > TimeSpan.Zero, nameof(ReadTimeout), "must be positive");
-        Positive(MaxCommandBytes, nameof(MaxCommandBytes));
-        Positive(MaxAppendEntries, nameof(MaxAppendEntries));
-        Positive(MaxAppendBytes, nameof(MaxAppendBytes));
-        Positive(MaxInflightEntries, nameof(MaxInflightEntries));
-        Positive(MaxInflightBytes, nameof(MaxInflightBytes));
-        Positive(MaxInflightAppends, nameof(MaxInflightAppends));
-        Positive(MaxRecordEntries, nameof(MaxRecordEntries));
-        Positive(MaxRecordBytes, nameof(MaxRecordBytes));
-        Positive(MaxUncommittedEntries, nameof(MaxUncommittedEntries));
-        Positive(MaxUncommittedBytes, nameof(MaxUncommittedBytes));
-        Positive(MaxLogBytes, nameof(MaxLogBytes));
-        Positive(SnapshotAfterBytes, nameof(SnapshotAfterBytes));
-        Positive(SnapshotAfterEntries, nameof(SnapshotAfterEntries));
+        RequirePositive(MaxCommandBytes, nameof(MaxCommandBytes));
+        RequirePositive(MaxAppendEntries, nameof(MaxAppendEntries));
+        RequirePositive(MaxAppendBytes, nameof(MaxAppendBytes));
+        RequirePositive(MaxInflightEntries, nameof(MaxInflightEntries));
+        RequirePositive(MaxInflightBytes, nameof(MaxInflightBytes));
+        RequirePositive(MaxInflightAppends, nameof(MaxInflightAppends));
+        RequirePositive(MaxRecordEntries, nameof(MaxRecordEntries));
+        RequirePositive(MaxRecordBytes, nameof(MaxRecordBytes));
+        RequirePositive(MaxUncommittedEntries, nameof(MaxUncommittedEntries));
+        RequirePositive(MaxUncommittedBytes, nameof(MaxUncommittedBytes));
+        RequirePositive(MaxLogBytes, nameof(MaxLogBytes));
+        RequirePositive(SnapshotAfterBytes, nameof(SnapshotAfterBytes));
+        RequirePositive(SnapshotAfterEntries, nameof(SnapshotAfterEntries));
         Require(SnapshotAfterBytes <= MaxLogBytes, nameof(SnapshotAfterBytes), "must not exceed MaxLogBytes");
         Require(TrailingEntries >= 0, nameof(TrailingEntries), "must not be negative");
         Require(TrailingBytes >= 0, nameof(TrailingBytes), "must not be negative");
-        Positive(MaxApplyingEntries, nameof(MaxApplyingEntries));
-        Positive(MaxPendingReads, nameof(MaxPendingReads));
+        RequirePositive(MaxApplyingEntries, nameof(MaxApplyingEntries));
+        RequirePositive(MaxPendingReads, nameof(MaxPendingReads));
         Require(MaxHeldMessages >= Configuration.MaxMembers, nameof(MaxHeldMessages), $"must be at least {Configuration.MaxMembers}");
         Require(MaxWitnesses is >= 0 and < Configuration.MaxVoters, nameof(MaxWitnesses), "must be between 0 and 6");
     }
 
-    private static void Positive(long value, string option) => Require(value > 0, option, "must be positive");
+    private static void RequirePositive(long value, string option) => Require(value > 0, option, "must be positive");
 
     private static void Require(bool condition, string option, string rule)
     {

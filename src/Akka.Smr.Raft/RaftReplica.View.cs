@@ -24,7 +24,7 @@ public sealed partial class RaftReplica
     /// True if the replica is quiesced: it sends no messages and expects none until the group gets a request. See
     /// <see cref="RaftOptions.SleepAfter"/>.
     /// </summary>
-    public bool IsAsleep => !_isHalted && _role is { IsAsleep: true };
+    public bool IsAsleep => !_isHalted && _role is { IsQuiesced: true };
 
     /// <summary>The current term.</summary>
     public Term Term => _state.Term;
@@ -60,7 +60,7 @@ public sealed partial class RaftReplica
     /// On the leader: the newest entry version that all members can read, or null if a member has not reported its version in this term and
     /// the log does not reveal it either (hazard 60). Null in other roles.
     /// </summary>
-    public int? CommonVersion => _role is Leader leader ? VersionRule.Common(_state, leader.Followers) : null;
+    public int? CommonVersion => _role is Leader leader ? VersionRule.CommonVersion(_state, leader.Followers) : null;
 
     /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>
     public long DroppedMessages => _state.Dropped;

@@ -23,9 +23,9 @@ public sealed partial class RaftReplica
     private bool _isHalted;
 
     // The configuration against which the member's kind was last checked. Most steps do not change it, so each is checked once.
-    private Configuration? _isOfItsKindIn;
+    private Configuration? _kindCheckedIn;
     private TimeSpan? _armed;
-    private (RoleKind Role, Term Term, Identity Leader)? _announced;
+    private (RoleKind Role, Term Term, Identity Leader)? _reportedRole;
 
     /// <summary>Creates a replica from its stored state. Its first input must be <see cref="InputKind.Started"/>.</summary>
     /// <param name="self">The member and its storage id.</param>
@@ -45,9 +45,9 @@ public sealed partial class RaftReplica
         {
             _state = new RaftState(self, group, kind, recovered, options);
         }
-        catch (DamageException damage)
+        catch (CorruptDataException corruption)
         {
-            throw new InvalidDataException(damage.Message, damage);
+            throw new InvalidDataException(corruption.Message, corruption);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed partial class RaftReplica
         _isNew = other._isNew;
         _isHalted = other._isHalted;
         _armed = other._armed;
-        _announced = other._announced;
+        _reportedRole = other._reportedRole;
     }
 
     /// <summary>
@@ -83,17 +83,17 @@ public sealed partial class RaftReplica
         try
         {
             Dispatch(input);
-            Finish();
+            FinishStep();
         }
         catch (InvariantException broken)
         {
-            _state.Effects.KeepOnlyAnswers();
+            _state.Effects.KeepOnlyReplies();
             Halt(HaltReason.InvariantBroken, broken.Message);
         }
-        catch (DamageException damage)
+        catch (CorruptDataException corruption)
         {
-            _state.Effects.KeepOnlyAnswers();
-            Halt(HaltReason.Damaged, damage.Message);
+            _state.Effects.KeepOnlyReplies();
+            Halt(HaltReason.Damaged, corruption.Message);
         }
 
         return _state.Effects.All;
@@ -106,7 +106,7 @@ public sealed partial class RaftReplica
     internal void Encode(IStateWriter writer)
     {
         writer.Write((long)Role);
-        _state.Encode(writer, _role?.Sticks ?? false);
+        _state.Encode(writer, _role?.IsSticky ?? false);
         if (!_isHalted)
             _role?.Encode(writer);
     }
@@ -117,7 +117,7 @@ public sealed partial class RaftReplica
             throw new InvalidOperationException($"The replica's first input must be {InputKind.Started}, but was {input.Kind}.");
 
         if (input.Kind is InputKind.Proposed or InputKind.ReadRequested or InputKind.ChangeRequested or InputKind.TransferRequested)
-            _role!.OnCalled();
+            _role!.OnActivity();
 
         switch (input.Kind)
         {
@@ -144,7 +144,7 @@ public sealed partial class RaftReplica
                 Become(_role!.OnTransferRequested(input.Number, (MemberId)input.Body!));
                 break;
             case InputKind.Persisted:
-                Persisted(input.Number);
+                OnPersisted(input.Number);
                 break;
             case InputKind.StorageFailed:
                 Halt(HaltReason.StorageFailed, $"The write of record {input.Number} failed, or its outcome is unknown.");
@@ -157,21 +157,21 @@ public sealed partial class RaftReplica
                 _state.IsStalled = false;
                 break;
             case InputKind.Applied:
-                _state.Apply(new LogIndex(input.Number));
+                _state.OnApplied(new LogIndex(input.Number));
                 Become(_role!.OnApplied());
                 break;
             case InputKind.SnapshotTaken:
                 _state.AddSnapshot((SnapshotMeta)input.Body!);
                 break;
             case InputKind.SnapshotNotTaken:
-                _state.GiveUpSnapshot();
+                _state.OnSnapshotFailed();
                 Become(_role!.OnSnapshotNotTaken());
                 break;
             case InputKind.SnapshotDamaged:
-                _state.SnapshotIsDamaged((TransferId)input.Body!);
+                _state.OnSnapshotCorrupt((TransferId)input.Body!);
                 break;
             case InputKind.SnapshotWanted:
-                _state.WantSnapshot();
+                _state.RequestSnapshot();
                 break;
             case InputKind.SnapshotStaged:
                 Become(_role!.OnSnapshotStaged((TransferId)input.Body!));
@@ -200,7 +200,7 @@ public sealed partial class RaftReplica
             return;
         }
 
-        if (!IsOfItsKind())
+        if (!CheckMemberKind())
             return;
 
         // The lease promise of an earlier incarnation is lost, so assume that one was made and honour it (§6.4.1).
@@ -215,10 +215,10 @@ public sealed partial class RaftReplica
         if (_state.Configurations.Latest is { } configuration)
             _state.Effects.Add(Effect.ConfigurationInForce(configuration, _state.Configurations.LatestIndex));
         if (_state.Snapshot is { } state && state.Id.Index > LogIndex.Zero && Kind == MemberKind.Full)
-            _state.Install(state);
+            _state.IssueInstall(state);
     }
 
-    private void Persisted(long number)
+    private void OnPersisted(long number)
     {
         var storage = _state.Storage;
         if (number > storage.LastNumber)
@@ -229,7 +229,7 @@ public sealed partial class RaftReplica
         var snapshot = storage.Complete();
         _state.Outbox.Release(_state.Hard, storage);
         if (snapshot is not null)
-            _state.SnapshotIsDurable(snapshot);
+            _state.OnSnapshotDurable(snapshot);
         Become(_role!.OnPersisted());
     }
 
@@ -246,11 +246,11 @@ public sealed partial class RaftReplica
 
         // A member that requests votes has no contact with a leader.
         if (envelope.Body is PreVote or RequestVote or ReadIndexRequest)
-            _role!.OnCalled();
+            _role!.OnActivity();
 
         if (envelope.Term < Term)
         {
-            AnswerFromLaterTerm(envelope);
+            RejectStaleTerm(envelope);
             return;
         }
 
@@ -264,7 +264,7 @@ public sealed partial class RaftReplica
                     break;
 
                 // A member in contact with its leader, or a leader in contact with a quorum, does not even adopt the term (§4.2.3).
-                case RequestVote { Force: false } when _role!.Sticks:
+                case RequestVote { Force: false } when _role!.IsSticky:
                     return;
 
                 default:
@@ -281,7 +281,7 @@ public sealed partial class RaftReplica
     /// Rejects a request from an earlier term with the current term; otherwise a member with a later term could never be led again. Drops a
     /// response from an earlier term as stale.
     /// </summary>
-    private void AnswerFromLaterTerm(Envelope envelope)
+    private void RejectStaleTerm(Envelope envelope)
     {
         switch (envelope.Body)
         {
@@ -315,20 +315,20 @@ public sealed partial class RaftReplica
             return;
         var before = _role!;
         _role = next;
-        before.OnLeft();
+        before.OnExit();
     }
 
-    private void Finish()
+    private void FinishStep()
     {
-        if (_isHalted || !IsOfItsKind())
+        if (_isHalted || !CheckMemberKind())
             return;
         Become(_role!.OnStepEnd());
         _state.ConsiderSnapshot();
         if (_state.Storage.Next(_state.Log, _state.Hard) is { } record)
             _state.Effects.Add(Effect.Persist(record));
         _invariants.CheckStep(_state, _role);
-        Announce();
-        Arm();
+        ReportRoleChange();
+        ArmTimer();
     }
 
     /// <summary>
@@ -336,32 +336,32 @@ public sealed partial class RaftReplica
     /// witness would be sent entries without payloads, and a witness listed as a full member would be assumed to have them. The replica
     /// halts before it writes or sends anything under that configuration.
     /// </summary>
-    private bool IsOfItsKind()
+    private bool CheckMemberKind()
     {
         var configuration = _state.Configurations.Latest;
-        if (ReferenceEquals(configuration, _isOfItsKindIn))
+        if (ReferenceEquals(configuration, _kindCheckedIn))
             return true;
         if (configuration?.Find(Self) is { } own && own.Kind != Kind)
         {
-            _state.Effects.KeepOnlyAnswers();
+            _state.Effects.KeepOnlyReplies();
             Halt(HaltReason.WrongIdentity, $"The configuration lists this member as {own.Kind}, but it was started as {Kind}.");
             return false;
         }
 
-        _isOfItsKindIn = configuration;
+        _kindCheckedIn = configuration;
         return true;
     }
 
-    private void Announce()
+    private void ReportRoleChange()
     {
-        var present = (_role!.Kind, _state.Term, _state.Leader);
-        if (_announced == present)
+        var current = (_role!.Kind, _state.Term, _state.Leader);
+        if (_reportedRole == current)
             return;
-        _announced = present;
-        _state.Effects.Add(Effect.RoleChanged(present.Kind, present.Term, present.Leader));
+        _reportedRole = current;
+        _state.Effects.Add(Effect.RoleChanged(current.Kind, current.Term, current.Leader));
     }
 
-    private void Arm()
+    private void ArmTimer()
     {
         // A postponed deadline needs no new timer: the old one fires early and finds nothing due.
         var deadline = _role!.Deadline;
@@ -374,7 +374,7 @@ public sealed partial class RaftReplica
     private void Halt(HaltReason reason, string detail)
     {
         _isHalted = true;
-        _role?.OnLeft();
+        _role?.OnExit();
         _state.Effects.Add(Effect.RoleChanged(RoleKind.Halted, _state.Term, Identity.None));
         _state.Effects.Add(Effect.Halt(reason, detail));
     }

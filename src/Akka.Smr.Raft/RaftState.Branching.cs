@@ -18,13 +18,13 @@ internal sealed partial class RaftState
     }
 
     /// <summary>Writes all state that can affect future behaviour. Times are written only as expired or pending.</summary>
-    public void Encode(IStateWriter writer, bool sticks)
+    public void Encode(IStateWriter writer, bool isSticky)
     {
         writer.WriteMember(Self);
         writer.Write(Hard.Term.Value);
         writer.WriteMember(Hard.Vote);
         writer.WriteMember(Leader);
-        writer.Write((sticks ? 1 : 0) + (IsStalled ? 2 : 0) + (Now.Monotonic < WithholdVotesUntil ? 4 : 0) + (VoteRule.AwaitsItsCandidate(this) ? 8 : 0));
+        writer.Write((isSticky ? 1 : 0) + (IsStalled ? 2 : 0) + (Now.Monotonic < WithholdVotesUntil ? 4 : 0) + (VoteRule.HasJustVoted(this) ? 8 : 0));
         writer.Write(Commit.Value);
         writer.Write(ApplyIssued.Value);
         writer.Write(Applied.Value);
@@ -35,10 +35,10 @@ internal sealed partial class RaftState
         writer.Write(Staging?.Id.Term.Value ?? -1);
         writer.WriteMember(Staging is null ? default : StagingFrom);
         writer.Write(TakingSnapshot?.Value ?? -1);
-        writer.Write((IsSnapshotWanted ? 1 : 0) + (IsRoomWanted ? 2 : 0) + (IsSnapshotPutOff ? 4 : 0) + (SnapshotFailures > 0 ? 8 : 0) + (IsSnapshotDamaged ? 16 : 0));
+        writer.Write((IsSnapshotRequested ? 1 : 0) + (NeedsLogSpace ? 2 : 0) + (IsSnapshotBackingOff ? 4 : 0) + (SnapshotFailures > 0 ? 8 : 0) + (IsSnapshotCorrupt ? 16 : 0));
         writer.Write(PinnedAt?.Value ?? -1);
         writer.Write(Installing?.Value ?? -1);
-        writer.Write(IsCompactionOwed ? 1 : 0);
+        writer.Write(IsCompactionDeferred ? 1 : 0);
         writer.Write(Configurations.LatestIndex.Value);
         writer.Write(Incarnation);
         writer.Write(ReadContexts);

@@ -8,25 +8,25 @@ namespace Akka.Smr.Raft;
 internal sealed partial class RaftState
 {
     // The maximum number of times that the backoff after a failed snapshot is doubled.
-    private const int MostDoublings = 5;
+    private const int MaxBackoffDoublings = 5;
 
     /// <summary>The index of the snapshot that was requested from the host, or null.</summary>
     public LogIndex? TakingSnapshot { get; private set; }
 
     /// <summary>True if the next snapshot is to be taken without waiting for a threshold.</summary>
-    public bool IsSnapshotWanted { get; private set; }
+    public bool IsSnapshotRequested { get; private set; }
 
     /// <summary>
     /// True if the latest snapshot cannot be read. It is not sent to followers, and another one is due even if there is nothing new to
     /// save.
     /// </summary>
-    public bool IsSnapshotDamaged { get; private set; }
+    public bool IsSnapshotCorrupt { get; private set; }
 
     /// <summary>The applied index at the last failed snapshot. The next attempt waits for more entries or for the backoff.</summary>
-    private LogIndex SnapshotGivenUpAt { get; set; }
+    private LogIndex SnapshotFailedAt { get; set; }
 
     /// <summary>The end of the backoff after a failed snapshot.</summary>
-    private TimeSpan SnapshotAgainFrom { get; set; }
+    private TimeSpan SnapshotRetryAt { get; set; }
 
     /// <summary>The number of consecutive failed snapshots.</summary>
     private int SnapshotFailures { get; set; }
@@ -35,10 +35,10 @@ internal sealed partial class RaftState
     /// True if the next snapshot must wait. A single failure may be a transient error of the store. A persistent one, such as a state that
     /// cannot be deserialized, would otherwise cost a full snapshot for every entry.
     /// </summary>
-    private bool IsSnapshotPutOff => (SnapshotFailures > 1 || ApplyIssued <= SnapshotGivenUpAt) && Now.Monotonic < SnapshotAgainFrom;
+    private bool IsSnapshotBackingOff => (SnapshotFailures > 1 || ApplyIssued <= SnapshotFailedAt) && Now.Monotonic < SnapshotRetryAt;
 
     /// <summary>True if a command or append was refused because the log is at its size limit.</summary>
-    private bool IsRoomWanted { get; set; }
+    private bool NeedsLogSpace { get; set; }
 
     /// <summary>The highest index up to which the log may be compacted. A leader sets it for its snapshot transfers in progress.</summary>
     public LogIndex? PinnedAt { get; set; }
@@ -47,7 +47,7 @@ internal sealed partial class RaftState
     private LogIndex? Installing { get; set; }
 
     /// <summary>True if the compaction effect is deferred because the state machine may still have to read an older snapshot.</summary>
-    private bool IsCompactionOwed { get; set; }
+    private bool IsCompactionDeferred { get; set; }
 
     /// <summary>The cluster time of the last compacted entry.</summary>
     private long ClusterTimeAtBase { get; set; }
@@ -56,8 +56,8 @@ internal sealed partial class RaftState
     private long TrailingBytes { get; set; }
 
     /// <summary>Issues the committed and locally durable entries to the state machine, as far as it keeps up (§10.2.1).</summary>
-    /// <param name="takeWaiters">On a leader, dequeues the waiters of the entries from an index on.</param>
-    public void IssueApplies(Func<LogIndex, int, ReadOnlyMemory<long>>? takeWaiters = null)
+    /// <param name="dequeueWaiters">On a leader, dequeues the waiters of the entries from an index on.</param>
+    public void IssueApplies(Func<LogIndex, int, ReadOnlyMemory<long>>? dequeueWaiters = null)
     {
         var limit = LogIndex.Min(Commit, Storage.Durable);
         if (limit <= ApplyIssued || ApplyIssued < Log.Base.Index)
@@ -73,13 +73,13 @@ internal sealed partial class RaftState
         while (ApplyIssued < limit)
         {
             var entries = Log.Slice(ApplyIssued.Next, limit, LogSegment.Capacity, long.MaxValue);
-            Effects.Add(Effect.Apply(entries, takeWaiters?.Invoke(ApplyIssued.Next, entries.Length) ?? default));
+            Effects.Add(Effect.Apply(entries, dequeueWaiters?.Invoke(ApplyIssued.Next, entries.Length) ?? default));
             ApplyIssued = new LogIndex(ApplyIssued.Value + entries.Length);
         }
     }
 
     /// <summary>Records that the state machine has applied the log up to an index.</summary>
-    public void Apply(LogIndex index)
+    public void OnApplied(LogIndex index)
     {
         if (index > ApplyIssued)
             throw new InvariantException($"Index {index} was reported as applied, but entries were issued only up to {ApplyIssued}.");
@@ -87,15 +87,15 @@ internal sealed partial class RaftState
         if (index < Installing)
             return;
         Installing = null;
-        if (IsCompactionOwed)
-            TellCompaction();
+        if (IsCompactionDeferred)
+            IssueCompaction();
     }
 
     /// <summary>
     /// True if a new snapshot would contain more than the last one. A member that joined through the log alone has no snapshot at first. It
     /// can take one once it has applied a configuration, because no entry contains the configuration before that.
     /// </summary>
-    public bool HasNewsToSave =>
+    public bool HasUnsavedEntries =>
         ApplyIssued > SavedUpTo && ApplyIssued >= Log.Base.Index && (Snapshot is not null || Configurations.AsOf(ApplyIssued).Configuration is not null);
 
     private LogIndex SavedUpTo => Snapshot?.Id.Index ?? LogIndex.Zero;
@@ -103,12 +103,12 @@ internal sealed partial class RaftState
     /// <summary>Requests a snapshot when the log after the last one has grown enough (§5.1).</summary>
     public void ConsiderSnapshot()
     {
-        if (TakingSnapshot is not null || !(HasNewsToSave || IsSnapshotDamaged) || IsSnapshotPutOff)
+        if (TakingSnapshot is not null || !(HasUnsavedEntries || IsSnapshotCorrupt) || IsSnapshotBackingOff)
             return;
-        if (!IsSnapshotWanted && !IsSnapshotDamaged && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
+        if (!IsSnapshotRequested && !IsSnapshotCorrupt && ApplyIssued.Value - SavedUpTo.Value < Options.SnapshotAfterEntries && Log.Bytes - TrailingBytes < Options.SnapshotAfterBytes)
             return;
 
-        IsSnapshotWanted = false;
+        IsSnapshotRequested = false;
         var meta = DescribeSnapshot(ApplyIssued);
         if (Kind == MemberKind.Witness)
         {
@@ -123,19 +123,19 @@ internal sealed partial class RaftState
     }
 
     /// <summary>Requests a snapshot, provided there are entries that neither the last snapshot nor the one in progress covers.</summary>
-    public void WantSnapshot()
+    public void RequestSnapshot()
     {
-        if (HasNewsToSave && ApplyIssued > (TakingSnapshot ?? LogIndex.Zero))
-            IsSnapshotWanted = true;
+        if (HasUnsavedEntries && ApplyIssued > (TakingSnapshot ?? LogIndex.Zero))
+            IsSnapshotRequested = true;
     }
 
     /// <summary>
     /// Records that a snapshot cannot be read. If it is the latest one, a replacement is needed; a snapshot in progress will do.
     /// </summary>
-    public void SnapshotIsDamaged(TransferId transfer)
+    public void OnSnapshotCorrupt(TransferId transfer)
     {
         if (Snapshot?.Transfer == transfer)
-            IsSnapshotDamaged = true;
+            IsSnapshotCorrupt = true;
     }
 
     /// <summary>
@@ -143,19 +143,19 @@ internal sealed partial class RaftState
     /// transfers: writers take precedence over one follower, which is offered a newer snapshot. If that is not enough, a snapshot is
     /// requested regardless of the thresholds.
     /// </summary>
-    public void WantRoom()
+    public void FreeLogSpace()
     {
-        IsRoomWanted = true;
-        if (LetGo())
-            CountTrail();
+        NeedsLogSpace = true;
+        if (CompactLog())
+            RecountTrailingBytes();
         if (Log.Bytes > Options.MaxLogBytes / 2 && TakingSnapshot is null)
-            WantSnapshot();
+            RequestSnapshot();
     }
 
     /// <summary>Adds a requested snapshot, which is now durable, to the next record.</summary>
     public void AddSnapshot(SnapshotMeta meta)
     {
-        if (meta.Id.Index == TakingSnapshot && (meta.Id.Index > SavedUpTo || IsSnapshotDamaged) && Log.Holds(meta.Id))
+        if (meta.Id.Index == TakingSnapshot && (meta.Id.Index > SavedUpTo || IsSnapshotCorrupt) && Log.Contains(meta.Id))
             Storage.Add(meta);
         else
             TakingSnapshot = null;
@@ -165,16 +165,16 @@ internal sealed partial class RaftState
     /// Records that the requested snapshot failed. The next one is requested when there is more to save, or after a backoff. After
     /// consecutive failures only the backoff applies, and it doubles each time.
     /// </summary>
-    public void GiveUpSnapshot()
+    public void OnSnapshotFailed()
     {
         TakingSnapshot = null;
-        SnapshotGivenUpAt = ApplyIssued;
+        SnapshotFailedAt = ApplyIssued;
 
         // Without a backoff, a store that fails immediately would be retried on every step.
-        SnapshotAgainFrom = Now.Monotonic + (Options.ElectionTimeoutMax * (1 << Math.Min(SnapshotFailures, MostDoublings)));
+        SnapshotRetryAt = Now.Monotonic + (Options.ElectionTimeoutMax * (1 << Math.Min(SnapshotFailures, MaxBackoffDoublings)));
         SnapshotFailures++;
-        if (IsRoomWanted)
-            IsSnapshotWanted = true;
+        if (NeedsLogSpace)
+            IsSnapshotRequested = true;
     }
 
     /// <summary>Replaces the log with a snapshot whose last entry it does not contain (§5.3).</summary>
@@ -194,10 +194,10 @@ internal sealed partial class RaftState
     /// <summary>
     /// Handles a durable record that refers to a snapshot: the state machine may now install it, and the log may be compacted.
     /// </summary>
-    public void SnapshotIsDurable(SnapshotMeta meta)
+    public void OnSnapshotDurable(SnapshotMeta meta)
     {
         Snapshot = meta;
-        IsSnapshotDamaged = false;
+        IsSnapshotCorrupt = false;
         SnapshotFailures = 0;
         if (meta.Id.Index > ApplyIssued)
         {
@@ -205,28 +205,28 @@ internal sealed partial class RaftState
             if (Kind == MemberKind.Witness)
                 Applied = meta.Id.Index;
             else
-                Install(meta);
+                IssueInstall(meta);
         }
 
         if (TakingSnapshot <= meta.Id.Index)
             TakingSnapshot = null;
-        LetGo();
-        CountTrail();
-        TellCompaction();
+        CompactLog();
+        RecountTrailingBytes();
+        IssueCompaction();
     }
 
     /// <summary>
     /// Discards the entries that a durable snapshot covers, except for a tail for followers that lag slightly and the entries that a
     /// transfer in progress will need. Returns true if any entry was discarded.
     /// </summary>
-    private bool LetGo()
+    private bool CompactLog()
     {
         var target = SavedUpTo;
         if (target <= Log.Base.Index || target > Log.Last.Index)
             return false;
         if (Log.Bytes <= Options.MaxLogBytes / 2)
             target = StartOfTail(target);
-        if (PinnedAt is { } pinned && !IsRoomWanted)
+        if (PinnedAt is { } pinned && !NeedsLogSpace)
             target = LogIndex.Min(target, pinned);
         if (target <= Log.Base.Index)
             return false;
@@ -234,7 +234,7 @@ internal sealed partial class RaftState
         ClusterTimeAtBase = Log[target].ClusterTimeTicks;
         Log.CompactTo(target);
         Configurations.CompactTo(SavedUpTo);
-        IsRoomWanted = false;
+        NeedsLogSpace = false;
         return true;
     }
 
@@ -245,8 +245,8 @@ internal sealed partial class RaftState
     private LogIndex StartOfTail(LogIndex saved)
     {
         var start = saved;
-        var least = Math.Max(Log.Base.Index.Value, saved.Value - Options.TrailingEntries);
-        for (var room = Options.TrailingBytes; start.Value > least; start = start.Previous)
+        var minIndex = Math.Max(Log.Base.Index.Value, saved.Value - Options.TrailingEntries);
+        for (var room = Options.TrailingBytes; start.Value > minIndex; start = start.Previous)
         {
             room -= Log[start].Size;
             if (room < 0)
@@ -256,7 +256,7 @@ internal sealed partial class RaftState
         return start;
     }
 
-    private void CountTrail()
+    private void RecountTrailingBytes()
     {
         TrailingBytes = 0;
         for (var index = Log.Base.Index.Next; index <= SavedUpTo; index = index.Next)
@@ -264,18 +264,18 @@ internal sealed partial class RaftState
     }
 
     /// <summary>Tells the state machine to install a snapshot that a durable record refers to.</summary>
-    public void Install(SnapshotMeta meta)
+    public void IssueInstall(SnapshotMeta meta)
     {
         Installing = meta.Id.Index;
         Effects.Add(Effect.InstallSnapshot(meta));
     }
 
-    private void TellCompaction()
+    private void IssueCompaction()
     {
         if (Snapshot is not { Id.Index.Value: > 0 } snapshot)
             return;
-        IsCompactionOwed = Installing is not null;
-        if (!IsCompactionOwed)
+        IsCompactionDeferred = Installing is not null;
+        if (!IsCompactionDeferred)
             Effects.Add(Effect.Compact(snapshot.Id.Index));
     }
 

@@ -13,13 +13,13 @@ namespace Akka.Smr.Raft;
 /// </summary>
 internal sealed partial class RaftState
 {
-    private (Term Term, Configuration? Configuration, CampaignOrder Turn) _turn;
+    private (Term Term, Configuration? Configuration, CampaignOrder Turn) _order;
 
     // Kept in memory only. After a restart of all members, cluster time resumes from the last log entry.
-    private long _heardClusterTime;
+    private long _reportedClusterTime;
 
     // The term of the leader that reported that time. The next leader's clock lags it by the time during which there was no leader.
-    private Term _heardInTerm;
+    private Term _reportedInTerm;
 
     public RaftState(Identity self, GroupId group, MemberKind kind, RecoveredState recovered, RaftOptions options)
     {
@@ -93,7 +93,7 @@ internal sealed partial class RaftState
     public Identity StagingFrom { get; set; }
 
     /// <summary>The time of the last message from the leader. Null if there was none, or after a hint that the leader is lost.</summary>
-    public TimeSpan? LeaderHeardAt { get; private set; }
+    public TimeSpan? LeaderContactAt { get; private set; }
 
     /// <summary>
     /// The time of this term's vote. Null if there was none, once the leader has sent a message, or after a hint that the candidate is
@@ -133,13 +133,13 @@ internal sealed partial class RaftState
     public LeaseTerms? Lease => Configurations.Latest?.Lease;
 
     /// <summary>This member's position in this term's campaign order. Cached, because every message from the leader needs it.</summary>
-    public CampaignOrder Turn
+    public CampaignOrder Order
     {
         get
         {
-            if (_turn.Turn.Of == 0 || _turn.Term != Term || !ReferenceEquals(_turn.Configuration, Configurations.Latest))
-                _turn = (Term, Configurations.Latest, CampaignOrder.Draw(Group, Configurations.Latest, Self, Term));
-            return _turn.Turn;
+            if (_order.Turn.Count == 0 || _order.Term != Term || !ReferenceEquals(_order.Configuration, Configurations.Latest))
+                _order = (Term, Configurations.Latest, CampaignOrder.Draw(Group, Configurations.Latest, Self, Term));
+            return _order.Turn;
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed partial class RaftState
     /// The latest replicated time that this replica knows (§6.3): that of the last log entry, or a later one reported by the last leader. A
     /// new leader continues from this value, so that time passes for an idle group across leader changes (hazard 70).
     /// </summary>
-    public long ClusterTime => Math.Max(_heardInTerm < Log.Last.Term ? 0 : _heardClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
+    public long ClusterTime => Math.Max(_reportedInTerm < Log.Last.Term ? 0 : _reportedClusterTime, Log.Count > 0 ? Log[Log.Last.Index].ClusterTimeTicks : ClusterTimeAtBase);
 
     /// <summary>Sends a message in the current term.</summary>
     public void Send(Identity to, Message body) => Outbox.Send(to, Term, body, Hard, Storage);
@@ -166,7 +166,7 @@ internal sealed partial class RaftState
         Hard = new HardState(term, vote);
         Leader = Identity.None;
         VotedAt = vote == Identity.None ? null : Now.Monotonic;
-        Outbox.Forget();
+        Outbox.DiscardHeld();
     }
 
     /// <summary>Casts the vote of the current term.</summary>
@@ -181,12 +181,12 @@ internal sealed partial class RaftState
     }
 
     /// <summary>Records a message from the leader of the current term.</summary>
-    public void HearLeader(Identity leader)
+    public void OnLeaderContact(Identity leader)
     {
         if (Leader != Identity.None && Leader != leader)
             throw new InvariantException($"Term {Term} has two leaders, {Leader} and {leader}.");
         Leader = leader;
-        LeaderHeardAt = Now.Monotonic;
+        LeaderContactAt = Now.Monotonic;
         VotedAt = null;
         Attempt = 0;
     }
@@ -196,22 +196,22 @@ internal sealed partial class RaftState
     /// discarded. Keeping it would make time jump when this member becomes leader, and sessions would expire before their holders expect
     /// it.
     /// </summary>
-    public void HearClusterTime(long ticks, Term term)
+    public void ObserveClusterTime(long ticks, Term term)
     {
-        if (term > _heardInTerm)
-            (_heardClusterTime, _heardInTerm) = (ticks, term);
-        else if (term == _heardInTerm)
-            _heardClusterTime = Math.Max(_heardClusterTime, ticks);
+        if (term > _reportedInTerm)
+            (_reportedClusterTime, _reportedInTerm) = (ticks, term);
+        else if (term == _reportedInTerm)
+            _reportedClusterTime = Math.Max(_reportedClusterTime, ticks);
     }
 
     /// <summary>Advances cluster time by a period during which the group was quiesced under the last known leader.</summary>
-    public void PassClusterTime(TimeSpan time) => HearClusterTime(ClusterTime + time.Ticks, _heardInTerm < Log.Last.Term ? Log.Last.Term : _heardInTerm);
+    public void AdvanceClusterTime(TimeSpan time) => ObserveClusterTime(ClusterTime + time.Ticks, _reportedInTerm < Log.Last.Term ? Log.Last.Term : _reportedInTerm);
 
     /// <summary>Records that this member is the leader of the current term.</summary>
-    public void Lead()
+    public void BecomeLeader()
     {
         Leader = Self;
-        LeaderHeardAt = null;
+        LeaderContactAt = null;
         VotedAt = null;
         Attempt = 0;
     }
@@ -223,9 +223,9 @@ internal sealed partial class RaftState
     /// Ends this member's leader stickiness after it has lost the connection to the leader or to the candidate it voted for. The leader's
     /// next message restores it.
     /// </summary>
-    public void StopSticking()
+    public void EndStickiness()
     {
-        LeaderHeardAt = null;
+        LeaderContactAt = null;
         VotedAt = null;
     }
 
@@ -238,7 +238,7 @@ internal sealed partial class RaftState
             return;
 
         var configuration = ConfigurationCodec.TryDecode(entry.Payload.Span)
-            ?? throw new DamageException($"Configuration entry {entry.Id} cannot be read.");
+            ?? throw new CorruptDataException($"Configuration entry {entry.Id} cannot be read.");
         Configurations.Append(entry.Index, configuration);
         Effects.Add(Effect.ConfigurationInForce(configuration, entry.Index));
     }

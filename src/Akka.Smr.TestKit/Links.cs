@@ -36,14 +36,14 @@ public sealed class Links
     /// Silently blocks the links: frames in flight and later frames are held, and connections cannot be opened. <see cref="Heal"/> releases
     /// the frames. A frame that has waited for the network's retransmission timeout resets its connection.
     /// </summary>
-    public Links Partition() => Set("partition", link => link.CutSince ??= _network.Now);
+    public Links Partition() => Set("partition", link => link.PartitionedSince ??= _network.Now);
 
     /// <summary>Ends a partition. Held frames arrive after their sender's next retransmission, up to a second later.</summary>
     public Links Heal()
     {
-        var cut = _links.Where(link => link.CutSince is not null).ToList();
-        Set("heal", link => link.CutSince = null);
-        _network.Thaw(cut);
+        var cut = _links.Where(link => link.PartitionedSince is not null).ToList();
+        Set("heal", link => link.PartitionedSince = null);
+        _network.Resume(cut);
         return this;
     }
 

@@ -87,10 +87,10 @@ public sealed class ReplicatedSystems : IAsyncDisposable
                 return leader;
             }
 
-            if (Stopwatch.GetElapsedTime(started) > _settings.Patience)
+            if (Stopwatch.GetElapsedTime(started) > _settings.Timeout)
             {
                 throw new TimeoutException(
-                    $"No leader was elected within {_settings.Patience}: {running.Length} of {_nodes.Length} nodes are running, and {(_nodes.Length / 2) + 1} are needed. "
+                    $"No leader was elected within {_settings.Timeout}: {running.Length} of {_nodes.Length} nodes are running, and {(_nodes.Length / 2) + 1} are needed. "
                     + $"Node status: {string.Join("; ", seen.Select(static status => status is null ? "unavailable" : $"{status.Node} is {status.Role}, leader {status.Leader ?? "unknown"}. {status.Fault}"))}");
             }
 
@@ -106,7 +106,7 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     public Task<T> Ask<T>(object message)
     {
         var node = Array.Find(_nodes, static node => node.IsRunning) ?? throw new InvalidOperationException("No node is running: call Restart first.");
-        return node.Group.Ask<T>(message, _settings.Patience);
+        return node.Group.Ask<T>(message, _settings.Timeout);
     }
 
     /// <summary>Terminates a node's actor system immediately, without a leadership transfer or a graceful shutdown.</summary>

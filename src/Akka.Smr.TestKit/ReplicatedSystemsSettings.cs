@@ -24,5 +24,5 @@ public sealed record ReplicatedSystemsSettings
     /// The timeout of operations of <see cref="ReplicatedSystems"/> that should complete quickly. The default is generous, to allow for
     /// busy machines.
     /// </summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(1);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -48,7 +48,7 @@ public sealed class SimulatedClock
     public void Jump(TimeSpan distance)
     {
         _wallOffset += distance.Ticks;
-        _loop.Befell("clock jumped");
+        _loop.CountFault("clock jumped");
         Record("jump", distance.Ticks);
     }
 
@@ -61,10 +61,10 @@ public sealed class SimulatedClock
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(partsPerMillion, -Million);
         (_monotonicAtAnchor, _anchor, _drift) = (MonotonicTicks, _loop.Now, partsPerMillion);
-        _loop.Reschedule((happening, moment) =>
-            happening is SimulatedTimer timer && timer.Owner?.Node == _node ? WorldTime(timer.Deadline) : moment.Time);
+        _loop.Reschedule((loopEvent, due) =>
+            loopEvent is SimulatedTimer timer && timer.Owner?.Node == _node ? WorldTime(timer.Deadline) : due.Time);
         if (partsPerMillion != 0)
-            _loop.Befell("clock drifts");
+            _loop.CountFault("clock drifts");
         Record("drift", partsPerMillion);
     }
 

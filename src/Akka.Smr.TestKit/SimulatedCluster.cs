@@ -29,7 +29,7 @@ public sealed class SimulatedCluster
     public ulong Seed => World.Seed;
 
     /// <summary>A random generator for the test's own choices, derived from the seed.</summary>
-    public SeededRandom Chance => _parts.Chance;
+    public SeededRandom Chance => _parts.Random;
 
     /// <summary>The names of the nodes: <c>n1</c>, <c>n2</c> and so on.</summary>
     public IReadOnlyList<string> Nodes => _parts.Group.Members;
@@ -53,14 +53,14 @@ public sealed class SimulatedCluster
         where TMachine : StateMachineBase
     {
         settings ??= new SimulatedClusterSettings();
-        return new SeedRuns(settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() }, script, test).Play(seeds);
+        return new SeedRuns(settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() }, script, test).Run(seeds);
     }
 
     /// <summary>Advances virtual time by the given duration.</summary>
     public void RunFor(TimeSpan duration)
     {
         World.RunFor(duration);
-        _parts.Complain();
+        _parts.ThrowIfFailed();
     }
 
     /// <summary>Runs until the condition is true. The condition is evaluated after every step and must have no side effects.</summary>
@@ -69,8 +69,8 @@ public sealed class SimulatedCluster
     /// <exception cref="SimulationException">The condition did not become true in time.</exception>
     public void RunUntil(Func<bool> condition, TimeSpan? within = null)
     {
-        World.RunUntil(condition, within ?? ClusterParts.Patience);
-        _parts.Complain();
+        World.RunUntil(condition, within ?? ClusterParts.DefaultTimeout);
+        _parts.ThrowIfFailed();
     }
 
     /// <summary>
@@ -123,7 +123,7 @@ public sealed class SimulatedCluster
         {
             var reader = new ClusterReader(World, _parts.Group, $"reader-{_parts.Readers.Count + 1}");
             _parts.Readers.Add(reader);
-            reader.Go();
+            reader.Poll();
         }
     }
 

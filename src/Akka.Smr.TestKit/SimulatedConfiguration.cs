@@ -77,31 +77,31 @@ internal static class SimulatedConfiguration
             {{Plugins<SimulatedJournal>(given, "journal", TimeSpan.FromSeconds(10))}}
             {{Plugins<SimulatedSnapshotStore>(given, "snapshot-store", TimeSpan.FromSeconds(20))}}
             """);
-        var place = ConfigurationFactory.ParseString($$"""akka.remote.dot-netty.tcp { hostname = "{{node}}", port = 2552 }""");
-        return own.WithFallback(ConfigurationFactory.ParseString(Overrides)).WithFallback(given).WithFallback(place).WithFallback(Defaults);
+        var endpoint = ConfigurationFactory.ParseString($$"""akka.remote.dot-netty.tcp { hostname = "{{node}}", port = 2552 }""");
+        return own.WithFallback(ConfigurationFactory.ParseString(Overrides)).WithFallback(given).WithFallback(endpoint).WithFallback(Defaults);
     }
 
     /// <summary>
     /// Returns the endpoint that a transport section binds and the one that it advertises. Port 0 is replaced when the transport binds.
     /// </summary>
-    public static (Place Bound, Place Public) Places(string node, Config transport)
+    public static (SimulatedEndpoint Bound, SimulatedEndpoint Public) Endpoints(string node, Config transport)
     {
-        var bound = new Place(HostOf(transport.GetString("hostname"), node), transport.GetInt("port"));
+        var bound = new SimulatedEndpoint(HostOf(transport.GetString("hostname"), node), transport.GetInt("port"));
         var publicPort = transport.GetInt("public-port", 0);
         var publicHost = transport.GetString("public-hostname", "");
-        return (bound, new Place(HostOf(publicHost, bound.Host), publicPort == 0 ? bound.Port : publicPort));
+        return (bound, new SimulatedEndpoint(HostOf(publicHost, bound.Host), publicPort == 0 ? bound.Port : publicPort));
     }
 
     /// <summary>Maps a wildcard or missing host to the given name.</summary>
-    private static string HostOf(string? host, string ifAny) => host is null or "" or "0.0.0.0" or "::" ? ifAny : host;
+    private static string HostOf(string? host, string fallback) => host is null or "" or "0.0.0.0" or "::" ? fallback : host;
 
     /// <summary>
     /// Replaces every plugin of a kind with the simulated one. The simulated disk enforces the call timeout, because the circuit breaker
     /// would use a real timer.
     /// </summary>
-    private static string Plugins<T>(Config config, string kind, TimeSpan patience)
+    private static string Plugins<T>(Config config, string kind, TimeSpan defaultTimeout)
     {
-        patience = config.GetTimeSpan($"akka.persistence.{kind}-plugin-fallback.circuit-breaker.call-timeout", patience);
+        defaultTimeout = config.GetTimeSpan($"akka.persistence.{kind}-plugin-fallback.circuit-breaker.call-timeout", defaultTimeout);
         var plugins = new SortedSet<string>(StringComparer.Ordinal) { "simulated", "inmem", "local" };
         for (var section = config.GetConfig($"akka.persistence.{kind}"); section is { IsEmpty: false }; section = section.Fallback)
         {
@@ -115,7 +115,7 @@ internal static class SimulatedConfiguration
         return string.Join('\n', plugins.Select(name =>
         {
             var path = $"akka.persistence.{kind}.{name}";
-            var timeout = config.GetTimeSpan($"{path}.circuit-breaker.call-timeout", patience);
+            var timeout = config.GetTimeSpan($"{path}.circuit-breaker.call-timeout", defaultTimeout);
             return $$"""{{path}} { class = {{NameOf<T>()}}, circuit-breaker.call-timeout = infinite, simulated-call-timeout = {{timeout.TotalMilliseconds}} ms }""";
         }));
     }

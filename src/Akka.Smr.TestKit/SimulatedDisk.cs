@@ -96,8 +96,8 @@ public sealed class SimulatedDisk
     {
         IsStalled = false;
         Record("resume");
-        Journal.Begin();
-        Snapshots.Begin();
+        Journal.StartFlush();
+        Snapshots.StartFlush();
         foreach (var read in _stalledReads)
             read();
         _stalledReads.Clear();
@@ -126,7 +126,7 @@ public sealed class SimulatedDisk
         var row = (byte[])stored.Clone();
         row[^(1 + _random.Next(row.Length - StoredRow.HeaderLength(row)))] ^= 0x10;
         Journal.Rows.Set(persistenceId, sequenceNr, row);
-        Damaged("record damaged");
+        MarkCorrupt("record damaged");
         Record($"damage {persistenceId}@{sequenceNr}");
     }
 
@@ -136,7 +136,7 @@ public sealed class SimulatedDisk
     {
         if (Journal.Rows.Set(persistenceId, sequenceNr, null) is null)
             throw new ArgumentException($"{persistenceId} has no event {sequenceNr} on this disk.");
-        Damaged("record lost");
+        MarkCorrupt("record lost");
         Record($"lose {persistenceId}@{sequenceNr}");
     }
 
@@ -163,7 +163,7 @@ public sealed class SimulatedDisk
         if (error is not null)
         {
             _readFaults--;
-            _loop.Befell("read failed");
+            _loop.CountFault("read failed");
         }
 
         _loop.At(_loop.Now + ReadLatency.Sample(_random), new Callback(TraceKind.Disk, process, what, 0, () =>
@@ -174,7 +174,7 @@ public sealed class SimulatedDisk
                 return;
             }
 
-            _loop.Befell("read stalled");
+            _loop.CountFault("read stalled");
             _stalledReads.Add(() => Read(process, what, done));
         }));
     }
@@ -200,14 +200,14 @@ public sealed class SimulatedDisk
         Journal.Wipe();
         Snapshots.Wipe();
         IsDamaged = false;
-        _loop.Befell("disk wiped");
+        _loop.CountFault("disk wiped");
         Record("wipe");
     }
 
-    internal void Damaged(string how)
+    internal void MarkCorrupt(string how)
     {
         IsDamaged = true;
-        _loop.Befell(how);
+        _loop.CountFault(how);
     }
 
     private WriteFault? NextFault() => _writeFaults.TryDequeue(out var fault) ? fault : null;

@@ -9,7 +9,7 @@ public sealed class SimulatedNetwork
     private readonly EventLoop _loop;
     private readonly List<Link> _links = [];
     private readonly Dictionary<(string, string), Link> _byNames = [];
-    private readonly Dictionary<Place, SimulatedTransport> _listeners = [];
+    private readonly Dictionary<SimulatedEndpoint, SimulatedTransport> _listeners = [];
     private readonly List<Connection> _connections = [];
     private long _connectionCount;
 
@@ -57,22 +57,22 @@ public sealed class SimulatedNetwork
         ? link
         : throw new ArgumentException($"The world has no nodes '{from}' and '{to}'.");
 
-    internal bool TryListen(Place place, SimulatedTransport transport) => _listeners.TryAdd(place, transport);
+    internal bool TryListen(SimulatedEndpoint endpoint, SimulatedTransport transport) => _listeners.TryAdd(endpoint, transport);
 
     internal void StopListening(Incarnation process)
     {
         // The order of removal is not observable.
-        foreach (var (place, listener) in _listeners.ToList())
+        foreach (var (endpoint, listener) in _listeners.ToList())
         {
             if (listener.Process == process)
-                _listeners.Remove(place);
+                _listeners.Remove(endpoint);
         }
     }
 
-    internal SimulatedTransport? Listener(Place place) => _listeners.GetValueOrDefault(place);
+    internal SimulatedTransport? Listener(SimulatedEndpoint endpoint) => _listeners.GetValueOrDefault(endpoint);
 
     /// <summary>Returns the machine that owns an endpoint, whether or not a process listens on it.</summary>
-    internal SimulatedNode? Machine(Place place) => _links.FirstOrDefault(link => link.To.Places.Contains(place))?.To;
+    internal SimulatedNode? Machine(SimulatedEndpoint endpoint) => _links.FirstOrDefault(link => link.To.Endpoints.Contains(endpoint))?.To;
 
     internal long Register(Connection connection)
     {
@@ -80,24 +80,24 @@ public sealed class SimulatedNetwork
         return ++_connectionCount;
     }
 
-    internal void Forget(Connection connection) => _connections.Remove(connection);
+    internal void Unregister(Connection connection) => _connections.Remove(connection);
 
     /// <summary>The ends of connections that <paramref name="process"/> holds.</summary>
     internal List<ConnectionEnd> EndsOf(Incarnation process) =>
         [.. _connections.SelectMany(IEnumerable<ConnectionEnd> (connection) => [connection.Client, connection.Server]).Where(end => end.Process == process)];
 
     /// <summary>Releases the segments that were held on these links.</summary>
-    internal void Thaw(IReadOnlyList<Link> links)
+    internal void Resume(IReadOnlyList<Link> links)
     {
         foreach (var connection in _connections.ToList())
         {
-            connection.Client.Out.Thaw(links);
-            connection.Server.Out.Thaw(links);
+            connection.Client.Out.Resume(links);
+            connection.Server.Out.Resume(links);
         }
     }
 
     /// <summary>Releases the connection attempts that have been waiting for the machine.</summary>
-    internal void Thaw(SimulatedNode machine) => Thaw([.. _links.Where(link => link.To == machine && link.CutSince is null)]);
+    internal void Resume(SimulatedNode machine) => Resume([.. _links.Where(link => link.To == machine && link.PartitionedSince is null)]);
 
     internal void Reset(IReadOnlyList<Link> links)
     {

@@ -17,16 +17,16 @@ public sealed class SimulatedNode
     private Config _config;
     private Incarnation? _process;
     private int _starts;
-    private double _lateness = 1.0 / 32;
-    private Latency _lateBy = Latency.LongTail(TimeSpan.FromMicroseconds(1), TimeSpan.FromMicroseconds(50));
+    private double _delayProbability = 1.0 / 32;
+    private Latency _threadDelay = Latency.LongTail(TimeSpan.FromMicroseconds(1), TimeSpan.FromMicroseconds(50));
 
     internal SimulatedNode(string name, uint index, string systemName, Config config, EventLoop loop, SimulatedNetwork network)
     {
         (Name, Index, _systemName, _config, _loop, Network) = (name, index, systemName, config, loop, network);
         Disk = new SimulatedDisk(this, loop);
         Clock = new SimulatedClock(this, loop, new SeededRandom(loop.Seed, $"clock {name}"));
-        var (bound, told) = SimulatedConfiguration.Places(name, config.GetConfig("akka.remote.dot-netty.tcp"));
-        Places = [bound, told];
+        var (bound, advertised) = SimulatedConfiguration.Endpoints(name, config.GetConfig("akka.remote.dot-netty.tcp"));
+        Endpoints = [bound, advertised];
     }
 
     /// <summary>The node's name, which is also its host name.</summary>
@@ -49,7 +49,7 @@ public sealed class SimulatedNode
     internal SimulatedNetwork Network { get; }
 
     /// <summary>The endpoints on which the node's processes listen, or would listen.</summary>
-    internal HashSet<Place> Places { get; }
+    internal HashSet<SimulatedEndpoint> Endpoints { get; }
 
     /// <summary>
     /// A machine without power does not respond at all. A machine with power refuses connections for which no process listens.
@@ -76,8 +76,8 @@ public sealed class SimulatedNode
     {
         Record("kill");
         if (State != NodeState.Down)
-            _loop.Befell("process killed");
-        End(static end => end.Connection.AbandonedBy(end), Disk.OnProcessDied);
+            _loop.CountFault("process killed");
+        EndProcess(static end => end.Connection.AbandonedBy(end), Disk.OnProcessDied);
     }
 
     /// <summary>
@@ -88,13 +88,13 @@ public sealed class SimulatedNode
     {
         Record("crash");
         if (State != NodeState.Down)
-            _loop.Befell("power lost");
+            _loop.CountFault("power lost");
         IsPowered = false;
-        End(Connection.SilencedBy, Disk.OnPowerLost);
+        EndProcess(Connection.SilencedBy, Disk.OnPowerLost);
     }
 
     /// <summary>Overrides the node's settings from its next start on. Its host does not change.</summary>
-    internal void Reconfigure(Config over) => _config = over.WithFallback(_config);
+    internal void Reconfigure(Config overrides) => _config = overrides.WithFallback(_config);
 
     /// <summary>
     /// Shuts the process down gracefully, like <c>SIGTERM</c>. Akka.NET's coordinated shutdown runs in the loop up to the phase that
@@ -115,7 +115,7 @@ public sealed class SimulatedNode
             var done = await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
             if (process.State != NodeState.Down)
             {
-                _loop.Befell("left in good order");
+                _loop.CountFault("left in good order");
                 Kill();
             }
 
@@ -134,7 +134,7 @@ public sealed class SimulatedNode
         if (State != NodeState.Running || other.State == NodeState.Down)
             throw new InvalidOperationException($"{Name} is {State}, and {other.Name} is {other.State}.");
         Record($"quarantine {other.Name}");
-        _loop.Befell("quarantine");
+        _loop.CountFault("quarantine");
         var address = ((ExtendedActorSystem)other.System).Provider.DefaultAddress;
         ((IRemoteActorRefProvider)((ExtendedActorSystem)System).Provider).Quarantine(address, AddressUidExtension.Uid(other.System));
     }
@@ -166,7 +166,7 @@ public sealed class SimulatedNode
         }
 
         if (_process.Parked.Count > 0)
-            _loop.Befell("pause");
+            _loop.CountFault("pause");
         _process.Parked.Clear();
     }
 
@@ -185,7 +185,7 @@ public sealed class SimulatedNode
     /// Sets how often and by how much a thread starts its work late, so that timers and frames can overtake it. The default is one time in
     /// 32, by tens of microseconds.
     /// </summary>
-    public void DelayThreads(double probability, Latency latency) => (_lateness, _lateBy) = (probability, latency);
+    public void DelayThreads(double probability, Latency latency) => (_delayProbability, _threadDelay) = (probability, latency);
 
     /// <summary>Returns a one-line summary of the node's state.</summary>
     public override string ToString()
@@ -196,12 +196,12 @@ public sealed class SimulatedNode
     }
 
     /// <summary>Returns the delay of the thread that runs the turn with this priority; usually zero.</summary>
-    internal long Lateness(ulong lot)
+    internal long ThreadDelay(ulong priority)
     {
         // Multiplication by a power of two is exact. The priority's high bits have selected the turn, but its low bits are still random.
-        if (StableHash.Add(lot, 1) >> 11 >= (ulong)(_lateness * (1UL << 53)))
+        if (StableHash.Add(priority, 1) >> 11 >= (ulong)(_delayProbability * (1UL << 53)))
             return 0;
-        return _lateBy.Sample(new SeededRandom(lot));
+        return _threadDelay.Sample(new SeededRandom(priority));
     }
 
     private void PowerUp()
@@ -213,10 +213,10 @@ public sealed class SimulatedNode
                 end.Connection.AbandonedBy(end);
         }
 
-        Network.Thaw(this);
+        Network.Resume(this);
     }
 
-    private void End(Action<ConnectionEnd> disconnect, Action disk)
+    private void EndProcess(Action<ConnectionEnd> disconnect, Action disk)
     {
         if (_process is { State: not NodeState.Down } process)
         {

@@ -65,23 +65,23 @@ public sealed class SimulationTrace
         return text.ToString();
     }
 
-    internal void Add(in TraceEvent happened) => _step.Add(happened);
+    internal void Add(in TraceEvent traceEvent) => _step.Add(traceEvent);
 
     internal void EndStep()
     {
         if (_step.Count > 1)
             _step.Sort(static (one, other) => one.Identity.CompareTo(other.Identity));
-        foreach (var happened in _step)
+        foreach (var traceEvent in _step)
         {
-            if (happened.Counts)
-                (Count, Hash) = (Count + 1, StableHash.Add(Hash, happened.Identity));
-            _tail[_shown++ % TailLength] = happened;
-            _lines?.Add((happened, happened.ToString()));
+            if (traceEvent.IsCompared)
+                (Count, Hash) = (Count + 1, StableHash.Add(Hash, traceEvent.Identity));
+            _tail[_shown++ % TailLength] = traceEvent;
+            _lines?.Add((traceEvent, traceEvent.ToString()));
         }
 
         _step.Clear();
     }
 
     private static List<(TraceEvent Event, string Text)> Counted(List<(TraceEvent Event, string Text)> lines) =>
-        [.. lines.Where(static line => line.Event.Counts)];
+        [.. lines.Where(static line => line.Event.IsCompared)];
 }

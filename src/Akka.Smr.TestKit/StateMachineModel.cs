@@ -23,11 +23,11 @@ public abstract class StateMachineModel
     }
 
     /// <summary>Starts a run of the model from its initial state.</summary>
-    internal abstract Func<object, Answer> Begin();
+    internal abstract Func<object, Answer> Start();
 
     private sealed class Stepwise<TState>(TState initial, Func<TState, object, (TState Next, object? Reply)> step) : StateMachineModel
     {
-        internal override Func<object, Answer> Begin()
+        internal override Func<object, Answer> Start()
         {
             var state = initial;
             return message =>

@@ -26,7 +26,7 @@ public sealed class FileParserTests
     });
 
     [Fact]
-    public void Damaged_snapshot_file_is_reported_as_damaged_or_as_a_newer_format() => DetectsDamage(
+    public void Corrupt_snapshot_file_is_reported_as_corrupt_or_as_a_newer_format() => DetectsDamage(
         Snapshots.Select(FileOf),
         static file => StoredSnapshot.Read("x", file),
         static failure => failure is InvalidDataException || (failure is IOException && failure.Message.Contains("newer version")));
@@ -44,7 +44,7 @@ public sealed class FileParserTests
         }
 
         BinaryPrimitives.WriteUInt64BigEndian(log.AsSpan(24), ((ulong)first << 32) | second);
-        var damage = WriteAheadLog.FindDamage(log);
+        var damage = WriteAheadLog.FindCorruption(log);
         Assert.True(damage is null || !log.AsSpan().StartsWith(LogHeader), damage);
     });
 

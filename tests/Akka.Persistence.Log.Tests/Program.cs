@@ -44,13 +44,13 @@ internal static class Program
             return;
         }
 
-        using var subject = new Subject(folder.Events, folder.Snapshots);
+        using var subject = new StorageUnderTest(folder.Events, folder.Snapshots);
         var done = int.Parse(args[3], CultureInfo.InvariantCulture);
         foreach (var operation in Operation.From(int.Parse(args[2], CultureInfo.InvariantCulture)).Skip(done))
         {
             try
             {
-                subject.Do(operation);
+                subject.Execute(operation);
             }
             catch (IOException refused)
             {

@@ -15,14 +15,14 @@ public sealed class AccountTests
     [InlineData("event", "bang")]
     [InlineData("reply", "bang")]
     [InlineData("serializer", "nested")]
-    public void What_throws_has_changed_nothing_wherever_it_does(string where, string sentence)
+    public void Exception_at_any_stage_of_a_command_changes_nothing(string where, string sentence)
     {
         _account.Given(new Deposited(5));
         var failed = _account.When(new Explode(where));
         Assert.Contains(sentence, failed.Refusal, StringComparison.Ordinal);
         Assert.Empty(failed.Events);
         Assert.Empty(_account.Calls);
-        Assert.Empty(_account.Pass(TimeSpan.FromHours(1)));
+        Assert.Empty(_account.AdvanceTime(TimeSpan.FromHours(1)));
 
         // The failed command also has no effect after the next command succeeds.
         Assert.Equal(0, _account.When(new ReleaseAll()).Reply);
@@ -30,29 +30,29 @@ public sealed class AccountTests
     }
 
     [Fact]
-    public void Timers_run_its_commands_when_it_is_time()
+    public void Timers_run_their_commands_when_due()
     {
         _account.Given(new Deposited(10));
         Assert.Equal(7, _account.When(new Hold("a", 3, 60)).Reply);
         Assert.Equal(5, _account.When(new Hold("b", 2, 30)).Reply);
-        Assert.Empty(_account.Pass(TimeSpan.FromSeconds(29)));
+        Assert.Empty(_account.AdvanceTime(TimeSpan.FromSeconds(29)));
         Assert.Equal(true, _account.Ask(new IsHeld("b")).Reply);
-        Assert.Equal([7, 10], _account.Pass(TimeSpan.FromSeconds(31)).Select(outcome => outcome.Reply));
+        Assert.Equal([7, 10], _account.AdvanceTime(TimeSpan.FromSeconds(31)).Select(outcome => outcome.Reply));
         Assert.Equal(false, _account.Ask(new IsHeld("b")).Reply);
     }
 
     [Fact]
-    public void Timers_are_called_off()
+    public void Cancelled_timers_do_not_fire()
     {
         _account.When(new Hold("a", 3, 60));
         _account.When(new Hold("b", 2, 30));
         Assert.Equal(0, _account.When(new ReleaseAll()).Reply);
         Assert.Equal(false, _account.Ask(new IsHeld("a")).Reply);
-        Assert.Empty(_account.Pass(TimeSpan.FromHours(1)));
+        Assert.Empty(_account.AdvanceTime(TimeSpan.FromHours(1)));
     }
 
     [Fact]
-    public void What_is_done_outside_is_answered_by_a_command()
+    public void Effect_reply_is_applied_as_a_command()
     {
         Assert.Equal("it is on its way", _account.When(new Remind("pay")).Reply);
         _account.When(new Remind("pay at last"));
@@ -65,7 +65,7 @@ public sealed class AccountTests
     }
 
     [Fact]
-    public void One_that_has_ended_begins_anew_and_hears_nothing_from_before()
+    public void Ended_aggregate_restarts_empty_and_ignores_earlier_timers_and_effect_replies()
     {
         _account.When(new Deposit(5));
         _account.When(new Hold("a", 5, 60));
@@ -73,7 +73,7 @@ public sealed class AccountTests
         var closed = _account.When(new Close());
         Assert.Equal(0, closed.Reply);
         Assert.NotEqual(Guid.Empty, Assert.IsType<Closed>(Assert.Single(closed.Events)).Receipt);
-        Assert.Empty(_account.Pass(TimeSpan.FromHours(1)));
+        Assert.Empty(_account.AdvanceTime(TimeSpan.FromHours(1)));
 
         Assert.Equal(2, _account.When(new Deposit(2)).Reply);
         Assert.Empty(_account.Answer(new Reminded("the postman")).Events);
@@ -90,7 +90,7 @@ public sealed class AccountTests
     }
 
     [Fact]
-    public void Misuse_is_told_at_the_first_use()
+    public void Misuse_in_a_handler_is_reported_on_first_use()
     {
         var misused = AggregateTest.Of<Misused>();
         Assert.Contains("Declare Event<Deposited>", misused.When(new Deposit(1)).Refusal, StringComparison.Ordinal);
@@ -103,7 +103,7 @@ public sealed class AccountTests
     }
 
     [Fact]
-    public void Misuse_is_told_by_the_constructor()
+    public void Invalid_declaration_is_reported_at_construction()
     {
         Assert.Contains("no default value", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<WithoutState>()).Message, StringComparison.Ordinal);
         Assert.Contains("declared twice", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Doubled>()).Message, StringComparison.Ordinal);

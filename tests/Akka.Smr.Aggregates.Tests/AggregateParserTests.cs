@@ -29,15 +29,15 @@ public sealed class AggregateParserTests
     private static readonly Gen<long> Ticks = Gen.Long[0, DateTime.MaxValue.Ticks];
 
     private static readonly Gen<ShardPart> Parts =
-        Gen.Select(Ids, Bytes, static (id, life) => (id, (ReadOnlyMemory<byte>)life)).Array[0, 3].Select(static all => new ShardPart(all));
+        Gen.Select(Ids, Bytes, static (id, stored) => (id, (ReadOnlyMemory<byte>)stored)).Array[0, 3].Select(static all => new ShardPart(all));
 
-    private static readonly Gen<AggregateEnvelope> Carriers = Gen.Select(
+    private static readonly Gen<AggregateEnvelope> Envelopes = Gen.Select(
         Ids, Bytes, Text, Natural, Gen.Int[0, 5], static AggregateEnvelope (id, message, key, born, kind) => kind switch
         {
             0 => new AggregateCommand(id, message),
             1 => new AggregateQuery(id, message),
-            2 => new AggregateCall(id, message, born) { Key = key },
-            3 => new AggregateAnswer(id, message, born),
+            2 => new AggregateEffect(id, message, born) { Key = key },
+            3 => new AggregateEffectResult(id, message, born),
             _ => new AggregateTimer(id, message, key, kind == 4),
         });
 
@@ -48,25 +48,25 @@ public sealed class AggregateParserTests
             At = new DateTimeOffset(ticks, TimeSpan.Zero),
             Tags = tags,
             IsLast = isLast,
-            Follows = [.. follows.Select(static place => new FeedPlace(place.Item1, place.Item2))],
+            Follows = [.. follows.Select(static place => new ShardFeedOffset(place.Item1, place.Item2))],
         });
 
-    private static readonly Gen<ImportEvents> Histories = Gen.Select(
-        Natural, Gen.Select(Bytes, Ticks, static (happened, ticks) => new PastEvent(happened, ticks)).Array[0, 3],
+    private static readonly Gen<ImportEvents> Imports = Gen.Select(
+        Natural, Gen.Select(Bytes, Ticks, static (happened, ticks) => new ImportedEvent(happened, ticks)).Array[0, 3],
             Bytes.Null(), Gen.Bool, Gen.Bool,
         static (after, events, snapshot, isWhole, starts) =>
-            new ImportEvents(after, events) { Snapshot = snapshot, IsWhole = isWhole, StartsPlans = starts });
+            new ImportEvents(after, events) { Snapshot = snapshot, IsComplete = isWhole, StartsScheduledWork = starts });
 
-    private static readonly Gen<object> Messages = Gen.OneOf<object>(Carriers, Events, Histories, Parts);
+    private static readonly Gen<object> Messages = Gen.OneOf<object>(Envelopes, Events, Imports, Parts);
 
-    private static readonly Gen<AggregateRecord> Lives = Gen.Select(
+    private static readonly Gen<AggregateRecord> Records = Gen.Select(
         Natural.Array[3], Gen.Int, Ids.Array[0, 2], Gen.Bool, Bytes,
         static (numbers, calls, timers, isArriving, state) => new AggregateRecord(
             numbers[0],
-            new AggregateMetadata(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { Arrived = numbers[2], IsArriving = isArriving },
+            new AggregateMetadata(numbers[1], calls, timers.Length == 0 ? null : [.. timers]) { LastImported = numbers[2], IsImporting = isArriving },
             state));
 
-    private static readonly Gen<TransferPayload> Cargos = Gen.Select(
+    private static readonly Gen<TransferPayload> Payloads = Gen.Select(
         Gen.Int[0, 99], Natural, Bytes.Array[0, 2], Parts, Bytes, static (version, index, calls, part, sessions) => new TransferPayload(
             version, new TransferBatch(new TransferBatchId(1, index), 2, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", index, 0, sessions)], calls),
                 part, sessions));
@@ -79,14 +79,14 @@ public sealed class AggregateParserTests
 
     private readonly ExtendedActorSystem _system;
     private readonly AggregateSerializer _serializer;
-    private readonly AggregateRecordCodec _lives;
+    private readonly AggregateRecordCodec _records;
 
     public AggregateParserTests(OneSystem one)
     {
         AggregateSerializer.Bind(one.System);
         _system = (ExtendedActorSystem)one.System;
         _serializer = new AggregateSerializer(_system);
-        _lives = new AggregateRecordCodec(_system.Serialization, new AggregateDefinition(typeof(byte[]), null));
+        _records = new AggregateRecordCodec(_system.Serialization, new AggregateDefinition(typeof(byte[]), null));
     }
 
     [Fact]
@@ -104,38 +104,38 @@ public sealed class AggregateParserTests
     [Fact]
     public void Event_with_many_repeated_fields_is_read_in_linear_memory()
     {
-        var follows = Enumerable.Repeat(new FeedPlace(1, 1), 2000);
+        var follows = Enumerable.Repeat(new ShardFeedOffset(1, 1), 2000);
         var bytes = _serializer.ToBinary(new AggregateEvent("a", 1, new byte[1]) { Follows = [.. follows] });
         Assert.True(Read(bytes, input => _serializer.FromBinary(input, "e1"), static _ => false));
     }
 
     [Fact]
-    public void Slice_of_a_damaged_carrier_never_throws() => NeverThrows(
-        Carriers.Select(carrier => UserPayload.Encode(_system.Serialization, carrier)), static bytes => AggregateEnvelopeCodec.SliceOf(bytes));
+    public void Reading_the_slice_of_a_damaged_envelope_never_throws() => NeverThrows(
+        Envelopes.Select(envelope => UserPayload.Encode(_system.Serialization, envelope)), static bytes => AggregateEnvelopeCodec.SliceOf(bytes));
 
     [Fact]
     public void Aggregate_round_trips() =>
-        ForAll(Lives, life => Assert.Equal(Describe(life), Describe(_lives.Read(_lives.Write(life with { })))));
+        ForAll(Records, stored => Assert.Equal(Describe(stored), Describe(_records.Read(_records.Write(stored with { })))));
 
     [Fact]
     public void Damaged_aggregate_is_read_or_refused() => ToleratesDamage(
-        Lives.Select(_lives.Write), bytes => _lives.Read(bytes),
+        Records.Select(_records.Write), bytes => _records.Read(bytes),
         static e => e is SerializationException or UnreadableStateException, weight: 3);
 
     [Fact]
     public void Aggregate_whose_call_count_exceeds_32_bits_is_refused() =>
-        Assert.Throws<SerializationException>(() => _lives.Read(Convert.FromHexString("188180808010"), isStateWanted: false));
+        Assert.Throws<SerializationException>(() => _records.Read(Convert.FromHexString("188180808010"), isStateWanted: false));
 
     [Fact]
     public void Aggregate_of_the_previous_version_is_unreadable_without_an_upgrade() => Assert.Throws<UnreadableStateException>(
-        () => _lives.Read(AggregateRecordCodec.AsOfVersionBefore(_lives.Write(new AggregateRecord(1, default, new byte[1])))));
+        () => _records.Read(AggregateRecordCodec.MarkAsPreviousVersion(_records.Write(new AggregateRecord(1, default, new byte[1])))));
 
     [Fact]
-    public void Cargo_round_trips() => ForAll(Cargos, static cargo => Assert.Equal(Describe(cargo), Describe(TransferPayload.Read(cargo.Write()))));
+    public void Transfer_payload_round_trips() => ForAll(Payloads, static payload => Assert.Equal(Describe(payload), Describe(TransferPayload.Read(payload.Write()))));
 
     [Fact]
-    public void Damaged_cargo_is_read_or_refused() =>
-        ToleratesDamage<SerializationException>(Cargos.Select(static cargo => cargo.Write()), static bytes => TransferPayload.Read(bytes));
+    public void Damaged_transfer_payload_is_read_or_refused() =>
+        ToleratesDamage<SerializationException>(Payloads.Select(static payload => payload.Write()), static bytes => TransferPayload.Read(bytes));
 
     [Fact]
     public void Packed_plan_round_trips() =>
@@ -150,7 +150,7 @@ public sealed class AggregateParserTests
     {
         var serializer = new PlanSerializer(_system);
         var damaged =
-            from form in Gen.OneOf([.. StoredPlanRules.Forms])
+            from form in Gen.OneOf([.. StoredPlanRules.Formats])
             from bytes in ByteDamage.Of(Encoding.UTF8.GetBytes(form.Json))
             select (bytes, form.Manifest);
         ForAll(damaged, input =>
@@ -161,12 +161,12 @@ public sealed class AggregateParserTests
 
     private static string Describe(object value) => value switch
     {
-        AggregateEnvelope carrier => $"{carrier.GetType()} {Json(carrier with { Payload = default })}",
+        AggregateEnvelope envelope => $"{envelope.GetType()} {Json(envelope with { Payload = default })}",
         AggregateEvent happened => Json(happened) + Json(happened.Follows),
         ShardPart part => Json(part.Aggregates.Select(static one => new { one.Id, one.Record }).ToList()),
-        TransferPayload cargo => Json(cargo) + Describe(cargo.Aggregates),
-        AggregateRecord life =>
-            Json(life with { Bytes = null, Metadata = life.Metadata with { Timers = life.Metadata.Timers?.WithComparer(StringComparer.Ordinal) } }),
+        TransferPayload payload => Json(payload) + Describe(payload.Aggregates),
+        AggregateRecord stored =>
+            Json(stored with { Bytes = null, Metadata = stored.Metadata with { Timers = stored.Metadata.Timers?.WithComparer(StringComparer.Ordinal) } }),
         _ => Json(value),
     };
 

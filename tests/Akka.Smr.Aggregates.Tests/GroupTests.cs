@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Tests;
 /// <summary>Runs a shard as a replicated group on one node.</summary>
 public sealed class GroupTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem _system = ActorSystem.Create("shard", ConfigurationFactory.ParseString("""
         akka {
@@ -50,7 +50,7 @@ public sealed class GroupTests : IAsyncLifetime
         // Two events for ann. Five for bob: two for the hold, two for its release and one for the effect reply.
         IReadOnlyList<PublishedEvent> events = [];
         while (events.Count < 7)
-            events = [.. events, .. await Smr.Get(_system).Client("shard").ReadEvents(events.Count).WaitAsync(Patience)];
+            events = [.. events, .. await Smr.Get(_system).Client("shard").ReadEvents(events.Count).WaitAsync(AskTimeout)];
         var happened = events.Select(one => (AggregateEvent)one.Event).ToLookup(one => one.AggregateId);
         Assert.Equal([new Deposited(5), new Held("hurry by Postman", 0)], happened["ann"].Select(one => one.Event));
         Assert.Equal([1L, 2L, 3L, 4L, 5L], happened["bob"].Select(one => one.Sequence));
@@ -59,7 +59,7 @@ public sealed class GroupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_the_aggregate_does_not_handle_enters_no_log()
+    public async Task Unhandled_command_is_rejected_before_it_enters_the_log()
     {
         var rejected = await Assert.ThrowsAsync<SmrRejectedException>(() => Run<int>("ann", "what is this?"));
         Assert.Contains("System.String is not handled here", rejected.Message, StringComparison.Ordinal);
@@ -67,7 +67,7 @@ public sealed class GroupTests : IAsyncLifetime
         Assert.Contains("is a query here", rejected.Message, StringComparison.Ordinal);
     }
 
-    private Task<T> Run<T>(string id, object command) => _shard.Ask<T>(new AggregateCommand(id, command), Patience);
+    private Task<T> Run<T>(string id, object command) => _shard.Ask<T>(new AggregateCommand(id, command), AskTimeout);
 
     /// <summary>An effect handler that succeeds on the first attempt, or on the third for the text "fail".</summary>
     private sealed class Postman : ReceiveActor

@@ -19,12 +19,12 @@ namespace Akka.Smr.Aggregates.Tests;
 public sealed class MistakeTests(OneSystem one)
 {
     [Fact]
-    public void A_comparer_that_bytes_lose_is_named()
+    public void Comparer_lost_in_serialization_is_reported()
     {
         var lost = Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(Props.Create(() => new Party(true)), system: one.System));
 
         Assert.StartsWith("Room.Guests.Names loses its comparer", lost.Message, StringComparison.Ordinal);
-        Assert.Empty(new InMemoryShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.Pitfalls);
+        Assert.Empty(new InMemoryShard(one.System, Props.Create(() => new Party(false)), new ShardOptions()).Machine.DefinitionWarnings);
     }
 
     [Fact]
@@ -44,11 +44,11 @@ public sealed class MistakeTests(OneSystem one)
         keepsText: true);
 
     [Fact]
-    public void An_upgrade_from_another_type_than_the_old_state_is_named() =>
+    public void Upgrade_from_a_type_other_than_the_old_state_is_reported() =>
         Assert.EndsWith("Write Upgrade<CountV2>.", Assert.Throws<InvalidOperationException>(() => AggregateTest.Of<Mistaken>(system: one.System)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void An_aggregate_that_can_not_be_upgraded_is_named()
+    public void Failed_upgrade_reports_the_aggregate_id()
     {
         var shard = one.Shard<Counter>();
         shard.Restore(2);
@@ -86,7 +86,7 @@ public sealed class MistakeTests(OneSystem one)
         var shard = new LoggedShard(one.System, Props.Create<Retrier>(), 1);
         shard.Run("a", new Count(1));
 
-        Assert.Contains("the timer \"1:aretry\"", Assert.Throws<UnknownCommandException>(() => shard.Pass(seconds: 6)).Message, StringComparison.Ordinal);
+        Assert.Contains("the timer \"1:aretry\"", Assert.Throws<UnknownCommandException>(() => shard.AdvanceTime(seconds: 6)).Message, StringComparison.Ordinal);
     }
 
     internal sealed record Guests(ImmutableSortedSet<string> Names, ImmutableDictionary<string, int> Seats);

@@ -58,7 +58,7 @@ internal sealed class ModelBank
     }
 
     /// <summary>Advances time and returns the reply of each timer that fired.</summary>
-    public List<object?> Pass(TimeSpan time)
+    public List<object?> AdvanceTime(TimeSpan time)
     {
         var until = _now + time;
         var answers = new List<object?>();

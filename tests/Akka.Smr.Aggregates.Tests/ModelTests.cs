@@ -20,7 +20,7 @@ public sealed class ModelTests(OneSystem one)
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Aggregates_do_what_the_model_does_in_whatever_form_they_are_kept(int seed)
+    public void Active_passivated_and_restored_aggregates_match_the_model(int seed)
     {
         var random = new Random(seed);
         var model = new ModelBank();
@@ -30,8 +30,8 @@ public sealed class ModelTests(OneSystem one)
             if (random.Next(10) == 0)
             {
                 var time = TimeSpan.FromSeconds(random.Next(20));
-                var expected = model.Pass(time);
-                Assert.All(shards, shard => Assert.Equal(expected, Pass(shard, time)));
+                var expected = model.AdvanceTime(time);
+                Assert.All(shards, shard => Assert.Equal(expected, AdvanceTime(shard, time)));
             }
             else
             {
@@ -48,7 +48,7 @@ public sealed class ModelTests(OneSystem one)
         Assert.Single(shards.Select(shard => shard.Digest()).Distinct());
 
         // The timers and the published events must also be equal.
-        Assert.Single(shards.Select(shard => Convert.ToHexString(Agenda(shard).Span)).Distinct());
+        Assert.Single(shards.Select(shard => Convert.ToHexString(SaveScheduledWork(shard).Span)).Distinct());
     }
 
     private static object CommandOf(Random random) => random.Next(12) switch
@@ -62,14 +62,14 @@ public sealed class ModelTests(OneSystem one)
         _ => new Explode(random.Next(2) == 0 ? "event" : "reply"),
     };
 
-    private static object? Answer((object? Reply, string? WhyNot) said) => said.WhyNot ?? said.Reply;
+    private static object? Answer((object? Reply, string? WhyNot) result) => result.WhyNot ?? result.Reply;
 
-    private static List<object?> Pass(InMemoryShard shard, TimeSpan time)
+    private static List<object?> AdvanceTime(InMemoryShard shard, TimeSpan time)
     {
         var until = shard.ClusterTime + time;
         var answers = new List<object?>();
-        while (shard.RunNextTimer(until) is { } said)
-            answers.Add(Answer(said));
+        while (shard.RunNextTimer(until) is { } result)
+            answers.Add(Answer(result));
         shard.ClusterTime = until;
         return answers;
     }
@@ -79,12 +79,12 @@ public sealed class ModelTests(OneSystem one)
     {
         var shard = one.Shard<Account>(awake);
         shard.Load(from.Save());
-        shard.Agenda.Load(Agenda(from));
+        shard.Agenda.Load(SaveScheduledWork(from));
         (shard.Index, shard.ClusterTime) = (from.Index, from.ClusterTime);
         return shard;
     }
 
-    private static ReadOnlyMemory<byte> Agenda(InMemoryShard shard)
+    private static ReadOnlyMemory<byte> SaveScheduledWork(InMemoryShard shard)
     {
         var agenda = new ArrayBufferWriter<byte>();
         shard.Agenda.Save(agenda);

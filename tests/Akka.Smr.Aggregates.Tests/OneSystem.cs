@@ -17,7 +17,7 @@ public sealed class OneSystem : ICollectionFixture<OneSystem>, IDisposable
 
     internal InMemoryShard Shard<TAggregate>(int awake = 1000)
         where TAggregate : AggregateBase =>
-        new(System, Props.Create<TAggregate>(), new ShardOptions { MostAwake = awake });
+        new(System, Props.Create<TAggregate>(), new ShardOptions { MaxActive = awake });
 }
 
 internal static class ShardStates

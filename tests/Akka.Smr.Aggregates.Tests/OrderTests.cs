@@ -20,7 +20,7 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void Who_is_refused_hears_why_and_nothing_has_happened()
+    public void Refused_command_returns_the_reason_and_persists_no_events()
     {
         var refused = AggregateTest.Of<Order>().Given(new Placed(Lines)).When(new Place(Lines));
         Assert.Equal("placed already", refused.Refusal);
@@ -28,6 +28,6 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public void One_that_nobody_has_spoken_to_has_a_state_of_default_values() =>
+    public void New_aggregate_has_a_state_of_default_values() =>
         Assert.Equal(new OrderState(false, 0), AggregateTest.Of<Order>().State<OrderState>());
 }

@@ -21,29 +21,29 @@ public sealed class SerializerTests
         _serializer = new AggregateSerializer((ExtendedActorSystem)one.System);
     }
 
-    public static TheoryData<string, string, object> Forms => new()
+    public static TheoryData<string, string, object> Formats => new()
     {
         { "c1", $"0A0161{Field(0x12)}", new AggregateCommand("a", new Count(7)) },
         { "q1", $"0A0161{Field(0x12)}", new AggregateQuery("a", new Count(7)) },
         { "t1", $"0A0161{Field(0x12)}1A016B2001", new AggregateTimer("a", new Count(7), "k", IsPeriodic: true) },
-        { "o1", $"0A0161{Field(0x12)}2809", new AggregateCall("a", new Count(7), 9) },
-        { "a1", $"0A0161{Field(0x12)}2809", new AggregateAnswer("a", new Count(7), 9) },
+        { "o1", $"0A0161{Field(0x12)}2809", new AggregateEffect("a", new Count(7), 9) },
+        { "a1", $"0A0161{Field(0x12)}2809", new AggregateEffectResult("a", new Count(7), 9) },
         { "e1", $"0A01611005{Field(0x1A)}2103000000000000002A01782A01793001", new AggregateEvent("a", 5, new Count(7)) { At = new DateTimeOffset(3, TimeSpan.Zero), Tags = ["x", "y"], IsLast = true } },
-        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new ImportEvents(4, [new PastEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsWhole = true, StartsPlans = true } },
-        { "h1", "080420012801", new ImportEvents(4, []) { IsWhole = true } },
+        { "h1", $"080412{(Message.Length / 2) + 11:X2}{Field(0x0A)}110300000000000000{Field(0x1A)}2001", new ImportEvents(4, [new ImportedEvent(new Count(7), 3)]) { Snapshot = new Count(7), IsComplete = true, StartsScheduledWork = true } },
+        { "h1", "080420012801", new ImportEvents(4, []) { IsComplete = true } },
         { "p1", "0A070A016112020102", new ShardPart([("a", new byte[] { 1, 2 })]) },
     };
 
     [Theory]
-    [MemberData(nameof(Forms))]
-    public void The_forms_never_change(string manifest, string bytes, object message)
+    [MemberData(nameof(Formats))]
+    public void Serialized_formats_never_change(string manifest, string bytes, object message)
     {
         Assert.Equal(manifest, _serializer.Manifest(message));
         Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(message)));
         var read = _serializer.FromBinary(Convert.FromHexString(bytes), manifest);
         Assert.Equal(bytes, Convert.ToHexString(_serializer.ToBinary(read)));
-        if (read is AggregateEnvelope carrier)
-            Assert.Equal(Message, Convert.ToHexString(carrier.Payload.Span));
+        if (read is AggregateEnvelope envelope)
+            Assert.Equal(Message, Convert.ToHexString(envelope.Payload.Span));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class SerializerTests
     [InlineData("p1", "0A021200")]
     [InlineData("p1", "0AFF")]
     [InlineData("z9", "")]
-    public void Bytes_that_make_no_sense_are_refused_by_the_exception_that_harms_no_connection(string manifest, string bytes) =>
+    public void Invalid_bytes_throw_SerializationException_which_keeps_the_connection_open(string manifest, string bytes) =>
         Assert.Throws<SerializationException>(() => _serializer.FromBinary(Convert.FromHexString(bytes), manifest));
 
     private static string Field(byte tag) => $"{tag:X2}{Message.Length / 2:X2}{Message}";

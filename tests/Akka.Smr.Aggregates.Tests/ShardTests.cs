@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Tests;
 public sealed class ShardTests(OneSystem one)
 {
     [Fact]
-    public void Those_that_were_not_spoken_to_for_long_are_bytes()
+    public void Aggregates_beyond_the_active_limit_are_passivated()
     {
         var shard = one.Shard<Account>(awake: 10);
         for (var i = 0; i < 100; i++)
@@ -26,7 +26,7 @@ public sealed class ShardTests(OneSystem one)
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
-    public void What_is_refused_asked_or_ended_costs_nothing(int awake)
+    public void Refused_commands_queries_and_ended_aggregates_leave_no_record(int awake)
     {
         var shard = one.Shard<Account>(awake);
         Assert.Equal("only 0 left", shard.Run(new AggregateCommand("a", new Withdraw(1))).WhyNot);
@@ -38,14 +38,14 @@ public sealed class ShardTests(OneSystem one)
         shard.Run(new AggregateCommand("e", new Remind("")));
         Assert.Equal((2, Math.Min(2, awake)), shard.Machine.Count);
         shard.Run(new AggregateCommand("d", new Close()));
-        shard.Answer(call => new AggregateAnswer(call.Id, new Release("nothing"), call.Born));
+        shard.Answer(call => new AggregateEffectResult(call.Id, new Release("nothing"), call.CreatedAtIndex));
         Assert.Equal((0, 0), shard.Machine.Count);
     }
 
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
-    public void One_that_only_waits_for_a_timer_is_nothing_when_that_has_gone_off(int awake)
+    public void Aggregate_with_only_a_timer_is_removed_after_the_timer_fires(int awake)
     {
         var shard = one.Shard<Alarm>(awake);
         shard.Run(new AggregateCommand("a", new Deposit(1)));
@@ -55,7 +55,7 @@ public sealed class ShardTests(OneSystem one)
     }
 
     [Fact]
-    public void Its_events_are_the_feed()
+    public void Aggregate_events_are_published_to_the_shard_feed()
     {
         var shard = one.Shard<Account>();
         shard.ClusterTime = TimeSpan.FromSeconds(3);
@@ -77,7 +77,7 @@ public sealed class ShardTests(OneSystem one)
     }
 
     [Fact]
-    public void A_snapshot_has_a_few_aggregates_a_part_and_does_not_change_while_commands_go_on()
+    public void Snapshot_has_several_aggregates_per_part_and_is_isolated_from_later_commands()
     {
         var shard = one.Shard<Account>(awake: 100);
         for (var i = 0; i < 1000; i++)
@@ -100,18 +100,18 @@ public sealed class ShardTests(OneSystem one)
     }
 
     [Fact]
-    public void What_it_carries_must_be_known_to_it()
+    public void Envelope_with_an_unhandled_message_is_rejected()
     {
         var handlers = one.Shard<Account>().Copy.Definition.Handlers;
-        Assert.Equal("System.String is not handled here.", handlers.Find(typeof(AggregateCommand))!.ObjectionTo(new AggregateCommand("a", "b")));
-        Assert.EndsWith("GetBalance is a query here.", handlers.Find(typeof(AggregateCommand))!.ObjectionTo(new AggregateCommand("a", new GetBalance())), StringComparison.Ordinal);
-        Assert.EndsWith("Deposit is a command here.", handlers.Find(typeof(AggregateQuery))!.ObjectionTo(new AggregateQuery("a", new Deposit(1))), StringComparison.Ordinal);
-        Assert.Null(handlers.Find(typeof(AggregateQuery))!.ObjectionTo(new AggregateQuery("a", new GetBalance())));
+        Assert.Equal("System.String is not handled here.", handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", "b")));
+        Assert.EndsWith("GetBalance is a query here.", handlers.Find(typeof(AggregateCommand))!.ValidationError(new AggregateCommand("a", new GetBalance())), StringComparison.Ordinal);
+        Assert.EndsWith("Deposit is a command here.", handlers.Find(typeof(AggregateQuery))!.ValidationError(new AggregateQuery("a", new Deposit(1))), StringComparison.Ordinal);
+        Assert.Null(handlers.Find(typeof(AggregateQuery))!.ValidationError(new AggregateQuery("a", new GetBalance())));
         Assert.Contains(handlers.Describe(), handled => handled.TypeName.StartsWith(typeof(GetBalance).FullName!, StringComparison.Ordinal) && handled.IsQuery);
     }
 
     [Fact]
-    public void What_is_no_aggregate_is_refused() =>
+    public void Actor_that_is_not_an_aggregate_is_refused() =>
         Assert.Contains("derive it from Aggregate<TState>", Assert.Throws<InvalidOperationException>(() => new InMemoryShard(one.System, Props.Create<Nothing>(), new ShardOptions())).Message, StringComparison.Ordinal);
 
     private sealed class Alarm : Aggregate<int>

@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Tests;
 public sealed class VersionTests(OneSystem one)
 {
     [Fact]
-    public void All_aggregates_go_on_in_the_next_version_whether_they_rest_or_not()
+    public void Active_and_passivated_aggregates_are_upgraded_to_the_next_version()
     {
         var shard = Begin(awake: 1);
         shard.SwitchTo(2);
@@ -40,7 +40,7 @@ public sealed class VersionTests(OneSystem one)
     }
 
     [Fact]
-    public void One_that_can_not_be_upgraded_holds_up_no_other()
+    public void Aggregate_that_cannot_be_upgraded_does_not_block_others()
     {
         var shard = Begin(awake: 1000);
         shard.SwitchTo(2);
@@ -51,10 +51,10 @@ public sealed class VersionTests(OneSystem one)
     }
 
     [Fact]
-    public void An_old_event_is_read_as_what_it_is_today()
+    public void Old_event_is_upcast_to_its_current_type()
     {
         var shard = one.Shard<CounterV2>();
-        Assert.Equal(new Counted(3), shard.ThroughBytes(new CountedV1("3")));
+        Assert.Equal(new Counted(3), shard.RoundTrip(new CountedV1("3")));
         Assert.Equal(new CountV2(7, 1), AggregateTest.Of<CounterV2>().Given(new CountedV0(7)).State<CountV2>());
     }
 

@@ -41,14 +41,14 @@ public sealed class CodeFixTests
     [InlineData("SortedDictionary<string, int> all = []; return all;", "SortedDictionary<string, int> all = new(StringComparer.Ordinal); return all;")]
     [InlineData("return ImmutableSortedSet<string>.Empty.Add(\"a\");", "return ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).Add(\"a\");")]
     [InlineData("return ImmutableSortedDictionary<string, int>.Empty;", "return ImmutableSortedDictionary<string, int>.Empty.WithComparers(StringComparer.Ordinal);")]
-    public async Task A_handler_is_mended(string before, string after)
+    public async Task Code_fix_rewrites_the_handler(string before, string after)
     {
         var project = Handler.Of(before).Compiles();
-        Assert.Equal(project.Files[0].Text.Replace(before, after, StringComparison.Ordinal), await Mended.By(project, "Machine.cs"));
+        Assert.Equal(project.Files[0].Text.Replace(before, after, StringComparison.Ordinal), await CodeFixRunner.ApplyAll(project, "Machine.cs"));
     }
 
     [Fact]
-    public async Task A_namespace_that_is_needed_is_added_among_the_others()
+    public async Task Code_fix_adds_a_missing_using_directive_in_sorted_order()
     {
         const string before = """
             // All rights reserved.
@@ -62,7 +62,7 @@ public sealed class CodeFixTests
             }
             """;
         var after = before.Replace("using System.Text", "using System.Globalization;\nusing System.Text", StringComparison.Ordinal).Replace("(text))", "(text, CultureInfo.InvariantCulture))", StringComparison.Ordinal);
-        Assert.Equal(after.ReplaceLineEndings("\n"), await Mended.By(new UserProject(("Machine.cs", before)), "Machine.cs"));
+        Assert.Equal(after.ReplaceLineEndings("\n"), await CodeFixRunner.ApplyAll(new UserProject(("Machine.cs", before)), "Machine.cs"));
     }
 
     /// <summary>
@@ -74,31 +74,31 @@ public sealed class CodeFixTests
     [InlineData("ImmutableSortedSet<string>", "ImmutableSortedSet.Create<string>(StringComparer.CurrentCulture)")]
     [InlineData("SortedDictionary<string, int>", "new SortedDictionary<string, int>()")]
     [InlineData("ImmutableList<ImmutableSortedDictionary<string, int>>", "[ImmutableSortedDictionary<string, int>.Empty]")]
-    public async Task The_state_of_an_aggregate_is_given_no_comparer(string type, string value)
+    public async Task No_comparer_fix_is_offered_for_an_aggregate_state(string type, string value)
     {
         var project = Club(type, value);
-        var marks = await project.Marks();
-        Assert.Equal(["SMR0012", "SMR0012"], marks.Select(mark => mark.Id));
-        Assert.All(marks, mark => Assert.Contains("keep a list that the handler sorts", mark.GetMessage(null), StringComparison.Ordinal));
-        Assert.Equal(project.Files[0].Text, await Mended.By(project, "Club.cs"));
+        var diagnostics = await project.Diagnostics();
+        Assert.Equal(["SMR0012", "SMR0012"], diagnostics.Select(diagnostic => diagnostic.Id));
+        Assert.All(diagnostics, diagnostic => Assert.Contains("keep a list that the handler sorts", diagnostic.GetMessage(null), StringComparison.Ordinal));
+        Assert.Equal(project.Files[0].Text, await CodeFixRunner.ApplyAll(project, "Club.cs"));
     }
 
     [Theory]
     [InlineData("ImmutableList<string>", "[.. \"a b\".Split(' ').Order()]", "[.. \"a b\".Split(' ').Order(StringComparer.Ordinal)]")]
     [InlineData("IReadOnlyList<string>", "ImmutableSortedSet<string>.Empty.ToList()", "ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal).ToList()")]
-    public async Task What_an_aggregate_only_sorts_with_is_mended(string type, string before, string after) =>
-        Assert.Equal(Club(type, after).Files[0].Text, await Mended.By(Club(type, before), "Club.cs"));
+    public async Task Comparer_fix_is_offered_for_a_sort_that_the_aggregate_does_not_store(string type, string before, string after) =>
+        Assert.Equal(Club(type, after).Files[0].Text, await CodeFixRunner.ApplyAll(Club(type, before), "Club.cs"));
 
     [Fact]
-    public async Task A_state_machine_beside_an_aggregate_is_mended()
+    public async Task Comparer_fix_is_offered_for_a_state_machine_in_a_project_with_an_aggregate()
     {
         var project = new UserProject(Club("SortedSet<string>", "null!").Files[0], Handler.Of("return new SortedSet<string>();").Files[0]).Compiles();
-        Assert.Contains("new SortedSet<string>(StringComparer.Ordinal)", await Mended.By(project, "Machine.cs"), StringComparison.Ordinal);
+        Assert.Contains("new SortedSet<string>(StringComparer.Ordinal)", await CodeFixRunner.ApplyAll(project, "Machine.cs"), StringComparison.Ordinal);
     }
 
     /// <summary>Replicated random numbers exist only in command handlers, and <c>Apply</c> exists only in the state machine.</summary>
     [Fact]
-    public async Task What_is_not_there_is_not_offered()
+    public async Task No_fix_is_offered_where_its_Apply_member_is_unavailable()
     {
         const string code = """
             using Akka.Smr.StateMachines;
@@ -124,8 +124,8 @@ public sealed class CodeFixTests
             }
             """;
         var project = new UserProject(("Machine.cs", code)).Compiles();
-        Assert.Equal(5, (await project.Marks()).Length);
-        Assert.Equal(project.Files[0].Text, await Mended.By(project, "Machine.cs"));
+        Assert.Equal(5, (await project.Diagnostics()).Length);
+        Assert.Equal(project.Files[0].Text, await CodeFixRunner.ApplyAll(project, "Machine.cs"));
     }
 
     /// <summary>Creates a project with an aggregate that uses the value as its initial state and again in an event handler.</summary>

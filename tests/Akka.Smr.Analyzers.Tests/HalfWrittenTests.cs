@@ -11,7 +11,7 @@ public sealed class HalfWrittenTests
 
     [Theory]
     [MemberData(nameof(SampleTests.Samples), MemberType = typeof(SampleTests))]
-    public async Task A_file_may_end_anywhere(string sample)
+    public async Task Analyzer_does_not_throw_on_a_truncated_file(string sample)
     {
         foreach (var (name, text) in SampleTests.FilesOf(sample))
         {
@@ -22,20 +22,20 @@ public sealed class HalfWrittenTests
 
     [Theory]
     [MemberData(nameof(SampleTests.Samples), MemberType = typeof(SampleTests))]
-    public async Task Any_word_may_be_missing(string sample)
+    public async Task Analyzer_does_not_throw_when_tokens_are_missing(string sample)
     {
         foreach (var (name, text) in SampleTests.FilesOf(sample))
         {
             // Removes every n-th token, with a different offset in each round.
-            var words = CSharpSyntaxTree.ParseText(text).GetRoot().DescendantTokens().ToList();
+            var tokens = CSharpSyntaxTree.ParseText(text).GetRoot().DescendantTokens().ToList();
             for (var first = 0; first < Cuts; first++)
             {
-                var left = words.Where((_, at) => at % Cuts != first).Select(word => word.ToFullString());
+                var left = tokens.Where((_, at) => at % Cuts != first).Select(token => token.ToFullString());
                 await Check(sample, name, string.Concat(left));
             }
         }
     }
 
     private static async Task Check(string sample, string changed, string text) =>
-        await new UserProject([.. SampleTests.FilesOf(sample).Select(file => file.Name == changed ? (changed, text) : file)]).Marks();
+        await new UserProject([.. SampleTests.FilesOf(sample).Select(file => file.Name == changed ? (changed, text) : file)]).Diagnostics();
 }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Analyzers.Tests;
 public sealed class ReadmeTests
 {
     [Fact]
-    public void It_has_every_rule_in_order() => Assert.Equal(
+    public void Rule_table_lists_every_rule_in_order() => Assert.Equal(
         new StateMachineAnalyzer().SupportedDiagnostics.Select(rule => rule.Id),
         File.ReadLines(Readme()).Where(line => line.StartsWith("| SMR", StringComparison.Ordinal)).Select(line => line.Split(' ')[1]));
 

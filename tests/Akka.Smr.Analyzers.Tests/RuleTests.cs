@@ -95,10 +95,10 @@ public sealed class RuleTests
     [InlineData("SMR0013", "return Apply.UtcNow.LocalDateTime;")]
     [InlineData("SMR0013", "return TimeZoneInfo.Local.Id;")]
     [InlineData("SMR0013", "return new DateTime(5, DateTimeKind.Local);")]
-    public async Task What_makes_replicas_differ_is_marked(string id, string statements, int count = 1)
+    public async Task Nondeterministic_code_is_reported(string id, string statements, int count = 1)
     {
-        var marks = await Handler.Of(statements).Compiles().Marks();
-        Assert.Equal(Enumerable.Repeat(id, count), marks.Select(mark => mark.Id));
+        var diagnostics = await Handler.Of(statements).Compiles().Diagnostics();
+        Assert.Equal(Enumerable.Repeat(id, count), diagnostics.Select(diagnostic => diagnostic.Id));
     }
 
     [Theory]
@@ -134,6 +134,6 @@ public sealed class RuleTests
     [InlineData("return command.Time.Kind == DateTimeKind.Local ? null : command.Time;")]
     [InlineData("lock (_map) { return _map.Count; }")]
     [InlineData("return new MemoryStream([1]).ReadByte() + Path.Combine(\"a\", \"b\").Length;")]
-    public async Task What_is_the_same_everywhere_is_not(string statements) =>
-        Assert.Empty((await Handler.Of(statements).Compiles().Marks()).Select(mark => mark.ToString()));
+    public async Task Deterministic_code_is_not_reported(string statements) =>
+        Assert.Empty((await Handler.Of(statements).Compiles().Diagnostics()).Select(diagnostic => diagnostic.ToString()));
 }

@@ -11,7 +11,7 @@ public sealed class SampleTests
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public Task Exactly_what_differs_is_marked(string sample) => new UserProject(FilesOf(sample)).IsMarkedAsItSays();
+    public Task Sample_has_exactly_the_expected_diagnostics(string sample) => new UserProject(FilesOf(sample)).AssertExpectedDiagnostics();
 
     /// <summary>Returns the files of a sample, which is a single file or a folder.</summary>
     public static (string Name, string Text)[] FilesOf(string sample)

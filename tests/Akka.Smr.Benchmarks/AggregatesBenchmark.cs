@@ -21,7 +21,7 @@ internal static class AggregatesBenchmark
         var options = new Options(words, "ids", "shards", "clients", "compile", "seconds", "runs", "kills", "rows", "folder", "postgres");
         var loads = options.Numbers("clients", 64, 1024).Select(clients => new Workload(Target.Group, clients, Slots: Math.Max(1, options.Number("ids", 10_000) / clients))).ToList();
         using var shared = new Processes(options.Folder);
-        var fields = new List<Field>();
+        var systems = new List<SystemUnderTest>();
         try
         {
             await Start("Akka.Smr.Aggregates", NodeKind.Region, [NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log")]);
@@ -34,36 +34,36 @@ internal static class AggregatesBenchmark
 
             Console.WriteLine(Report.Head);
             foreach (var load in loads)
-                await Write(fields, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
-            foreach (var field in fields)
-                await Kill(field, options.Number("kills", 3));
+                await Write(systems, load, new Measurement(TimeSpan.FromSeconds(2), options.Seconds("seconds", 4)), options.Number("runs", 3));
+            foreach (var system in systems)
+                await Kill(system, options.Number("kills", 3));
         }
         finally
         {
-            foreach (var field in fields)
-                field.Nodes.Dispose();
+            foreach (var system in systems)
+                system.Nodes.Dispose();
         }
 
         // The warm-up activates every aggregate and lets JIT compilation finish.
         async Task Start(string name, NodeKind kind, string[] settings)
         {
             var nodes = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(options.Number("shards", 32)), .. settings]);
-            fields.Add(new Field(name, nodes));
+            systems.Add(new SystemUnderTest(name, nodes));
             await nodes.Reach(Probed);
             await WarmUp.Of(nodes.Nodes, loads[0], options.Seconds("compile", 90));
         }
     }
 
-    private static async Task Write(List<Field> fields, Workload load, Measurement measurement, int runs)
+    private static async Task Write(List<SystemUnderTest> systems, Workload load, Measurement measurement, int runs)
     {
         var rows = new List<Row>();
         for (var run = 0; run < runs; run++)
         {
-            foreach (var field in fields)
-                rows.Add(await measurement.Of(field.Name, field.Nodes.Nodes, [], load));
+            foreach (var system in systems)
+                rows.Add(await measurement.Of(system.Name, system.Nodes.Nodes, [], load));
 
             // Clients write only to shards that their own node leads, as Kommander's clients must.
-            rows.Add(await measurement.Of(LedHere, fields[0].Nodes.Nodes, [], load with { LedHereOf = load.Clients * load.Slots }));
+            rows.Add(await measurement.Of(LedHere, systems[0].Nodes.Nodes, [], load with { LedHereOf = load.Clients * load.Slots }));
         }
 
         var medians = rows.GroupBy(row => row.What).Select(same => Row.Median([.. same])).ToList();
@@ -76,22 +76,22 @@ internal static class AggregatesBenchmark
     /// <summary>
     /// Kills a different node each time, starting with the youngest, because a node that has just restarted may lead nothing.
     /// </summary>
-    private static async Task Kill(Field field, int times)
+    private static async Task Kill(SystemUnderTest system, int times)
     {
         for (var time = 0; time < times; time++)
         {
-            await field.Nodes.Reach(Probed);
-            var killed = field.Nodes.Nodes[^(1 + (time % field.Nodes.Nodes.Count))];
+            await system.Nodes.Reach(Probed);
+            var killed = system.Nodes.Nodes[^(1 + (time % system.Nodes.Nodes.Count))];
             var at = Stopwatch.GetTimestamp();
             await killed.Kill();
-            await field.Nodes.Reach(Probed, killed);
+            await system.Nodes.Reach(Probed, killed);
             Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{field.Name}: {Probed} aggregates have all answered {Stopwatch.GetElapsedTime(at).TotalSeconds:0.00} s after {killed.Options.Name} was killed"));
-            field.Nodes.Restart(killed);
+                CultureInfo.InvariantCulture, $"{system.Name}: {Probed} aggregates have all answered {Stopwatch.GetElapsedTime(at).TotalSeconds:0.00} s after {killed.Options.Name} was killed"));
+            system.Nodes.Restart(killed);
         }
 
-        field.Nodes.Dispose();
+        system.Nodes.Dispose();
     }
 
-    private sealed record Field(string Name, Deployment Nodes);
+    private sealed record SystemUnderTest(string Name, Deployment Nodes);
 }

@@ -30,7 +30,7 @@ internal static class LoadBenchmark
             [.. RowsOfGoals, .. words.Contains("--quick") ? Quick : [], .. words.Where(word => word != "--quick")],
             "clients", "bytes", "nodes", "compile", "warm-up", "seconds", "runs", "rows", "rivals", "journal", "folder", "json", "html", "settle", "rest", "starts", "times");
         var journal = NodeConfiguration.Journal(options.Text("journal") ?? "log");
-        var rivals = RivalField.Wanted(options);
+        var rivals = RivalSet.Wanted(options);
         var rounds = new LoadRounds(options, journal);
         if (rivals.Count > 0 || RowsOfRounds.Any(options.IsWanted))
             await rounds.Run(rivals);

@@ -55,7 +55,7 @@ internal sealed class LoadRounds
     private int Bytes => _sizes[0];
 
     // Supplementary rows are measured with only one client count.
-    private int Some => _clients[_clients.Length / 2];
+    private int TypicalClients => _clients[_clients.Length / 2];
 
     public async Task Run(IReadOnlyList<string> rivals)
     {
@@ -65,8 +65,8 @@ internal sealed class LoadRounds
             await WarmUp.Of(group.Nodes, new Workload(Target.Group, 64, ReadPercent: 50), _compile);
         foreach (var (_, target, journal) in plain is null ? [] : LoneActors)
             await WarmUp.Of(plain!.Nodes, new Workload(target, 64, Journal: journal), _compile);
-        using var field = await RivalField.Start(_options.Folder, rivals, _compile);
-        LeftOut = field.LeftOut;
+        using var rivalSet = await RivalSet.Start(_options.Folder, rivals, _compile);
+        LeftOut = rivalSet.LeftOut;
 
         var rounds = _options.Number("runs", 3);
         for (var round = 0; round < rounds; round++)
@@ -76,8 +76,8 @@ internal sealed class LoadRounds
                 Add(DiskFlush.Measure(_options.Folder, _measurement.Time));
             var nodes = group is null ? [] : await LeaderFirst(group);
             if (_options.IsWanted("alone"))
-                await Ground(nodes);
-            Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(field)];
+                await MeasureBaselines(nodes);
+            Func<int, Task>[] turns = [.. TurnsOf(nodes), .. TurnsOf(plain), .. TurnsOf(rivalSet)];
             foreach (var clients in _clients)
             {
                 for (var turn = 0; turn < turns.Length; turn++)
@@ -90,7 +90,7 @@ internal sealed class LoadRounds
 
         // Large writes run last, because they would make later reads large as well.
         foreach (var bytes in _options.IsWanted("sizes") ? _sizes[1..] : [])
-            await Measure(RowNames.Writes, await LeaderFirst(group!), new Workload(Target.Group, Some, Bytes: bytes));
+            await Measure(RowNames.Writes, await LeaderFirst(group!), new Workload(Target.Group, TypicalClients, Bytes: bytes));
     }
 
     /// <summary>Measures writes to larger groups, each newly started.</summary>
@@ -113,9 +113,9 @@ internal sealed class LoadRounds
     }
 
     /// <summary>Measures the baselines: the overhead of the clients themselves, and a round trip between two nodes.</summary>
-    private async Task Ground(NodeProcess[] nodes)
+    private async Task MeasureBaselines(NodeProcess[] nodes)
     {
-        await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, Some, Bytes: Bytes));
+        await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, TypicalClients, Bytes: Bytes));
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
 
@@ -137,13 +137,13 @@ internal sealed class LoadRounds
         }
     }
 
-    private IEnumerable<Func<int, Task>> TurnsOf(RivalField field)
+    private IEnumerable<Func<int, Task>> TurnsOf(RivalSet rivalSet)
     {
-        foreach (var name in field.Names)
+        foreach (var name in rivalSet.Names)
         {
-            yield return async clients => Add(await field.Measure(name, rival => rival.Write(_measurement, clients, Bytes)));
-            if (name == RivalField.Etcd && _options.IsWanted("etcd"))
-                yield return async clients => Add(await field.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, clients, Bytes)));
+            yield return async clients => Add(await rivalSet.Measure(name, rival => rival.Write(_measurement, clients, Bytes)));
+            if (name == RivalSet.Etcd && _options.IsWanted("etcd"))
+                yield return async clients => Add(await rivalSet.Measure(name, rival => ((EtcdCluster)rival).Read(_measurement, clients, Bytes)));
         }
     }
 
@@ -151,8 +151,8 @@ internal sealed class LoadRounds
     private async Task Variants(NodeProcess[] nodes)
     {
         await Measure(RowNames.WritesElsewhere, [nodes[1], nodes[0], .. nodes[2..]], new Workload(Target.Group, 1, Bytes: Bytes));
-        await Measure(RowNames.Local, nodes, new Workload(Target.Group, Some, Bytes: Bytes, ReadPercent: 100, Consistency: ReadConsistency.Local));
-        await Measure(RowNames.Mixed, nodes, new Workload(Target.Group, Some, Bytes: Bytes, ReadPercent: 90));
+        await Measure(RowNames.Local, nodes, new Workload(Target.Group, TypicalClients, Bytes: Bytes, ReadPercent: 100, Consistency: ReadConsistency.Local));
+        await Measure(RowNames.Mixed, nodes, new Workload(Target.Group, TypicalClients, Bytes: Bytes, ReadPercent: 90));
     }
 
     private async Task Measure(string what, IReadOnlyList<NodeProcess> nodes, Workload workload) => Add(await _measurement.Of(what, nodes, [], workload));

@@ -8,26 +8,26 @@ internal sealed class Options
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
     /// <summary>Parses the options. Throws <see cref="ArgumentException"/> for an unknown option.</summary>
-    public Options(string[] words, params string[] known)
+    public Options(string[] args, params string[] known)
     {
-        if (words.Length % 2 != 0)
+        if (args.Length % 2 != 0)
             throw new ArgumentException("Every option has a value.");
-        for (var i = 0; i < words.Length; i += 2)
+        for (var i = 0; i < args.Length; i += 2)
         {
-            var name = words[i].StartsWith("--", StringComparison.Ordinal) ? words[i][2..] : "";
+            var name = args[i].StartsWith("--", StringComparison.Ordinal) ? args[i][2..] : "";
             if (!known.Contains(name))
-                throw new ArgumentException($"{words[i]} is unknown; there are --{string.Join(", --", known)}.");
-            _values[name] = words[i + 1];
+                throw new ArgumentException($"{args[i]} is unknown; there are --{string.Join(", --", known)}.");
+            _values[name] = args[i + 1];
         }
     }
 
     public string? Text(string name) => _values.GetValueOrDefault(name);
 
-    public int Number(string name, int otherwise) => _values.TryGetValue(name, out var value) ? Parse(value) : otherwise;
+    public int Number(string name, int defaultValue) => _values.TryGetValue(name, out var value) ? Parse(value) : defaultValue;
 
-    public TimeSpan Seconds(string name, int otherwise) => TimeSpan.FromSeconds(Number(name, otherwise));
+    public TimeSpan Seconds(string name, int defaultValue) => TimeSpan.FromSeconds(Number(name, defaultValue));
 
-    public int[] Numbers(string name, params int[] otherwise) => _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : otherwise;
+    public int[] Numbers(string name, params int[] defaultValue) => _values.TryGetValue(name, out var value) ? [.. value.Split(',').Select(Parse)] : defaultValue;
 
     /// <summary>Returns true if the given part of a benchmark should run. All parts run unless <c>--rows</c> selects some.</summary>
     public bool IsWanted(string rows) => Text("rows") is not { } wanted || wanted.Split(',').Contains(rows);

@@ -34,17 +34,17 @@ internal sealed class RaftCoreBenchmark
         {
             var member = configuration.Members[slot];
             _replicas.Add(new RaftReplica(member.Identity, group, member.Kind, RecoveredState.Founded(founding), options));
-            Give(slot, Input.Started());
+            Enqueue(slot, Input.Started());
         }
 
         Drain();
         _now = TimeSpan.FromSeconds(10);
-        Give(0, Input.TimerFired());
+        Enqueue(0, Input.TimerFired());
         Drain();
         while (_replicas[0].Role != RoleKind.Leader)
         {
             _now += TimeSpan.FromMilliseconds(1900);
-            Give(0, Input.TimerFired());
+            Enqueue(0, Input.TimerFired());
             Drain();
         }
     }
@@ -138,13 +138,13 @@ internal sealed class RaftCoreBenchmark
     {
         _now += TimeSpan.FromTicks(10);
         var target = _applied[0] + proposals.Length;
-        Give(0, Input.Proposed(proposals));
+        Enqueue(0, Input.Proposed(proposals));
         Drain();
         if (_applied[0] != target || _applied[1] != target || _applied[2] != target)
             throw new InvalidOperationException("A command was not applied everywhere.");
     }
 
-    private void Give(int replica, Input input) => _inputs.Enqueue((replica, input));
+    private void Enqueue(int replica, Input input) => _inputs.Enqueue((replica, input));
 
     private void Drain()
     {
@@ -152,26 +152,26 @@ internal sealed class RaftCoreBenchmark
         {
             _steps++;
             foreach (ref readonly var effect in _replicas[next.Replica].Step(next.Input, new Instant(_now)))
-                Take(next.Replica, effect);
+                Execute(next.Replica, effect);
         }
     }
 
-    private void Take(int replica, in Effect effect)
+    private void Execute(int replica, in Effect effect)
     {
         switch (effect.Kind)
         {
             case EffectKind.Send:
-                Give((int)effect.Envelope.To.Member.Value - 1, Input.Received(effect.Envelope));
+                Enqueue((int)effect.Envelope.To.Member.Value - 1, Input.Received(effect.Envelope));
                 break;
             case EffectKind.Persist:
-                Give(replica, Input.Persisted(effect.Record.Number));
+                Enqueue(replica, Input.Persisted(effect.Record.Number));
                 break;
             case EffectKind.Apply:
                 _applied[replica] = effect.Entries.Span[^1].Index.Value;
-                Give(replica, Input.Applied(effect.Entries.Span[^1].Index));
+                Enqueue(replica, Input.Applied(effect.Entries.Span[^1].Index));
                 break;
             case EffectKind.TakeSnapshot:
-                Give(replica, Input.SnapshotTaken(effect.Snapshot));
+                Enqueue(replica, Input.SnapshotTaken(effect.Snapshot));
                 break;
             case EffectKind.Halt:
                 throw new InvalidOperationException(effect.Detail);

@@ -49,7 +49,7 @@ internal static class RecoveryBenchmark
         foreach (var node in deployment.Nodes.ToList())
             deployment.Restart(node);
         await Deployment.WaitFor(deployment.Nodes[0], status => status.IsHealthy && status.Leader is not null && status.Applied >= end);
-        Tell("all nodes at once, the same log,", Stopwatch.GetElapsedTime(start), deployment.Nodes[0]);
+        PrintResult("all nodes at once, the same log,", Stopwatch.GetElapsedTime(start), deployment.Nodes[0]);
     }
 
     /// <summary>
@@ -85,10 +85,10 @@ internal static class RecoveryBenchmark
         var restarted = deployment.Restart(node);
         await Deployment.WaitFor(restarted, status => status.IsHealthy && status.Applied >= end);
         var time = Stopwatch.GetElapsedTime(start);
-        Tell(what, time, restarted);
+        PrintResult(what, time, restarted);
         return (restarted, time);
     }
 
-    private static void Tell(string what, TimeSpan time, NodeProcess node) => Console.WriteLine(string.Create(
+    private static void PrintResult(string what, TimeSpan time, NodeProcess node) => Console.WriteLine(string.Create(
         CultureInfo.InvariantCulture, $"{what} serve{(what.StartsWith("one", StringComparison.Ordinal) ? "s" : "")} after {time.TotalSeconds:0.0} s, {node.Cpu.TotalSeconds:0.0} s of CPU in one process"));
 }

@@ -27,12 +27,12 @@ internal sealed class SoakBenchmark
         await Deployment.StartLoad(deployment.Nodes, new Workload(Target.Group, options.Number("clients", 256), Bytes: options.Number("bytes", 128)));
         await Deployment.Samples(deployment.Nodes);
         var soak = new SoakBenchmark(deployment, options.Seconds("minute", 60));
-        await soak.Go(options.Number("minutes", 10));
+        await soak.RunMinutes(options.Number("minutes", 10));
         await Deployment.StopLoad(deployment.Nodes);
-        soak.Judge();
+        soak.AddFindings();
     }
 
-    private async Task Go(int minutes)
+    private async Task RunMinutes(int minutes)
     {
         Console.WriteLine($"{"minute",7}{"per second",12}{"p50 us",9}{"p99 us",9}{"CPU us",8}{"failed",8}    of each node, on average: resident MB / heap MB after a collection / disk MB");
         for (var minute = 1; minute <= minutes; minute++)
@@ -51,7 +51,7 @@ internal sealed class SoakBenchmark
         }
     }
 
-    private void Judge()
+    private void AddFindings()
     {
         if (_minutes.Count <= Reference + 1)
             return;
@@ -65,15 +65,15 @@ internal sealed class SoakBenchmark
         Findings.AtMost("soak: failed commands", _minutes.Sum(minute => minute.Failures), 0);
     }
 
-    private static double Worst(Minute second, Minute last, Func<Extent, double> figure) => second.Nodes.Zip(last.Nodes, (then, now) => figure(now) / figure(then)).Max();
+    private static double Worst(Minute second, Minute last, Func<ResourceUse, double> figure) => second.Nodes.Zip(last.Nodes, (then, now) => figure(now) / figure(then)).Max();
 
     /// <summary>A node's average memory and disk use during one minute, in bytes.</summary>
-    private readonly record struct Extent(double Resident, double Heap, double Disk)
+    private readonly record struct ResourceUse(double Resident, double Heap, double Disk)
     {
         public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Resident / 1e6,8:0} / {Heap / 1e6:0} / {Disk / 1e6:0}");
     }
 
-    private sealed record Minute(double PerSecond, double P50, double P99, double Cpu, long Failures, IReadOnlyList<Extent> Nodes)
+    private sealed record Minute(double PerSecond, double P50, double P99, double Cpu, long Failures, IReadOnlyList<ResourceUse> Nodes)
     {
         public static Minute Of(LoadSample[][] samples, long[] disks)
         {
@@ -84,7 +84,7 @@ internal sealed class SoakBenchmark
                 all.Latencies.Quantile(0.99),
                 all.Cost.CpuMicroseconds / Math.Max(1, all.Latencies.Total),
                 all.Failures,
-                [.. disks.Select((disk, node) => new Extent(samples.Average(at => at[node].WorkingSet), samples.Average(at => at[node].Heap), disk))]);
+                [.. disks.Select((disk, node) => new ResourceUse(samples.Average(at => at[node].WorkingSet), samples.Average(at => at[node].Heap), disk))]);
         }
 
         public override string ToString() => string.Create(

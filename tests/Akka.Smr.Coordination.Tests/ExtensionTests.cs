@@ -12,7 +12,7 @@ public sealed class ExtensionTests
     private const string ExtensionName = "Akka.Smr.Coordination.CoordinationProvider, Akka.Smr.Coordination";
 
     [Fact]
-    public async Task A_node_alone_is_a_group_of_its_own()
+    public async Task Standalone_node_forms_a_single_member_group()
     {
         using var system = Start($"akka.extensions = [\"{ExtensionName}\"]");
         Assert.True(system.HasExtension<Coordination>());
@@ -22,7 +22,7 @@ public sealed class ExtensionTests
     }
 
     [Fact]
-    public async Task It_comes_up_from_another_extension_and_for_many_at_once()
+    public async Task Get_returns_one_instance_to_other_extensions_and_concurrent_callers()
     {
         using var system = Start($"akka.extensions = [\"{typeof(EarlyProvider).AssemblyQualifiedName!.Replace("\"", "", StringComparison.Ordinal)}\"]");
         var all = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => Task.Run(() => Coordination.Get(system))));
@@ -35,7 +35,7 @@ public sealed class ExtensionTests
     [InlineData(false, "", false)]
     [InlineData(false, "akka.smr.groups.coordination.bootstrap = join", true)]
     [InlineData(true, "akka.smr.coordination.replica = Off", false)]
-    public async Task A_node_keeps_a_copy_if_it_is_a_member(bool isListed, string config, bool hasReplica)
+    public async Task Node_hosts_a_replica_if_it_is_a_member(bool isListed, string config, bool hasReplica)
     {
         var ports = FreePorts.Take(4);
         using var system = Start($$"""
@@ -63,14 +63,14 @@ public sealed class ExtensionTests
     [InlineData("history.max-revisions = 0", "akka.smr.coordination.history.max-revisions")]
     [InlineData("history.max-revisions = all", "akka.smr.coordination.history.max-revisions")]
     [InlineData("history.max-bytes = 64", "akka.smr.coordination.history.max-bytes")]
-    public void Nonsense_is_refused_by_its_key(string line, string key)
+    public void Invalid_setting_is_rejected_with_its_key_in_the_error(string line, string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => CoordinationSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination {{ {line} }}")));
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Every_key_is_read()
+    public void Every_setting_is_parsed()
     {
         var settings = CoordinationSettings.Create(ConfigurationFactory.ParseString("""
             akka.smr.coordination {

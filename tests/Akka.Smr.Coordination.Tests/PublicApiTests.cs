@@ -11,7 +11,7 @@ namespace Akka.Smr.Coordination.Tests;
 public class PublicApiTests
 {
     [Fact]
-    public void The_public_surface_is_the_one_under_version_control()
+    public void Public_API_matches_the_approved_file()
     {
         var file = Path.Combine(Path.GetDirectoryName(SourceFile())!, "PublicApi.txt");
         string[] actual = [.. PublicApi.Print(typeof(Coordination).Assembly.GetExportedTypes())];

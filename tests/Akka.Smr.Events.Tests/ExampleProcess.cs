@@ -7,28 +7,28 @@ namespace Akka.Smr.Events.Tests;
 internal sealed class ExampleProcess : IAsyncDisposable
 {
     private readonly Process _process;
-    private readonly ConcurrentQueue<string> _said = new();
+    private readonly ConcurrentQueue<string> _output = new();
 
-    public ExampleProcess(int[] ports, string folder, params string[] words)
+    public ExampleProcess(int[] ports, string folder, params string[] arguments)
     {
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Statements.dll"), .. words])
+            StartInfo = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Statements.dll"), .. arguments])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 Environment = { ["PORTS"] = string.Join(' ', ports), ["DATA"] = folder },
             },
         };
-        _process.OutputDataReceived += Keep;
-        _process.ErrorDataReceived += Keep;
+        _process.OutputDataReceived += OnOutput;
+        _process.ErrorDataReceived += OnOutput;
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
 
     /// <summary>The standard output and standard error of the process so far.</summary>
-    public string Said => string.Join('\n', _said);
+    public string Output => string.Join('\n', _output);
 
     /// <summary>True if the process has exited.</summary>
     public bool HasEnded => _process.HasExited;
@@ -47,9 +47,9 @@ internal sealed class ExampleProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    private void Keep(object sender, DataReceivedEventArgs line)
+    private void OnOutput(object sender, DataReceivedEventArgs line)
     {
         if (line.Data is not null)
-            _said.Enqueue(line.Data);
+            _output.Enqueue(line.Data);
     }
 }

@@ -15,7 +15,7 @@ public sealed class ReaderFailureTests : IAsyncLifetime
 {
     private const string Group = "notes";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
     private static readonly EventStreamOptions Strict = new() { FailIfTrimmed = true };
 
     private readonly ActorSystem _system = ActorSystem.Create("notes", ConfigurationFactory.ParseString("""
@@ -124,7 +124,7 @@ public sealed class ReaderFailureTests : IAsyncLifetime
     private async Task WriteAndTrim()
     {
         await Write(Note.Large, Note.Large, Note.Large, Note.Large);
-        using var timeout = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(ReadTimeout);
         while (await Record.ExceptionAsync(() => Client.ReadEvents(0)) is not SmrEventsGoneException)
             timeout.Token.ThrowIfCancellationRequested();
     }
@@ -133,7 +133,7 @@ public sealed class ReaderFailureTests : IAsyncLifetime
     {
         var offsets = new List<long>();
         var reading = events.RunForeach(read => offsets.Add(read.SequenceNr), _system.Materializer());
-        return (offsets, await Record.ExceptionAsync(() => reading.WaitAsync(Patience)));
+        return (offsets, await Record.ExceptionAsync(() => reading.WaitAsync(ReadTimeout)));
     }
 
     private sealed class Notebook : StateMachineActor

@@ -10,7 +10,7 @@ public sealed class StatementsTests : IAsyncLifetime
 {
     private const int Reader = 3;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     private readonly int[] _ports = FreePorts.Take(3);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-statements-");
@@ -19,7 +19,7 @@ public sealed class StatementsTests : IAsyncLifetime
     private readonly ExampleProcess[] _processes = new ExampleProcess[Reader + 1];
     private Akka.Actor.ActorSystem _here = null!;
 
-    private SmrClient Till => Smr.Get(_here).Client(Statements.Node.Group);
+    private SmrClient Client => Smr.Get(_here).Client(Statements.Node.Group);
 
     private string File => Path.Combine(_folder.FullName, "statements.db");
 
@@ -41,9 +41,9 @@ public sealed class StatementsTests : IAsyncLifetime
 
     /// <summary>Kills the leader while a payment is in flight, and the reader at random moments.</summary>
     [Fact]
-    public async Task Each_payment_counts_once_in_the_read_model_whoever_is_killed()
+    public async Task Each_payment_counts_once_in_the_read_model_when_the_leader_or_reader_is_killed()
     {
-        var chance = new Random(20261220);
+        var random = new Random(20261220);
         var payments = 0L;
         for (var round = 0; round < 8; round++)
         {
@@ -52,7 +52,7 @@ public sealed class StatementsTests : IAsyncLifetime
             var underWay = Pay(++payments);
             if (round % 2 == 0)
                 await KillLeader();
-            if (chance.Next(3) > 0)
+            if (random.Next(3) > 0)
                 await KillAndStart(Reader);
             await underWay;
         }
@@ -61,14 +61,14 @@ public sealed class StatementsTests : IAsyncLifetime
         await Until(() => Sums().Sum(line => line.Lines) >= 2 * payments);
         Assert.Equal(balances.Cents, Sums().ToDictionary(line => line.Account, line => line.Cents));
         Assert.Equal(2 * payments, Sums().Sum(line => line.Lines));
-        Assert.False(_processes[Reader].HasEnded, _processes[Reader].Said);
+        Assert.False(_processes[Reader].HasEnded, _processes[Reader].Output);
     }
 
     /// <summary>Retries until the payment is acknowledged. The session ensures that it is applied once.</summary>
     private async Task Pay(long number)
     {
         var pay = new Pay($"from {number % 3}", $"to {number % 5}", number);
-        while (!(await Till.Execute<long>(pay, "payments", number)).IsDone)
+        while (!(await Client.Execute<long>(pay, "payments", number)).IsDone)
         {
         }
     }
@@ -77,7 +77,7 @@ public sealed class StatementsTests : IAsyncLifetime
     {
         while (true)
         {
-            if (await Till.Query<Balances>(new GetBalances()) is { IsDone: true } answer)
+            if (await Client.Query<Balances>(new GetBalances()) is { IsDone: true } answer)
                 return answer.Value!;
         }
     }
@@ -89,7 +89,7 @@ public sealed class StatementsTests : IAsyncLifetime
         {
             try
             {
-                leader = (await Till.Status()).Leader ?? "";
+                leader = (await Client.Status()).Leader ?? "";
             }
             catch (SmrRejectedException)
             {
@@ -118,7 +118,7 @@ public sealed class StatementsTests : IAsyncLifetime
 
     private async Task Until(Func<bool> condition)
     {
-        for (var deadline = DateTime.UtcNow + Patience; !condition(); await Task.Delay(50))
-            Assert.True(DateTime.UtcNow < deadline, $"The read model does not come to have all payments. It said: {_processes[Reader].Said}");
+        for (var deadline = DateTime.UtcNow + WaitTimeout; !condition(); await Task.Delay(50))
+            Assert.True(DateTime.UtcNow < deadline, $"The read model does not come to have all payments. It said: {_processes[Reader].Output}");
     }
 }

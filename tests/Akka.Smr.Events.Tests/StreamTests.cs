@@ -8,10 +8,10 @@ namespace Akka.Smr.Events.Tests;
 /// <summary>Tests event streams on real nodes.</summary>
 public sealed class StreamTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(2);
 
     [Fact]
-    public async Task A_stream_goes_on_in_order_when_the_node_that_serves_it_is_gone()
+    public async Task Stream_continues_in_order_when_the_serving_node_stops()
     {
         await using var nodes = new Nodes();
         var half = new TaskCompletionSource();
@@ -21,7 +21,7 @@ public sealed class StreamTests
                 half.SetResult();
         });
         await nodes.Move(1, 150);
-        await half.Task.WaitAsync(Patience);
+        await half.Task.WaitAsync(ReadTimeout);
         await nodes.Kill(0);
         await nodes.Move(151, 150);
 
@@ -36,7 +36,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task A_subscription_goes_on_where_it_was_committed_from_any_node()
+    public async Task Subscription_resumes_from_its_committed_offset_on_any_node()
     {
         await using var nodes = new Nodes();
         await nodes.Move(1, 10);
@@ -51,7 +51,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task Who_comes_too_late_is_told_the_first_event_that_is_left()
+    public async Task Reading_trimmed_events_fails_and_reports_the_oldest_retained_event()
     {
         await using var nodes = new Nodes("max-bytes = 64 KiB");
         await nodes.Client.CommitEvents("slow", 0);
@@ -67,7 +67,7 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public void An_offset_that_is_none_of_a_feed_is_refused_at_once()
+    public void Unsupported_offset_type_is_refused_immediately()
     {
         using var system = Akka.Actor.ActorSystem.Create("alone", """
             akka.actor.provider = remote
@@ -85,5 +85,5 @@ public sealed class StreamTests
         {
             seen?.Invoke(happened);
             return happened;
-        }).RunWith(Sink.Seq<EventEnvelope>(), system.Materializer()).WaitAsync(Patience);
+        }).RunWith(Sink.Seq<EventEnvelope>(), system.Materializer()).WaitAsync(ReadTimeout);
 }

@@ -12,17 +12,17 @@ namespace Akka.Smr.Hosting.Tests;
 public sealed class AccountsExampleTests
 {
     [Fact]
-    public async Task A_bank_on_three_nodes_loses_and_doubles_nothing()
+    public async Task Three_node_bank_example_applies_each_request_exactly_once()
     {
         var folder = Directory.CreateTempSubdirectory("smr-accounts-");
         var ports = FreePorts.Take(3);
         WebApplication[] nodes = [.. ports.Select((port, node) => BankApplication.Build(Arguments(ports, node, folder.FullName)))];
         try
         {
-            await Task.WhenAll(nodes.Select(node => node.StartAsync())).WaitAsync(Patience.Long);
+            await Task.WhenAll(nodes.Select(node => node.StartAsync())).WaitAsync(Polling.DefaultTimeout);
             HttpClient[] clients = [.. nodes.Select(node => new HttpClient { BaseAddress = new Uri(node.Urls.Single()) })];
             foreach (var client in clients)
-                await Patience.Until("ready", async () => (await client.GetAsync(new Uri("/healthz/ready", UriKind.Relative))).StatusCode, status => status == HttpStatusCode.OK);
+                await Polling.Until("ready", async () => (await client.GetAsync(new Uri("/healthz/ready", UriKind.Relative))).StatusCode, status => status == HttpStatusCode.OK);
 
             Assert.Equal(new Accounts.Balance("ann", 0), await Post(clients[0], "/accounts/ann", new { }));
             Assert.Equal(new Accounts.Balance("bob", 0), await Post(clients[1], "/accounts/bob", new { }));

@@ -14,7 +14,7 @@ public sealed class DiscoveryTests
     private static readonly string[] Names = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
 
     [Fact]
-    public async Task Members_and_others_find_the_service()
+    public async Task Members_and_proxies_find_the_group_through_discovery()
     {
         await using var hosts = new TestHosts(3);
         Task<Microsoft.Extensions.Hosting.IHost> Member(int node) => hosts.Start(node, akka => Service(akka, hosts, 3)
@@ -27,12 +27,12 @@ public sealed class DiscoveryTests
         await Member(2);
         var outside = await hosts.Start(3, akka => Service(akka, hosts, 3).WithReplicatedActorProxy<Account>("accounts", options => options.ServiceName = "bank"));
         await first.UntilReady();
-        Assert.Equal(new Balance(9.5m), await outside.Accounts().Ask<Balance>(new Deposit(10), Patience.Long));
+        Assert.Equal(new Balance(9.5m), await outside.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout));
         Assert.Equal(Names, (await Smr.Get(outside.System()).Status("accounts")).Members.Select(member => member.Name).Order());
     }
 
     [Fact]
-    public async Task Who_is_not_there_yet_holds_up_no_member()
+    public async Task Undiscovered_member_does_not_block_the_startup_of_others()
     {
         await using var hosts = new TestHosts(3);
         Task<Microsoft.Extensions.Hosting.IHost> Member(int node) => hosts.Start(node, akka => Service(akka, hosts, node + 1)
@@ -59,7 +59,7 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
-    public async Task A_service_without_endpoints_is_told()
+    public async Task Service_without_endpoints_fails_startup()
     {
         await using var hosts = new TestHosts(1);
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => hosts.Start(0, akka => Service(akka, hosts, 0)

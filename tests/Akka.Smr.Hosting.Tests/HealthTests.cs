@@ -33,11 +33,11 @@ public sealed class HealthTests
 
     [Fact]
     [Hazard(78)]
-    public async Task A_member_starts_before_another_one_can_be_ready()
+    public async Task Member_is_live_but_not_ready_without_a_majority()
     {
         await using var hosts = new TestHosts(3);
         var first = await hosts.Start(0);
-        var lonely = await Patience.Until("a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
+        var lonely = await Polling.Until("a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
         Assert.Equal(HealthStatus.Unhealthy, lonely.Status);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
 
@@ -50,12 +50,12 @@ public sealed class HealthTests
         // Without a majority the node is not ready, but it stays live.
         await second.StopAsync();
         await third.StopAsync();
-        await Patience.Until("not ready", () => first.Health("ready"), health => health.Status == HealthStatus.Unhealthy);
+        await Polling.Until("not ready", () => first.Health("ready"), health => health.Status == HealthStatus.Unhealthy);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
     }
 
     [Fact]
-    public async Task A_node_that_was_shut_out_is_to_be_started_again()
+    public async Task Quarantined_node_fails_the_liveness_check()
     {
         await using var hosts = new TestHosts(2);
         var host = await hosts.Start(0);
@@ -63,7 +63,7 @@ public sealed class HealthTests
         await host.UntilReady();
         var own = ((ExtendedActorSystem)host.System()).Provider.DefaultAddress;
         host.System().EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, own.WithPort(hosts.PortOf(1))));
-        var health = await Patience.Until("not alive", () => host.Health("live"), health => health.Status == HealthStatus.Unhealthy);
+        var health = await Polling.Until("not alive", () => host.Health("live"), health => health.Status == HealthStatus.Unhealthy);
         Assert.EndsWith("the process must be restarted.", health.Description, StringComparison.Ordinal);
     }
 }

@@ -32,10 +32,10 @@ public sealed class InstrumentationTests
         using (var purchase = Shop.StartActivity("purchase"))
         {
             trace = purchase!.TraceId;
-            await outside.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+            await outside.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
         }
 
-        var (command, replication) = await Patience.Until(
+        var (command, replication) = await Polling.Until(
             "two spans below the caller's", () => Task.FromResult((spans.Find(trace, "smr.command"), spans.Find(trace, "smr.replicate"))), pair => pair is (not null, not null));
         Assert.Equal(spans.Find(trace, "purchase")!.SpanId, command!.ParentSpanId);
         Assert.Equal(command.SpanId, replication!.ParentSpanId);
@@ -43,7 +43,7 @@ public sealed class InstrumentationTests
     }
 
     [Fact]
-    public async Task What_the_application_did_when_it_started_is_nobodys_caller()
+    public async Task Startup_activity_is_not_the_parent_of_later_commands()
     {
         var spans = new Spans();
         using var tracing = Sdk.CreateTracerProviderBuilder().AddSource(Shop.Name).AddSmrInstrumentation().AddProcessor(spans).Build();
@@ -57,19 +57,19 @@ public sealed class InstrumentationTests
         }
 
         await host.UntilReady();
-        await host.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+        await host.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
         Assert.Equal("start", Assert.Single(spans.Of(trace)).OperationName);
     }
 
     [Fact]
-    public async Task The_meter_tells_of_requests()
+    public async Task Request_and_role_metrics_are_exported()
     {
         var exported = new ConcurrentDictionary<string, bool>();
         using var metrics = Sdk.CreateMeterProviderBuilder().AddSmrInstrumentation().AddReader(new BaseExportingMetricReader(new Names(exported))).Build();
         await using var hosts = new TestHosts(1);
         var host = await hosts.Start(0);
         await host.UntilReady();
-        await host.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+        await host.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
         Assert.True(metrics.ForceFlush());
         Assert.Contains("smr.requests", exported.Keys);
         Assert.Contains("smr.replica.role", exported.Keys);

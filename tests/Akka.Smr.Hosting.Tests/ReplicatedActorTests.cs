@@ -8,7 +8,7 @@ namespace Akka.Smr.Hosting.Tests;
 public sealed class ReplicatedActorTests
 {
     [Fact]
-    public async Task Three_hosts_keep_an_account_and_a_fourth_one_asks_them()
+    public async Task Three_hosts_replicate_an_actor_and_a_fourth_uses_it_through_a_proxy()
     {
         await using var hosts = new TestHosts(3);
         var first = await hosts.Start(0);
@@ -17,23 +17,23 @@ public sealed class ReplicatedActorTests
         var outside = await hosts.Start(3);
 
         await first.UntilReady();
-        Assert.Equal(new Balance(9.5m), await first.Accounts().Ask<Balance>(new Deposit(10), Patience.Long));
+        Assert.Equal(new Balance(9.5m), await first.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout));
         await outside.UntilReady();
-        Assert.Equal(new Balance(14m), await outside.Accounts().Ask<Balance>(new Deposit(5), Patience.Long));
+        Assert.Equal(new Balance(14m), await outside.Accounts().Ask<Balance>(new Deposit(5), Polling.DefaultTimeout));
         Assert.Equal("No replica of accounts runs on this node.", (await outside.Health("live")).Description);
         Assert.Single(Directory.GetFiles(hosts.FolderOf(0), "events.db"));
     }
 
     [Fact]
-    public async Task Who_works_outside_gets_what_it_needs_from_the_service_provider()
+    public async Task Effect_actor_gets_its_dependencies_from_the_service_provider()
     {
         await using var hosts = new TestHosts(1);
         var host = await hosts.Start(0, options => options.WithEffects<Payer>());
         await host.UntilReady();
-        await host.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+        await host.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
 
-        await host.Accounts().Ask<object?>(new PayOut(4), Patience.Long);
+        await host.Accounts().Ask<object?>(new PayOut(4), Polling.DefaultTimeout);
 
-        await Patience.Until("paid", () => host.Accounts().Ask<Balance>(new GetBalance(), Patience.Long), balance => balance == new Balance(5m));
+        await Polling.Until("paid", () => host.Accounts().Ask<Balance>(new GetBalance(), Polling.DefaultTimeout), balance => balance == new Balance(5m));
     }
 }

@@ -30,7 +30,7 @@ public sealed class SettingsOrderTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Every_default_is_in_force_beside_the_calls_of_other_packages(bool isFirst)
+    public void Defaults_apply_regardless_of_the_order_of_other_builder_calls(bool isFirst)
     {
         var config = ConfigOf(isFirst ? akka => { Ours(akka); Others(akka); } : akka => { Others(akka); Ours(akka); });
         var defaults = Leaves(SmrDefaults.Config.Root, "").ToList();
@@ -43,7 +43,7 @@ public sealed class SettingsOrderTests
     [InlineData(false, HoconAddMode.Prepend)]
     [InlineData(true, HoconAddMode.Append)]
     [InlineData(true, HoconAddMode.Prepend)]
-    public void What_the_application_sets_counts(bool isAfter, HoconAddMode mode)
+    public void Application_HOCON_overrides_the_defaults(bool isAfter, HoconAddMode mode)
     {
         var config = ConfigOf(akka =>
         {
@@ -60,7 +60,7 @@ public sealed class SettingsOrderTests
     }
 
     [Fact]
-    public void Options_of_other_packages_count_too()
+    public void Options_of_other_packages_override_the_defaults()
     {
         var detector = new DeadlineFailureDetectorOptions { HeartbeatInterval = TimeSpan.FromSeconds(3) };
         var config = ConfigOf(akka => { Ours(akka); akka.WithRemoting(new RemoteOptions { HostName = "127.0.0.1", Port = 0, TransportFailureDetector = detector }); });
@@ -73,7 +73,7 @@ public sealed class SettingsOrderTests
         using var host = TestHosts.Build(FreePorts.Take(1)[0], configure);
         var system = host.System();
         var config = system.Settings.Config;
-        system.Terminate().Wait(Patience.Long);
+        system.Terminate().Wait(Polling.DefaultTimeout);
         return config;
     }
 

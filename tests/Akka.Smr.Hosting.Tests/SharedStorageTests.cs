@@ -16,7 +16,7 @@ public sealed class SharedStorageTests
     private const string Shared = "akka.smr.group.storage-name = shared\n";
 
     [Fact]
-    public async Task The_folder_counts_under_any_storage_name()
+    public async Task DataFolder_is_used_with_any_storage_name()
     {
         await using var hosts = new TestHosts(1);
         Assert.Equal(9.5m, await DepositOnce(hosts, hosts.FolderOf(0), ""));
@@ -25,7 +25,7 @@ public sealed class SharedStorageTests
     }
 
     [Fact]
-    public async Task Data_in_the_common_folder_is_not_left_behind()
+    public async Task Existing_data_in_the_common_folder_stays_in_use()
     {
         await using var hosts = new TestHosts(1);
         var hocon = Shared + Folder("log", hosts.FolderOf(1));
@@ -35,7 +35,7 @@ public sealed class SharedStorageTests
     }
 
     [Fact]
-    public async Task A_storage_that_names_the_folder_leaves_the_common_one_to_others()
+    public async Task Folder_of_a_named_storage_overrides_the_common_folder()
     {
         await using var hosts = new TestHosts(1);
         Assert.Equal(9.5m, await DepositOnce(hosts, hosts.FolderOf(0), ""));
@@ -45,17 +45,17 @@ public sealed class SharedStorageTests
     }
 
     [Fact]
-    public async Task A_second_folder_for_one_storage_is_warned_of()
+    public async Task Second_folder_for_one_storage_logs_a_warning()
     {
         await using var hosts = new TestHosts(1);
         var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
 
         await hosts.Start(0, akka => Accounts(akka, hosts, hosts.FolderOf(0), Shared + "akka.loglevel = WARNING")
-            .StartActors((system, _) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Ear(warned))), typeof(Warning)))
+            .StartActors((system, _) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new WarningListener(warned))), typeof(Warning)))
             .WithReplicatedActor<SharedStorageTests>(
                 "others", (_, _, resolver) => resolver.Props<Account>(), new ReplicatedActorOptions { Members = hosts.Members, DataFolder = hosts.FolderOf(1) }));
 
-        Assert.Contains($"is kept in {hosts.FolderOf(0)}", await warned.Task.WaitAsync(Patience.Long), StringComparison.Ordinal);
+        Assert.Contains($"is kept in {hosts.FolderOf(0)}", await warned.Task.WaitAsync(Polling.DefaultTimeout), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class SharedStorageTests
             .WithSmrLease(options => (options.Members, options.DataFolder) = (hosts.Members, hosts.FolderOf(0))));
 
         await host.UntilReady();
-        Assert.True(await LeaseProvider.Get(host.System()).GetLease("any", SmrLease.ConfigPath, "owner").Acquire().WaitAsync(Patience.Long));
+        Assert.True(await LeaseProvider.Get(host.System()).GetLease("any", SmrLease.ConfigPath, "owner").Acquire().WaitAsync(Polling.DefaultTimeout));
         Assert.Single(Directory.GetFiles(hosts.FolderOf(0), "events.db"));
     }
 
@@ -82,17 +82,17 @@ public sealed class SharedStorageTests
     {
         var host = await hosts.Start(0, akka => Accounts(akka, hosts, folder, hocon));
         await host.UntilReady();
-        var balance = await host.Accounts().Ask<Balance>(new Deposit(10), Patience.Long);
+        var balance = await host.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
         await host.StopAsync();
         return balance.Value;
     }
 
-    private sealed class Ear(TaskCompletionSource<string> warned) : UntypedActor
+    private sealed class WarningListener(TaskCompletionSource<string> warned) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
-            if ($"{((Warning)message).Message}" is var said && said.StartsWith("The DataFolder of \"others\"", StringComparison.Ordinal))
-                warned.TrySetResult(said);
+            if ($"{((Warning)message).Message}" is var text && text.StartsWith("The DataFolder of \"others\"", StringComparison.Ordinal))
+                warned.TrySetResult(text);
         }
     }
 }

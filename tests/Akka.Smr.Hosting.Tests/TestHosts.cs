@@ -41,7 +41,7 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
         var host = Build(PortOf(node), configure);
         try
         {
-            await host.StartAsync().WaitAsync(Patience.Long);
+            await host.StartAsync().WaitAsync(Polling.DefaultTimeout);
             _hosts.Add(host);
             return host;
         }
@@ -75,7 +75,7 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
 }
 
 /// <summary>Test helpers for a host.</summary>
-internal static class HostQuestions
+internal static class TestHostExtensions
 {
     public static ActorSystem System(this IHost host) => host.Services.GetRequiredService<ActorSystem>();
 
@@ -90,5 +90,5 @@ internal static class HostQuestions
 
     /// <summary>Waits until a node is ready.</summary>
     public static Task UntilReady(this IHost host) =>
-        Patience.Until("ready", () => host.Health("ready"), health => health.Status == HealthStatus.Healthy);
+        Polling.Until("ready", () => host.Health("ready"), health => health.Status == HealthStatus.Healthy);
 }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Packages.Tests;
 /// <summary>Runs the <c>dotnet</c> command as a user would in a fresh shell.</summary>
 internal static class Cli
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Runs a command to completion and returns its output. If it fails, throws an exception with the command and its output.
@@ -28,15 +28,15 @@ internal static class Cli
         process.Start();
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
-        using var late = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(CommandTimeout);
         try
         {
-            await process.WaitForExitAsync(late.Token);
+            await process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"dotnet {string.Join(' ', arguments)} has not ended in {Patience}:\n{Printed()}");
+            throw new TimeoutException($"dotnet {string.Join(' ', arguments)} has not ended in {CommandTimeout}:\n{Printed()}");
         }
 
         return process.ExitCode == 0

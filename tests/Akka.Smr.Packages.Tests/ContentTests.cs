@@ -9,22 +9,22 @@ namespace Akka.Smr.Packages.Tests;
 [Collection("Packages")]
 public sealed class ContentTests(Feed feed)
 {
-    private static readonly string[] UponThePlugin =
+    private static readonly string[] DependentPackageNames =
     [
         "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination", "Akka.Smr.Coordination.Etcd",
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.TestKit",
     ];
 
     /// <summary>The packages that depend on the plugin.</summary>
-    public static TheoryData<string> BesideThePlugin => [.. UponThePlugin];
+    public static TheoryData<string> DependentPackages => [.. DependentPackageNames];
 
     /// <summary>All library packages.</summary>
     public static TheoryData<string> Libraries => [.. NamesOfLibraries];
 
-    private static string[] NamesOfLibraries => ["Akka.Persistence.Log", "Akka.Smr", .. UponThePlugin];
+    private static string[] NamesOfLibraries => ["Akka.Persistence.Log", "Akka.Smr", .. DependentPackageNames];
 
     [Fact]
-    public void These_packages_are_made() => Assert.Equal(
+    public void Pack_produces_the_expected_packages() => Assert.Equal(
         NamesOfLibraries.Append("Akka.Smr.Templates").Order(StringComparer.Ordinal),
         Directory.GetFiles(feed.Packages).Select(file => Path.GetFileName(file).Replace($".{feed.Version}.nupkg", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 
@@ -51,14 +51,14 @@ public sealed class ContentTests(Feed feed)
     /// <summary>The packages use each other's internals and Akka.NET's extension points.</summary>
     [Theory]
     [MemberData(nameof(Libraries))]
-    public void Own_packages_are_needed_exactly_and_Akka_up_to_its_next_minor_version(string package)
+    public void Dependencies_pin_own_packages_exactly_and_Akka_below_its_next_minor_version(string package)
     {
-        var needs = NeedsOf(package);
-        Assert.Contains("Akka", needs.Keys);
-        Assert.DoesNotContain("Akka.Smr.Raft", needs.Keys);
-        foreach (var (name, need) in needs)
+        var dependencies = DependenciesOf(package);
+        Assert.Contains("Akka", dependencies.Keys);
+        Assert.DoesNotContain("Akka.Smr.Raft", dependencies.Keys);
+        foreach (var (name, dependency) in dependencies)
         {
-            var version = need.Attribute("version")!.Value;
+            var version = dependency.Attribute("version")!.Value;
             if (NamesOfLibraries.Contains(name))
                 Assert.Equal($"[{feed.Version}]", version);
             else if (name.Split('.')[0] == "Akka")
@@ -69,26 +69,26 @@ public sealed class ContentTests(Feed feed)
     }
 
     [Fact]
-    public void The_analyzer_comes_with_the_plugin_and_needs_nothing()
+    public void Plugin_package_contains_the_analyzer_without_extra_dependencies()
     {
         using var archive = Open("Akka.Smr");
         Assert.Equal(
             ["analyzers/dotnet/cs/Akka.Smr.Analyzers.CodeFixes.dll", "analyzers/dotnet/cs/Akka.Smr.Analyzers.dll"],
             archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("analyzers/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
-        Assert.DoesNotContain(NeedsOf("Akka.Smr").Keys, name => name.Contains("Analyzers", StringComparison.Ordinal) || name.Contains("CodeAnalysis", StringComparison.Ordinal));
+        Assert.DoesNotContain(DependenciesOf("Akka.Smr").Keys, name => name.Contains("Analyzers", StringComparison.Ordinal) || name.Contains("CodeAnalysis", StringComparison.Ordinal));
     }
 
     /// <summary>By default, NuGet does not pass the analyzers of a dependency on to a package's users.</summary>
     [Theory]
-    [MemberData(nameof(BesideThePlugin))]
-    public void The_analyzer_comes_with_what_needs_the_plugin(string package)
+    [MemberData(nameof(DependentPackages))]
+    public void Dependent_packages_pass_the_analyzer_on(string package)
     {
-        var plugin = NeedsOf(package).Where(need => need.Key.StartsWith("Akka.Smr", StringComparison.Ordinal)).ToList();
+        var plugin = DependenciesOf(package).Where(dependency => dependency.Key.StartsWith("Akka.Smr", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(plugin);
-        Assert.All(plugin, need => Assert.DoesNotContain("Analyzers", need.Value.Attribute("exclude")?.Value ?? "", StringComparison.Ordinal));
+        Assert.All(plugin, dependency => Assert.DoesNotContain("Analyzers", dependency.Value.Attribute("exclude")?.Value ?? "", StringComparison.Ordinal));
     }
 
-    private Dictionary<string, XElement> NeedsOf(string package)
+    private Dictionary<string, XElement> DependenciesOf(string package)
     {
         using var archive = Open(package);
         using var stream = archive.GetEntry($"{package}.nuspec")!.Open();

@@ -33,7 +33,7 @@ public sealed class FirstExampleTests(Feed feed)
     }
 
     [Fact]
-    public async Task It_goes_on_when_a_node_has_left()
+    public async Task Example_built_from_the_packages_keeps_working_after_a_node_leaves()
     {
         var folder = feed.NewFolder("Bank");
         await Cli.Run(folder, "new", "console");

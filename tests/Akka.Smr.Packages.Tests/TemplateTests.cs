@@ -15,9 +15,9 @@ public sealed class TemplateTests(Feed feed)
         await Cli.Run(folder, "new", "install", Path.Combine(feed.Packages, $"Akka.Smr.Templates.{feed.Version}.nupkg"), "--debug:custom-hive", hive);
         await Cli.Run(folder, "new", "smr", "--debug:custom-hive", hive);
 
-        var said = await Cli.Run(folder, "test", "-warnaserror");
+        var output = await Cli.Run(folder, "test", "-warnaserror");
 
-        Assert.Contains("Passed:     1", said, StringComparison.Ordinal);
+        Assert.Contains("Passed:     1", output, StringComparison.Ordinal);
         Assert.Contains("namespace Shop.Orders.Tests;", await File.ReadAllTextAsync(Path.Combine(folder, "Shop.Orders.Tests", "AccountTests.cs")), StringComparison.Ordinal);
     }
 }

@@ -24,24 +24,24 @@ public class ImportDirectionTests
     };
 
     // Top-level types that every folder may use.
-    private static readonly Type[] Vocabulary = [typeof(IStateWriter), typeof(Instant), typeof(RaftOptions)];
+    private static readonly Type[] SharedTypes = [typeof(IStateWriter), typeof(Instant), typeof(RaftOptions)];
 
     public static TheoryData<string> Folders => [.. Allowed.Keys];
 
     [Theory]
     [MemberData(nameof(Folders))]
-    public void A_folder_uses_only_what_lies_below_it(string folder)
+    public void Folder_references_only_lower_layers(string folder)
     {
         var wrong = typeof(RaftReplica).Assembly.GetTypes()
             .Where(type => FolderOf(type) == folder)
             .SelectMany(type => ReferencedTypes.Of(type).Select(used => (type, used)))
-            .Where(pair => FolderOf(pair.used) is { } other && other != folder && !Allowed[folder].Contains(other) && !Vocabulary.Contains(pair.used))
+            .Where(pair => FolderOf(pair.used) is { } other && other != folder && !Allowed[folder].Contains(other) && !SharedTypes.Contains(pair.used))
             .Select(pair => $"{pair.type.Name} uses {pair.used.FullName}");
         Assert.Empty(wrong);
     }
 
     [Fact]
-    public void Every_folder_has_its_place()
+    public void Every_folder_is_assigned_to_a_layer()
     {
         var folders = typeof(RaftReplica).Assembly.GetTypes().Select(FolderOf).OfType<string>().Where(folder => folder.Length > 0).Distinct();
         Assert.Empty(folders.Except(Allowed.Keys));

@@ -29,13 +29,13 @@ public sealed class RaftCheckerTests
     public void Leader_append_only_finds_a_leader_that_truncates_or_writes_a_later_term()
     {
         var checker = new LeaderAppendOnly();
-        checker.Writes(0, truncates: true, 0);
+        checker.OnWrite(0, truncates: true, 0);
         checker.Elected(0, 3);
-        checker.Writes(0, truncates: false, 3);
-        Broken("LeaderAppendOnly", () => checker.Writes(0, truncates: true, 0));
-        Broken("LeaderAppendOnly", () => checker.Writes(0, truncates: false, 4));
+        checker.OnWrite(0, truncates: false, 3);
+        Broken("LeaderAppendOnly", () => checker.OnWrite(0, truncates: true, 0));
+        Broken("LeaderAppendOnly", () => checker.OnWrite(0, truncates: false, 4));
         checker.SteppedDown(0);
-        checker.Writes(0, truncates: true, 4);
+        checker.OnWrite(0, truncates: true, 4);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class RaftCheckerTests
     }
 
     [Fact]
-    public void Leader_completeness_finds_a_leader_without_a_committed_entry_whether_it_was_committed_before_or_after()
+    public void Leader_completeness_finds_a_leader_that_lacks_an_entry_committed_before_or_after_its_election()
     {
         var log = new ShadowLog();
         log.Append(Entry(1, 1));
@@ -80,20 +80,20 @@ public sealed class RaftCheckerTests
     public void Commit_monotonic_finds_a_gap_a_repetition_an_old_snapshot_and_a_claim_that_shrinks()
     {
         var checker = new CommitMonotonic();
-        checker.StartsFrom(0, 4);
-        checker.Applies(0, 5);
-        Broken("CommitMonotonic", () => checker.Applies(0, 5));
-        Broken("CommitMonotonic", () => checker.Applies(0, 7));
-        Broken("CommitMonotonic", () => checker.Installs(0, 4));
-        checker.Installs(0, 9);
-        checker.Applies(0, 10);
-        checker.Claims(0, 2, 8);
-        Broken("CommitMonotonic", () => checker.Claims(0, 2, 7));
-        checker.Claims(0, 3, 7);
+        checker.OnStart(0, 4);
+        checker.OnApply(0, 5);
+        Broken("CommitMonotonic", () => checker.OnApply(0, 5));
+        Broken("CommitMonotonic", () => checker.OnApply(0, 7));
+        Broken("CommitMonotonic", () => checker.OnInstall(0, 4));
+        checker.OnInstall(0, 9);
+        checker.OnApply(0, 10);
+        checker.OnCommitSent(0, 2, 8);
+        Broken("CommitMonotonic", () => checker.OnCommitSent(0, 2, 7));
+        checker.OnCommitSent(0, 3, 7);
     }
 
     [Fact]
-    public void Match_monotonic_finds_a_follower_that_is_told_less_than_before_in_one_session()
+    public void Match_monotonic_finds_a_decreasing_heartbeat_commit_index_in_one_session()
     {
         var checker = new MatchMonotonic();
         checker.Heartbeat(0, 1, 1, 1, 5);
@@ -106,66 +106,66 @@ public sealed class RaftCheckerTests
     public void The_vote_rule_finds_a_second_vote_and_one_that_is_not_durable()
     {
         var checker = new VoteRule();
-        checker.Speaks(0, 2, You, Hard(2, You));
-        Broken("VoteRule", () => checker.Speaks(0, 2, Me, Hard(2, Me)));
-        Broken("VoteRule", () => checker.Speaks(0, 3, You, Hard(2, You)));
-        Broken("VoteRule", () => checker.Speaks(0, 4, You, Hard(4, default)));
-        VoteRule.Follows(0, 4, Hard(4, default));
-        Broken("VoteRule", () => VoteRule.Follows(0, 5, Hard(4, default)));
+        checker.OnVoteSent(0, 2, You, Hard(2, You));
+        Broken("VoteRule", () => checker.OnVoteSent(0, 2, Me, Hard(2, Me)));
+        Broken("VoteRule", () => checker.OnVoteSent(0, 3, You, Hard(2, You)));
+        Broken("VoteRule", () => checker.OnVoteSent(0, 4, You, Hard(4, default)));
+        VoteRule.OnResponseToLeader(0, 4, Hard(4, default));
+        Broken("VoteRule", () => VoteRule.OnResponseToLeader(0, 5, Hard(4, default)));
     }
 
     [Fact]
     public void The_vote_rule_finds_a_leader_without_a_quorum_or_with_one_half_alone()
     {
         var checker = new VoteRule();
-        checker.Speaks(1, 2, Me, Hard(2, Me));
-        Broken("VoteRule", () => checker.Elects(0, 2, Voters(0, 1, 2), Hard(1, Me)));
-        checker.Elects(0, 2, Voters(0, 1, 2), Hard(2, Me));
-        Broken("VoteRule", () => checker.Elects(0, 2, Joint([2, 3, 4], [0, 1, 2]), Hard(2, Me)));
-        Broken("VoteRule", () => checker.Elects(0, 2, Joint([0, 1, 2], [2, 3, 4]), Hard(2, Me)));
-        checker.Elects(0, 5, Voters(0), Hard(5, Me));
+        checker.OnVoteSent(1, 2, Me, Hard(2, Me));
+        Broken("VoteRule", () => checker.OnElected(0, 2, Voters(0, 1, 2), Hard(1, Me)));
+        checker.OnElected(0, 2, Voters(0, 1, 2), Hard(2, Me));
+        Broken("VoteRule", () => checker.OnElected(0, 2, Joint([2, 3, 4], [0, 1, 2]), Hard(2, Me)));
+        Broken("VoteRule", () => checker.OnElected(0, 2, Joint([0, 1, 2], [2, 3, 4]), Hard(2, Me)));
+        checker.OnElected(0, 5, Voters(0), Hard(5, Me));
     }
 
     [Fact]
     public void The_vote_rule_finds_a_vote_for_a_log_that_is_longer_and_older()
     {
         var checker = new VoteRule();
-        checker.Stands(0, 4, Id(9, 2));
-        checker.Prefers(1, 4, Me, Id(9, 2));
-        checker.Prefers(1, 4, Me, Id(12, 1));
-        checker.Prefers(1, 4, Me, Id(10, 4));
-        Broken("VoteRule", () => checker.Prefers(1, 4, Me, Id(5, 3)));
-        Broken("VoteRule", () => checker.Prefers(1, 4, Me, Id(10, 2)));
+        checker.OnCandidacy(0, 4, Id(9, 2));
+        checker.CheckUpToDate(1, 4, Me, Id(9, 2));
+        checker.CheckUpToDate(1, 4, Me, Id(12, 1));
+        checker.CheckUpToDate(1, 4, Me, Id(10, 4));
+        Broken("VoteRule", () => checker.CheckUpToDate(1, 4, Me, Id(5, 3)));
+        Broken("VoteRule", () => checker.CheckUpToDate(1, 4, Me, Id(10, 2)));
     }
 
     [Fact]
-    public void No_acknowledgement_goes_beyond_the_disk_or_differs_from_the_leader()
+    public void Acknowledgement_checker_finds_entries_that_are_not_durable_or_differ_from_the_leader()
     {
         var durable = new ShadowLog();
         durable.Append(Entry(1, 1));
         durable.Append(Entry(2, 2));
-        Acknowledgement.Speaks(1, 3, 2, durable, index => index);
-        Acknowledgement.Speaks(1, 2, 2, durable, _ => throw new InvalidOperationException("An entry of the leader's own term needs no look."));
-        Acknowledgement.Speaks(1, 3, 2, durable, null);
-        Broken("Acknowledgement", () => Acknowledgement.Speaks(1, 3, 3, durable, index => index));
-        Broken("Acknowledgement", () => Acknowledgement.Speaks(1, 3, 2, durable, _ => 1));
-        Broken("Acknowledgement", () => Acknowledgement.Speaks(1, 1, 2, durable, index => index));
+        Acknowledgement.OnAcknowledge(1, 3, 2, durable, index => index);
+        Acknowledgement.OnAcknowledge(1, 2, 2, durable, _ => throw new InvalidOperationException("An entry of the leader's own term needs no look."));
+        Acknowledgement.OnAcknowledge(1, 3, 2, durable, null);
+        Broken("Acknowledgement", () => Acknowledgement.OnAcknowledge(1, 3, 3, durable, index => index));
+        Broken("Acknowledgement", () => Acknowledgement.OnAcknowledge(1, 3, 2, durable, _ => 1));
+        Broken("Acknowledgement", () => Acknowledgement.OnAcknowledge(1, 1, 2, durable, index => index));
         durable.RebaseTo(Id(2, 2));
-        Acknowledgement.Speaks(1, 3, 2, durable, _ => 1);
+        Acknowledgement.OnAcknowledge(1, 3, 2, durable, _ => 1);
     }
 
     [Fact]
-    public void Records_have_no_gaps_one_is_in_flight_and_terms_and_votes_stay()
+    public void Record_order_finds_gaps_concurrent_writes_and_regressing_terms_or_votes()
     {
         var checker = new RecordOrder();
-        checker.StartsFrom(4, Hard(2, You));
-        checker.Writes(0, Record(5, null));
-        Broken("RecordOrder", () => checker.Writes(0, Record(6, null)));
-        checker.Told();
-        Broken("RecordOrder", () => checker.Writes(0, Record(7, null)));
-        Broken("RecordOrder", () => checker.Writes(0, Record(6, Hard(1, default))));
-        Broken("RecordOrder", () => checker.Writes(0, Record(6, Hard(2, Me))));
-        checker.Writes(0, Record(6, Hard(3, Me)));
+        checker.OnStart(4, Hard(2, You));
+        checker.OnWrite(0, Record(5, null));
+        Broken("RecordOrder", () => checker.OnWrite(0, Record(6, null)));
+        checker.OnPersisted();
+        Broken("RecordOrder", () => checker.OnWrite(0, Record(7, null)));
+        Broken("RecordOrder", () => checker.OnWrite(0, Record(6, Hard(1, default))));
+        Broken("RecordOrder", () => checker.OnWrite(0, Record(6, Hard(2, Me))));
+        checker.OnWrite(0, Record(6, Hard(3, Me)));
     }
 
     [Fact]
@@ -176,76 +176,76 @@ public sealed class RaftCheckerTests
         var three = Voters(0, 1, 2);
         matching.Seen(Id(0, 0), Entry(1, 1));
         matching.Durable(Id(1, 1), 0);
-        Broken("CommitRule", () => checker.Leads(1, Id(1, 1), three));
+        Broken("CommitRule", () => checker.OnLeaderCommit(1, Id(1, 1), three));
         matching.Durable(Id(1, 1), 7);
-        Broken("CommitRule", () => checker.Leads(1, Id(1, 1), three));
+        Broken("CommitRule", () => checker.OnLeaderCommit(1, Id(1, 1), three));
         matching.Durable(Id(1, 1), 2);
-        Broken("CommitRule", () => checker.Leads(2, Id(1, 1), three));
-        Broken("CommitRule", () => checker.Leads(1, Id(1, 1), Joint([0, 1, 2], [3, 4])));
-        Broken("CommitRule", () => checker.Follows(1, 1));
-        checker.Leads(1, Id(1, 1), three);
-        checker.Follows(1, 1);
+        Broken("CommitRule", () => checker.OnLeaderCommit(2, Id(1, 1), three));
+        Broken("CommitRule", () => checker.OnLeaderCommit(1, Id(1, 1), Joint([0, 1, 2], [3, 4])));
+        Broken("CommitRule", () => checker.OnFollowerCommit(1, 1));
+        checker.OnLeaderCommit(1, Id(1, 1), three);
+        checker.OnFollowerCommit(1, 1);
     }
 
     [Fact]
-    public void The_configuration_rule_finds_skipped_halves_and_strangers()
+    public void Configuration_rule_finds_skipped_joint_configurations_and_wrong_voter_sets()
     {
         var joint = Joint([0, 1, 2], [0, 1, 3]);
-        ConfigurationRule.Follows(Id(5, 1), Voters(0, 1, 2), joint);
-        ConfigurationRule.Follows(Id(6, 1), joint, Voters(0, 1, 3));
-        Broken("ConfigurationRule", () => ConfigurationRule.Follows(Id(5, 1), Voters(0, 1, 2), Voters(0, 1, 3)));
-        Broken("ConfigurationRule", () => ConfigurationRule.Follows(Id(5, 1), Voters(0, 1), joint));
-        Broken("ConfigurationRule", () => ConfigurationRule.Follows(Id(6, 1), joint, Voters(0, 1, 2)));
-        Broken("ConfigurationRule", () => ConfigurationRule.Follows(Id(6, 1), joint, joint));
+        ConfigurationRule.CheckSuccessor(Id(5, 1), Voters(0, 1, 2), joint);
+        ConfigurationRule.CheckSuccessor(Id(6, 1), joint, Voters(0, 1, 3));
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckSuccessor(Id(5, 1), Voters(0, 1, 2), Voters(0, 1, 3)));
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckSuccessor(Id(5, 1), Voters(0, 1), joint));
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckSuccessor(Id(6, 1), joint, Voters(0, 1, 2)));
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckSuccessor(Id(6, 1), joint, joint));
     }
 
     [Fact]
-    public void The_configuration_rule_finds_two_changes_in_flight_and_a_member_that_acts_by_another()
+    public void Configuration_rule_finds_two_changes_in_flight_and_a_wrong_active_configuration()
     {
-        ConfigurationRule.Appends(Id(5, 2), Id(4, 2), isCommitted: true);
-        Broken("ConfigurationRule", () => ConfigurationRule.Appends(Id(5, 2), Id(4, 2), isCommitted: false));
+        ConfigurationRule.OnAppend(Id(5, 2), Id(4, 2), isCommitted: true);
+        Broken("ConfigurationRule", () => ConfigurationRule.OnAppend(Id(5, 2), Id(4, 2), isCommitted: false));
 
-        ConfigurationRule.ActsBy(0, inForce: 7, lastInLog: 7, ofBase: 2, lastIndex: 9);
-        ConfigurationRule.ActsBy(0, inForce: 2, lastInLog: 0, ofBase: 2, lastIndex: 9);
-        ConfigurationRule.ActsBy(0, inForce: 12, lastInLog: 7, ofBase: 2, lastIndex: 9);
-        Broken("ConfigurationRule", () => ConfigurationRule.ActsBy(0, inForce: 2, lastInLog: 7, ofBase: 2, lastIndex: 9));
-        Broken("ConfigurationRule", () => ConfigurationRule.ActsBy(0, inForce: 8, lastInLog: 0, ofBase: 2, lastIndex: 9));
+        ConfigurationRule.CheckActive(0, active: 7, lastInLog: 7, ofBase: 2, lastIndex: 9);
+        ConfigurationRule.CheckActive(0, active: 2, lastInLog: 0, ofBase: 2, lastIndex: 9);
+        ConfigurationRule.CheckActive(0, active: 12, lastInLog: 7, ofBase: 2, lastIndex: 9);
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckActive(0, active: 2, lastInLog: 7, ofBase: 2, lastIndex: 9));
+        Broken("ConfigurationRule", () => ConfigurationRule.CheckActive(0, active: 8, lastInLog: 0, ofBase: 2, lastIndex: 9));
     }
 
     [Fact]
-    public void Nothing_is_applied_before_it_is_durable_there()
+    public void Commit_rule_finds_an_entry_applied_before_it_is_locally_durable()
     {
         var durable = new ShadowLog();
         durable.Append(Entry(1, 1));
-        CommitRule.Applies(0, Id(1, 1), durable);
-        Broken("CommitRule", () => CommitRule.Applies(0, Id(2, 1), durable));
-        Broken("CommitRule", () => CommitRule.Applies(0, Id(1, 2), durable));
+        CommitRule.OnApply(0, Id(1, 1), durable);
+        Broken("CommitRule", () => CommitRule.OnApply(0, Id(2, 1), durable));
+        Broken("CommitRule", () => CommitRule.OnApply(0, Id(1, 2), durable));
     }
 
     [Fact]
-    public void Nothing_is_let_go_without_a_durable_snapshot()
+    public void Compaction_checker_finds_compaction_without_a_durable_snapshot()
     {
-        Compaction.LetsGo(0, durableSnapshot: 7, upTo: 7);
-        Broken("Compaction", () => Compaction.LetsGo(0, durableSnapshot: 6, upTo: 7));
+        Compaction.OnCompact(0, durableSnapshot: 7, upTo: 7);
+        Broken("Compaction", () => Compaction.OnCompact(0, durableSnapshot: 6, upTo: 7));
     }
 
     [Fact]
-    public void A_lease_is_found_out_when_a_later_leader_was_elected_or_could_be()
+    public void Lease_rule_finds_a_lease_read_when_a_later_leader_was_or_could_be_elected()
     {
         var three = Voters(0, 1, 2);
-        LeaseRule.Serves(0, 3, 3, three, 0b010, hasInvited: false);
-        LeaseRule.Serves(0, 3, 3, Voters(0), 0b110, hasInvited: true);
-        Broken("LeaseRule", () => LeaseRule.Serves(0, 3, 4, three, 0, hasInvited: false));
-        Broken("LeaseRule", () => LeaseRule.Serves(0, 3, 3, three, 0b110, hasInvited: false));
-        Broken("LeaseRule", () => LeaseRule.Serves(0, 3, 3, three, 0, hasInvited: true));
+        LeaseRule.OnLeaseRead(0, 3, 3, three, 0b010, hasInvited: false);
+        LeaseRule.OnLeaseRead(0, 3, 3, Voters(0), 0b110, hasInvited: true);
+        Broken("LeaseRule", () => LeaseRule.OnLeaseRead(0, 3, 4, three, 0, hasInvited: false));
+        Broken("LeaseRule", () => LeaseRule.OnLeaseRead(0, 3, 3, three, 0b110, hasInvited: false));
+        Broken("LeaseRule", () => LeaseRule.OnLeaseRead(0, 3, 3, three, 0, hasInvited: true));
     }
 
     [Fact]
-    public void A_waiter_gets_one_answer_and_its_own()
+    public void Waiter_checker_finds_duplicate_and_mismatched_responses()
     {
         var book = new WaiterBook();
         foreach (var waiter in new long[] { 1, 2, 3, 4 })
-            book.Asks(waiter);
+            book.Register(waiter);
         book.Answered(1, "Refused");
         Broken("WaiterBook", () => book.Answered(1, "Refused"));
         Broken("WaiterBook", () => book.Answered(9, "Refused"));
@@ -254,7 +254,7 @@ public sealed class RaftCheckerTests
         Broken("WaiterBook", () => book.Admitted(3, Id(5, 1)));
         Broken("WaiterBook", () => book.Applied(Id(5, 2)));
         Broken("WaiterBook", () => book.Lost(2, Id(5, 2)));
-        Broken("WaiterBook", () => book.Jumped(new LogIndex(5)));
+        Broken("WaiterBook", () => book.OnSnapshotInstalled(new LogIndex(5)));
         Assert.Equal(0, book.Applied(Id(4, 1)));
         Assert.Equal(2, book.Applied(Id(5, 1)));
         book.Admitted(4, Id(6, 1));
@@ -266,18 +266,18 @@ public sealed class RaftCheckerTests
     public void A_command_that_runs_at_two_indexes_is_found()
     {
         var checker = new OnceOnly();
-        checker.Runs(0, operation: 7, index: 3);
-        checker.Runs(1, operation: 7, index: 3);
-        Broken("OnceOnly", () => checker.Runs(1, operation: 7, index: 4));
+        checker.OnExecute(0, operation: 7, index: 3);
+        checker.OnExecute(1, operation: 7, index: 3);
+        Broken("OnceOnly", () => checker.OnExecute(1, operation: 7, index: 4));
     }
 
     [Fact]
-    public void A_command_that_is_said_to_be_done_and_never_ran_is_found()
+    public void Command_reported_as_done_that_never_ran_is_found()
     {
         var checker = new OnceOnly();
-        checker.Runs(0, operation: 7, index: 3);
-        checker.SaysDone(1, operation: 7);
-        Broken("OnceOnly", () => checker.SaysDone(1, operation: 8));
+        checker.OnExecute(0, operation: 7, index: 3);
+        checker.OnReportedDone(1, operation: 7);
+        Broken("OnceOnly", () => checker.OnReportedDone(1, operation: 8));
     }
 
     [Fact]
@@ -293,7 +293,7 @@ public sealed class RaftCheckerTests
     [Fact]
     public void A_snapshot_that_differs_from_a_replay_is_found_even_long_after()
     {
-        var scene = Scene.Of(1);
+        var scene = SimulationParameters.Of(1);
         var committed = new Committed();
         var machine = new KeyValueMachine(scene);
         byte[] early = [];
@@ -317,11 +317,11 @@ public sealed class RaftCheckerTests
     }
 
     [Fact]
-    public void A_disk_gives_back_exactly_what_has_landed()
+    public void Simulated_disk_recovers_exactly_the_durable_records()
     {
         var disk = new SimulatedDisk(0, new MemberId(1), MemberKind.Full, null);
         disk.Begin(Record(1, Hard(1, Me), Entry(1, 1), Entry(2, 1)));
-        disk.Land();
+        disk.CompleteWrite();
         disk.Begin(new StorageRecord(2, null, null, new LogIndex(2), new[] { Entry(2, 2) }));
         Assert.Equal((2, 1), (disk.Written.TermAt(2), disk.Durable.TermAt(2)));
         disk.Crash();
@@ -330,7 +330,7 @@ public sealed class RaftCheckerTests
         Assert.Equal((1, Id(2, 1)), (recovered.LastRecord, recovered.Entries[^1].Id));
     }
 
-    private static void Broken(string rule, Action act) => Assert.Equal(rule, Assert.Throws<RuleBroken>(act).Rule);
+    private static void Broken(string rule, Action act) => Assert.Equal(rule, Assert.Throws<RuleViolationException>(act).Rule);
 
     private static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 

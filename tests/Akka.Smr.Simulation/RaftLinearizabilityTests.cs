@@ -29,7 +29,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void A_read_beside_a_write_may_see_either()
+    public void Read_concurrent_with_a_write_may_see_either_value()
     {
         Put(1, 6, 7);
         Get(2, 3, 0);
@@ -38,7 +38,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void Two_reads_beside_a_write_never_go_back()
+    public void Reads_concurrent_with_a_write_never_go_back_to_the_old_value()
     {
         Put(1, 6, 7);
         Get(2, 3, 7);
@@ -83,7 +83,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void What_was_refused_is_never_seen()
+    public void Read_of_a_refused_write_is_a_violation()
     {
         _history.Add(new Operation { Id = 1, Kind = OperationKind.Put, Key = 0, Argument = 8, InvokedAt = 1, ReturnedAt = 2, Outcome = Outcome.Refused });
         Get(3, 4, 8);
@@ -93,17 +93,17 @@ public sealed class RaftLinearizabilityTests
     [Fact]
     public void An_append_that_ran_twice_is_a_violation()
     {
-        var once = Chance.Mix(0, 5);
+        var once = SplitMixRandom.Mix(0, 5);
         Append(1, 2, 5, once);
-        Get(3, 4, Chance.Mix(once, 5));
+        Get(3, 4, SplitMixRandom.Mix(once, 5));
         Expect(Verdict.Violated);
     }
 
     [Fact]
     public void Two_appends_that_both_saw_an_empty_value_are_a_violation()
     {
-        Append(1, 4, 5, Chance.Mix(0, 5));
-        Append(2, 3, 6, Chance.Mix(0, 6));
+        Append(1, 4, 5, SplitMixRandom.Mix(0, 5));
+        Append(2, 3, 6, SplitMixRandom.Mix(0, 6));
         Expect(Verdict.Violated);
     }
 
@@ -116,7 +116,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void One_of_two_compare_and_sets_wins_and_the_other_knows()
+    public void Concurrent_compare_and_sets_with_one_winner_are_linearizable()
     {
         Cas(1, 4, 0, 5, won: false);
         Cas(2, 3, 0, 6, won: true);
@@ -125,7 +125,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void A_wrong_first_choice_is_taken_back()
+    public void Search_backtracks_after_a_wrong_first_choice()
     {
         Put(1, 10, 5);
         Put(2, 9, 6);
@@ -136,7 +136,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void Running_out_of_steps_is_no_success()
+    public void Exhausted_step_budget_is_reported_as_out_of_budget()
     {
         for (var i = 0; i < 12; i++)
             Put(1 + i, 100 + i, (ulong)(i + 1));
@@ -145,7 +145,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void The_memory_makes_hopeless_searches_short()
+    public void Memoization_finds_a_violation_within_the_budget()
     {
         for (var i = 0; i < 12; i++)
             Put(1 + i, 100 + i, (ulong)(i + 1));
@@ -159,14 +159,14 @@ public sealed class RaftLinearizabilityTests
     [InlineData(3)]
     public void Histories_of_a_true_register_are_linearizable_and_a_changed_reply_is_found(ulong seed)
     {
-        var chance = new Chance(seed);
+        var random = new SplitMixRandom(seed);
         var value = 0UL;
         for (var i = 1; i <= 200; i++)
         {
             // Operation i takes effect at time 10 i and overlaps up to four others on each side.
-            var kind = (OperationKind)chance.Below(4);
-            var argument = chance.Next();
-            var expected = chance.Below(2) == 0 ? value : 1;
+            var kind = (OperationKind)random.Below(4);
+            var argument = random.Next();
+            var expected = random.Below(2) == 0 ? value : 1;
             var result = Register.Run(kind, value, argument, expected, out value);
             _history.Add(new Operation
             {
@@ -175,8 +175,8 @@ public sealed class RaftLinearizabilityTests
                 Key = 0,
                 Argument = argument,
                 Expected = expected,
-                InvokedAt = Math.Max(1, (10 * i) - chance.Below(40)) * 1000 + i,
-                ReturnedAt = (((10 * i) + chance.Below(40)) * 1000) + i + 500,
+                InvokedAt = Math.Max(1, (10 * i) - random.Below(40)) * 1000 + i,
+                ReturnedAt = (((10 * i) + random.Below(40)) * 1000) + i + 500,
                 Outcome = Outcome.Done,
                 Result = result,
             });
@@ -192,16 +192,16 @@ public sealed class RaftLinearizabilityTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void The_order_of_the_log_explains_what_a_search_would_give_up(ulong seed)
+    public void Log_order_verifies_a_history_that_exceeds_the_search_budget(ulong seed)
     {
         // Forty writes with unknown outcome, some of which ran much later, and reads that are not in the log.
-        var chance = new Chance(seed);
+        var random = new SplitMixRandom(seed);
         var value = 0UL;
         var ran = new Dictionary<long, long>();
-        var appends = Enumerable.Range(1, 40).Select(i => Unknown(OperationKind.Append, i, chance.Next())).ToList();
+        var appends = Enumerable.Range(1, 40).Select(i => Unknown(OperationKind.Append, i, random.Next())).ToList();
         for (var i = 1; appends.Count > 5; i++)
         {
-            var next = appends[chance.Below(appends.Count)];
+            var next = appends[random.Below(appends.Count)];
             appends.Remove(next);
             Register.Run(next.Kind, value, next.Argument, next.Expected, out value);
             ran[next.Id] = i;
@@ -217,7 +217,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void The_log_is_not_believed_where_clients_saw_another_order()
+    public void Log_order_is_rejected_when_clients_observed_another_order()
     {
         Put(1, 2, 7);
         Put(3, 4, 8);
@@ -231,7 +231,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void A_read_beside_the_log_keeps_to_the_time_of_other_reads()
+    public void Log_order_check_respects_real_time_between_reads()
     {
         Put(1, 9, 7);
         Get(2, 3, 7);
@@ -245,7 +245,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void A_read_that_returned_before_a_write_was_asked_for_has_not_seen_it()
+    public void Log_order_check_rejects_a_read_of_a_write_invoked_after_it_returned()
     {
         Get(1, 2, 7);
         Put(3, 4, 7);
@@ -253,7 +253,7 @@ public sealed class RaftLinearizabilityTests
     }
 
     [Fact]
-    public void What_was_refused_and_ran_explains_nothing()
+    public void Log_order_check_rejects_a_refused_write_that_ran()
     {
         Put(1, 2, 7);
         Get(3, 4, 7);

@@ -18,7 +18,7 @@ public sealed class RaftShrinkingTests
     }
 
     [Fact]
-    public void What_fails_by_itself_is_shrunk_to_nothing() =>
+    public void List_that_fails_without_any_item_shrinks_to_empty() =>
         Assert.Empty(DeltaDebugging.Shrink([1, 2, 3], _ => true, 1000));
 
     [Fact]
@@ -34,9 +34,9 @@ public sealed class RaftShrinkingTests
     [Theory]
     [InlineData(11)]
     [InlineData(12)]
-    public void A_lying_disk_is_found_out_and_its_schedule_shrinks(ulong seed)
+    public void False_flush_is_detected_and_its_schedule_shrinks(ulong seed)
     {
-        var scene = Scene.Of(seed) with { LiesPerMille = 20 };
+        var scene = SimulationParameters.Of(seed) with { FalseFlushesPerMille = 20 };
         var schedule = Schedule.Of(scene);
         var failure = SimulationRun.Of(scene, schedule).Failure;
         Assert.NotNull(failure);

@@ -20,7 +20,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
     private const int SoakSeeds = 1000;
 
     [Fact]
-    public void Every_seed_keeps_every_rule_and_together_they_meet_everything()
+    public void Every_seed_passes_and_the_seeds_reach_all_coverage_points()
     {
         if (Environment.GetEnvironmentVariable("SMR_SEED") is { Length: > 0 } one)
         {
@@ -47,7 +47,7 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
         foreach (var report in failed.OrderBy(static report => report.Seed))
             output.WriteLine($"Seed {report.Seed} failed. {report.Failure}");
         if (failed.OrderBy(static report => report.Seed).FirstOrDefault() is { } first)
-            Assert.Fail(Told(first));
+            Assert.Fail(Describe(first));
 
         // A few seeds cannot reach full coverage, but a full run must.
         if (needsCoverage)
@@ -76,18 +76,18 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void The_same_seed_is_the_same_world(ulong seed)
+    public void Same_seed_produces_the_same_trace(ulong seed)
     {
         var (first, second) = (new StringWriter(), new StringWriter());
-        var scene = Scene.Of(seed);
+        var scene = SimulationParameters.Of(seed);
         SimulationRun.Of(scene, Schedule.Of(scene), new StepTrace(first));
         SimulationRun.Of(scene, Schedule.Of(scene), new StepTrace(second));
         Assert.Equal(first.ToString(), second.ToString());
     }
 
-    private static string Told(RunReport report)
+    private static string Describe(RunReport report)
     {
-        var scene = Scene.Of(report.Seed);
+        var scene = SimulationParameters.Of(report.Seed);
         var schedule = Schedule.Of(scene);
 
         // Too little effort is a property of the whole schedule; there is nothing to shrink.
@@ -98,21 +98,21 @@ public sealed class RaftSimulationTests(ITestOutputHelper output)
 
     private void Replay(ulong seed)
     {
-        var scene = Scene.Of(seed);
+        var scene = SimulationParameters.Of(seed);
         var schedule = Schedule.Of(scene);
         var keep = Environment.GetEnvironmentVariable("SMR_KEEP");
         if (string.IsNullOrEmpty(keep))
         {
             var report = SimulationRun.Of(seed);
-            Assert.True(report.Failure is null, report.Failure is null ? "" : Told(report));
+            Assert.True(report.Failure is null, report.Failure is null ? "" : Describe(report));
             return;
         }
 
-        var places = keep == "all"
+        var indexes = keep == "all"
             ? [.. Enumerable.Range(0, schedule.Count)]
             : keep.Split(',').Select(static place => int.Parse(place, CultureInfo.InvariantCulture)).ToArray();
         var trace = new StringWriter();
-        var failure = SimulationRun.Of(scene, ShrunkFailure.Select(schedule, places), new StepTrace(trace)).Failure;
+        var failure = SimulationRun.Of(scene, ShrunkFailure.Select(schedule, indexes), new StepTrace(trace)).Failure;
         output.WriteLine(trace.ToString());
         Assert.True(failure is null, failure?.ToString());
     }

@@ -15,16 +15,16 @@ internal static class Program
     public static string Describe(SimulationTrace trace) => string.Create(CultureInfo.InvariantCulture, $"{trace.Count} {trace.Hash:x16}");
 
     /// <summary>Runs a seed in another process and returns its output.</summary>
-    public static async Task<string> RunElsewhere(string what, ulong seed)
+    public static async Task<string> RunInChildProcess(string what, ulong seed)
     {
         var start = new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, what, seed.ToString(CultureInfo.InvariantCulture)])
         {
             RedirectStandardOutput = true,
         };
         using var child = Process.Start(start)!;
-        var said = await child.StandardOutput.ReadToEndAsync();
+        var output = await child.StandardOutput.ReadToEndAsync();
         await child.WaitForExitAsync();
-        return said.Trim();
+        return output.Trim();
     }
 
     public static void Main(string[] args)
@@ -35,9 +35,9 @@ internal static class Program
         for (var seed = first; seed < first + count; seed++)
         {
             var before = Process.GetCurrentProcess().TotalProcessorTime;
-            var said = Run(args[0], seed, keepsText);
+            var output = Run(args[0], seed, keepsText);
             var cost = Process.GetCurrentProcess().TotalProcessorTime - before;
-            Console.WriteLine(count == 1 ? said : $"{seed}: {said}; {cost.TotalMilliseconds:f0} ms, {GC.GetTotalMemory(true) >> 20} MB");
+            Console.WriteLine(count == 1 ? output : $"{seed}: {output}; {cost.TotalMilliseconds:f0} ms, {GC.GetTotalMemory(true) >> 20} MB");
         }
     }
 
@@ -45,7 +45,7 @@ internal static class Program
     {
         try
         {
-            return Print(what == "plugin" ? PluginRun.Of(seed, new PluginScene { KeepsText = keepsText }).Trace : Upheaval.Of(seed, keepsText).Trace);
+            return Print(what == "plugin" ? PluginRun.Of(seed, new PluginScenario { KeepsText = keepsText }).Trace : ClusterFaultRun.Of(seed, keepsText).Trace);
         }
         catch (SimulationException failure)
         {

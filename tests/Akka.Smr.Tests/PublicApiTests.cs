@@ -12,7 +12,7 @@ public class PublicApiTests
     [Theory]
     [InlineData(typeof(Smr), "PublicApi.txt")]
     [InlineData(typeof(Raft.RaftReplica), "PublicApi.Raft.txt")]
-    public void The_public_surface_is_the_one_under_version_control(Type member, string name)
+    public void Public_api_matches_the_approved_file(Type member, string name)
     {
         var file = Path.Combine(Path.GetDirectoryName(SourceFile())!, name);
         string[] actual = [.. PublicApi.Print(member.Assembly.GetExportedTypes())];

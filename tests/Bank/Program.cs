@@ -21,14 +21,14 @@ internal static class Program
         var config = files.Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
         config = config.WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(LogPersistence.DefaultConfig);
         var system = ActorSystem.Create("bank", DurableSqlite.Setup(config).And(UnreachableNodes.Setup()));
-        new Thread(BlockThePoolWhenTold) { IsBackground = true }.Start();
+        new Thread(BlockThreadPoolOnInput) { IsBackground = true }.Start();
         await system.WhenTerminated.ConfigureAwait(false);
     }
 
     /// <summary>
     /// Simulates thread pool starvation. After any line of input, every existing or new pool thread is blocked permanently.
     /// </summary>
-    private static void BlockThePoolWhenTold()
+    private static void BlockThreadPoolOnInput()
     {
         if (Console.In.ReadLine() is null)
             return;

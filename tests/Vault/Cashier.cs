@@ -8,15 +8,15 @@ namespace Vault;
 /// </summary>
 internal sealed class Cashier : ReceiveActor, IWithTimers
 {
-    private readonly FileStream? _door;
+    private readonly FileStream? _lockFile;
     private readonly Storage _storage;
     private readonly long _token = SmrLease.Guarding(Context)?.FencingToken ?? 0;
 
     public Cashier(string folder)
     {
         _storage = new Storage(folder);
-        _door = Enter(Path.Combine(folder, "door"));
-        Console.WriteLine($"{(_door is null ? "twice" : "alone")} with token {_token}");
+        _lockFile = TryLock(Path.Combine(folder, "door"));
+        Console.WriteLine($"{(_lockFile is null ? "twice" : "alone")} with token {_token}");
         Receive<Write>(_ => Put());
     }
 
@@ -28,18 +28,18 @@ internal sealed class Cashier : ReceiveActor, IWithTimers
     {
         // Writes once more on stop, as programs that flush pending data do.
         Put();
-        _door?.Dispose();
+        _lockFile?.Dispose();
         Console.WriteLine($"stopped with token {_token}");
     }
 
     /// <summary>
     /// Opens the file exclusively, so that only one process can hold it. The lock is released when the process closes the file or dies.
     /// </summary>
-    private static FileStream? Enter(string door)
+    private static FileStream? TryLock(string path)
     {
         try
         {
-            return new FileStream(door, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException)
         {

@@ -15,17 +15,17 @@ namespace Vault;
 /// </summary>
 internal static class Program
 {
-    private static async Task Main(string[] words)
+    private static async Task Main(string[] args)
     {
-        var config = words.Skip(1).Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
+        var config = args.Skip(1).Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate((over, under) => over.WithFallback(under));
         using var system = ActorSystem.Create("bank", config.WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig));
-        system.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new Cashier(words[0])), ClusterSingletonManagerSettings.Create(system)), "cashier");
+        system.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new Cashier(args[0])), ClusterSingletonManagerSettings.Create(system)), "cashier");
         Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(() => Console.WriteLine("up"));
-        new Thread(() => CutWhenTold(system)) { IsBackground = true }.Start();
+        new Thread(() => PartitionOnInput(system)) { IsBackground = true }.Start();
         await system.WhenTerminated.ConfigureAwait(false);
     }
 
-    private static void CutWhenTold(ActorSystem system)
+    private static void PartitionOnInput(ActorSystem system)
     {
         while (Console.In.ReadLine() is { } line)
         {

@@ -5,7 +5,7 @@ namespace Akka.Smr.Mutants;
 public sealed class Bench(string folder)
 {
     // The original contents of the assemblies that the current mutant has replaced.
-    private readonly Dictionary<string, byte[]> _sound = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _originals = new(StringComparer.Ordinal);
 
     /// <summary>The folder for test results.</summary>
     public string Results => Path.Combine(folder, "results");
@@ -14,7 +14,7 @@ public sealed class Bench(string folder)
     public string TestsOf(string project) => Path.Combine(folder, project, project + ".dll");
 
     /// <summary>Copies the built tests of a project into this bench.</summary>
-    internal void Furnish(string project, string from)
+    internal void CopyTests(string project, string from)
     {
         foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
         {
@@ -25,17 +25,17 @@ public sealed class Bench(string folder)
     }
 
     /// <summary>Installs a built mutant assembly, after restoring the assemblies that the previous mutant replaced.</summary>
-    internal void Lay(string mutant)
+    internal void Install(string mutant)
     {
-        foreach (var (replaced, sound) in _sound)
-            File.WriteAllBytes(replaced, sound);
-        _sound.Clear();
+        foreach (var (replaced, original) in _originals)
+            File.WriteAllBytes(replaced, original);
+        _originals.Clear();
         foreach (var project in Directory.EnumerateDirectories(folder))
         {
             var replaced = Path.Combine(project, Path.GetFileName(mutant));
             if (!File.Exists(replaced))
                 continue;
-            _sound.Add(replaced, File.ReadAllBytes(replaced));
+            _originals.Add(replaced, File.ReadAllBytes(replaced));
             File.Copy(mutant, replaced, overwrite: true);
         }
     }

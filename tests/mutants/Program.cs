@@ -26,11 +26,11 @@ internal static class Program
         Console.WriteLine("Building the tests.");
         using var workshop = new Workshop(root);
         var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName));
-        if (!TryJudge(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
+        if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
             return 1;
 
         if (commit is not null)
-            verdicts.Sign(commit);
+            verdicts.RecordCommit(commit);
         Console.WriteLine($"{chosen.Count} mutants, {verdicts.Failures} not killed as expected.");
         return verdicts.Failures == 0 ? 0 : 1;
     }
@@ -38,21 +38,21 @@ internal static class Program
     /// <summary>
     /// Tests all mutants in parallel, along with the unmodified code. The verdicts are meaningless unless the unmodified code passes.
     /// </summary>
-    private static bool TryJudge(Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
+    private static bool TryTestAll(Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
     {
         var benches = new ConcurrentBag<Bench>(Enumerable.Range(1, Environment.ProcessorCount).Select(number => workshop.Furnish($"{number}")));
-        var isSound = trustsCore;
+        var baselinePasses = trustsCore;
         if (trustsCore)
             verdicts.Publish();
-        var judged = Parallel.ForEach(
+        var result = Parallel.ForEach(
             Partitioner.Create(trustsCore ? chosen : chosen.Prepend(null), EnumerablePartitionerOptions.NoBuffering),
             new ParallelOptions { MaxDegreeOfParallelism = benches.Count },
             (mutant, loop) =>
             {
                 if (mutant is null)
                 {
-                    isSound = IsSound(workshop.Furnish("sound"), chosen, suites);
-                    if (isSound)
+                    baselinePasses = PassesBaseline(workshop.Furnish("sound"), chosen, suites);
+                    if (baselinePasses)
                         verdicts.Publish();
                     else
                         loop.Stop();
@@ -60,11 +60,11 @@ internal static class Program
                 }
 
                 benches.TryTake(out var bench);
-                var verdict = Judge(workshop, bench!, mutant, suites);
+                var verdict = TestMutant(workshop, bench!, mutant, suites);
                 benches.Add(bench!);
                 verdicts.Add(mutant, verdict, suites);
             });
-        return judged.IsCompleted && isSound;
+        return result.IsCompleted && baselinePasses;
     }
 
     /// <summary>Describes the commit at the time when the sources are copied, with a suffix if there are uncommitted changes.</summary>
@@ -77,13 +77,13 @@ internal static class Program
     private static bool TryChoose(IReadOnlyList<Mutant> all, string[] arguments, out IReadOnlyList<Mutant> chosen, out IReadOnlyList<Suite> suites)
     {
         var named = new List<Mutant>();
-        var asked = new List<Suite>();
-        var isUnderstood = true;
+        var selected = new List<Suite>();
+        var isValid = true;
         for (var i = 0; i < arguments.Length; i++)
         {
             if (arguments[i] == "--suite" && i + 1 < arguments.Length && Enum.TryParse<Suite>(arguments[i + 1], ignoreCase: true, out var suite))
             {
-                asked.Add(suite);
+                selected.Add(suite);
                 i++;
             }
             else if (all.FirstOrDefault(mutant => mutant.Name == arguments[i]) is { } mutant)
@@ -93,21 +93,21 @@ internal static class Program
             else if (arguments[i] != TrustCore)
             {
                 Console.Error.WriteLine($"{arguments[i]} is neither a mutant, nor {TrustCore}, nor --suite {string.Join('|', Enum.GetNames<Suite>()).ToLowerInvariant()}.");
-                isUnderstood = false;
+                isValid = false;
             }
         }
 
         chosen = named.Count > 0 ? named : all;
-        suites = asked.Count > 0 ? asked : Enum.GetValues<Suite>();
-        return isUnderstood;
+        suites = selected.Count > 0 ? selected : Enum.GetValues<Suite>();
+        return isValid;
     }
 
-    private static Verdict Judge(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
+    private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
     {
-        if (workshop.Make(mutant, bench, out var complaint))
-            return Ask(bench, [mutant], suites);
+        if (workshop.Make(mutant, bench, out var buildOutput))
+            return RunSuites(bench, [mutant], suites);
 
-        Console.Error.WriteLine(complaint);
+        Console.Error.WriteLine(buildOutput);
         var verdict = new Verdict();
         foreach (var suite in suites)
             verdict[suite] = Outcome.Nothing("does not build");
@@ -115,26 +115,26 @@ internal static class Program
     }
 
     /// <summary>Runs the suites without a mutant. A test that already fails cannot detect one.</summary>
-    private static bool IsSound(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
+    private static bool PassesBaseline(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
-        var verdict = Ask(bench, mutants, suites);
-        var isSound = true;
+        var verdict = RunSuites(bench, mutants, suites);
+        var baselinePasses = true;
         foreach (var suite in suites)
         {
             if (verdict[suite] is null or { Trouble: "", Failed: [] })
                 continue;
-            isSound = false;
+            baselinePasses = false;
             Console.Error.WriteLine($"{suite} fails without any mutant: {verdict[suite]!.Trouble}{string.Join(", ", verdict[suite]!.Failed)}");
         }
 
-        return isSound;
+        return baselinePasses;
     }
 
     /// <summary>
     /// Runs the suites. The explorer and the suites outside the core run only the tests that these mutants name, because running all would
     /// take too long. The core's suites run only for mutants of the core.
     /// </summary>
-    private static Verdict Ask(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
+    private static Verdict RunSuites(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
         var tests = new Dictionary<Suite, IReadOnlyCollection<string>>();
         foreach (var suite in suites)

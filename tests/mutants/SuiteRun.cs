@@ -27,7 +27,7 @@ public static partial class SuiteRun
         ArgumentNullException.ThrowIfNull(bench);
         ArgumentNullException.ThrowIfNull(tests);
         var results = Path.Combine(bench.Results, Path.GetRandomFileName());
-        var names = tests.SelectMany(static suite => suite.Value.DefaultIfEmpty("").Select(test => PlaceOf(suite.Key) + test));
+        var names = tests.SelectMany(static suite => suite.Value.DefaultIfEmpty("").Select(test => NamePrefixOf(suite.Key) + test));
         var filter = string.Join('|', names.Select(static name => $"FullyQualifiedName~{name}"));
         var run = Command.Run(
             "dotnet", ["test", bench.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results], Timeout, FixedSeeds);
@@ -36,7 +36,7 @@ public static partial class SuiteRun
         return tests.Keys.ToDictionary(static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, XDocument.Load(trx)));
     }
 
-    private static string PlaceOf(Suite suite) => suite switch
+    private static string NamePrefixOf(Suite suite) => suite switch
     {
         Suite.Rules => "Raft.Tests.Rules.",
         Suite.Scenarios => "Raft.Tests.Scenarios.",
@@ -49,7 +49,7 @@ public static partial class SuiteRun
     {
         XNamespace xml = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
         var results = trx.Descendants(xml + "UnitTestResult")
-            .Where(result => ((string)result.Attribute("testName")!).Contains(PlaceOf(suite), StringComparison.Ordinal))
+            .Where(result => ((string)result.Attribute("testName")!).Contains(NamePrefixOf(suite), StringComparison.Ordinal))
             .ToArray();
         if (results.Length == 0)
             return Outcome.Nothing("no test");

@@ -23,7 +23,7 @@ public sealed class Verdict
     public string Cell(Suite suite) => this[suite] switch
     {
         null => "",
-        { Trouble.Length: > 0 } silent => $"({silent.Trouble})",
+        { Trouble.Length: > 0 } inconclusive => $"({inconclusive.Trouble})",
         { Failed: [] } => "-",
         { Failed: [var only] } => only.ToString(),
         { Failed: var all } => $"{all[0]}, and {all.Count - 1} more",

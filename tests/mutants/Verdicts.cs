@@ -3,9 +3,9 @@ namespace Akka.Smr.Mutants;
 /// <summary>Collects the verdicts, and prints each one and writes it to the table as it arrives.</summary>
 internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
 {
-    private readonly Lock _together = new();
+    private readonly Lock _lock = new();
     private readonly Dictionary<string, Verdict> _byName = new(StringComparer.Ordinal);
-    private bool _isPublic;
+    private bool _writesTable;
 
     /// <summary>The number of mutants that survived, or were not killed by the tests that the list names.</summary>
     public int Failures { get; private set; }
@@ -13,10 +13,10 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
     /// <summary>Records the verdict for a mutant.</summary>
     public void Add(Mutant mutant, Verdict verdict, IReadOnlyList<Suite> suites)
     {
-        using var together = _together.EnterScope();
+        using var scope = _lock.EnterScope();
         _byName.Add(mutant.Name, verdict);
         Failures += Report(mutant, verdict, suites) ? 0 : 1;
-        if (_isPublic)
+        if (_writesTable)
             Write(commit: null);
     }
 
@@ -26,15 +26,15 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
     /// </summary>
     public void Publish()
     {
-        using var together = _together.EnterScope();
-        _isPublic = true;
+        using var scope = _lock.EnterScope();
+        _writesTable = true;
         Write(commit: null);
     }
 
     /// <summary>Records that a complete run was made from this commit.</summary>
-    public void Sign(string commit)
+    public void RecordCommit(string commit)
     {
-        using var together = _together.EnterScope();
+        using var scope = _lock.EnterScope();
         Write(commit);
     }
 

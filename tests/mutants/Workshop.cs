@@ -11,7 +11,7 @@ public sealed class Workshop : IDisposable
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
     // No project reference leads to this folder, but its sources are compiled into a test project.
-    private const string UnnamedFolder = "tests/mutants";
+    private const string UnreferencedFolder = "tests/mutants";
     private static readonly string[] TestProjects = ["Akka.Smr.Raft.Tests", "Akka.Smr.Simulation", "Akka.Smr.Tests", "Akka.Smr.Coordination.Tests", "Akka.Smr.Aggregates.Tests"];
 
     // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
@@ -33,7 +33,7 @@ public sealed class Workshop : IDisposable
             Copy(root, file);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
             Copy(root, file);
-        var folders = new HashSet<string>(StringComparer.Ordinal) { Path.Combine(root, UnnamedFolder) };
+        var folders = new HashSet<string>(StringComparer.Ordinal) { Path.Combine(root, UnreferencedFolder) };
         foreach (var project in TestProjects)
             AddWithReferences(Path.Combine(root, "tests", project), folders);
         foreach (var folder in folders)
@@ -51,7 +51,7 @@ public sealed class Workshop : IDisposable
     {
         var bench = new Bench(Path.Combine(_folder, "benches", name));
         foreach (var project in TestProjects)
-            bench.Furnish(project, Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0"));
+            bench.CopyTests(project, Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0"));
         return bench;
     }
 
@@ -62,9 +62,9 @@ public sealed class Workshop : IDisposable
         ArgumentNullException.ThrowIfNull(bench);
         using var oneAtATime = _sources.EnterScope();
         var path = Path.Combine(_folder, mutant.Path);
-        var sound = File.ReadAllText(path);
+        var original = File.ReadAllText(path);
         var project = Path.Combine(_folder, "src", mutant.Project);
-        File.WriteAllText(path, mutant.ApplyTo(sound));
+        File.WriteAllText(path, mutant.ApplyTo(original));
         try
         {
             var build = Command.Run("dotnet", ["build", project, "--no-restore", "--no-dependencies", .. BuildOptions], BuildTimeout);
@@ -74,10 +74,10 @@ public sealed class Workshop : IDisposable
         }
         finally
         {
-            File.WriteAllText(path, sound);
+            File.WriteAllText(path, original);
         }
 
-        bench.Lay(Path.Combine(project, "bin", "Release", "net10.0", mutant.Project + ".dll"));
+        bench.Install(Path.Combine(project, "bin", "Release", "net10.0", mutant.Project + ".dll"));
         return true;
     }
 

@@ -12,21 +12,21 @@ internal static class Backup
         using var client = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
         try
         {
-            var answer = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false);
-            if (!answer.IsSuccessStatusCode)
-                throw new StorageException(ExitCode.DiskFault, $"{node} could not create a backup: {await answer.Content.ReadAsStringAsync().ConfigureAwait(false)}");
+            var response = await client.GetAsync(new Uri($"http://{node}/v1/backup"), HttpCompletionOption.ResponseHeadersRead).ConfigureAwait(false);
+            if (!response.IsSuccessStatusCode)
+                throw new StorageException(ExitCode.DiskFault, $"{node} could not create a backup: {await response.Content.ReadAsStringAsync().ConfigureAwait(false)}");
             // An existing backup with the same name is replaced only once the new one is complete.
             var unfinished = $"{file}.part";
             var target = File.Create(unfinished);
             await using (target.ConfigureAwait(false))
             {
-                await answer.Content.CopyToAsync(target).ConfigureAwait(false);
+                await response.Content.CopyToAsync(target).ConfigureAwait(false);
                 DurableFiles.Flush(target);
             }
 
             DurableFiles.Replace(unfinished, file);
             DurableFiles.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
-            return ExitCode.Left;
+            return ExitCode.Success;
         }
         catch (Exception failure) when (failure is HttpRequestException or IOException or UnauthorizedAccessException)
         {

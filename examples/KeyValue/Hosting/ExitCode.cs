@@ -4,7 +4,7 @@ namespace KeyValue.Hosting;
 internal static class ExitCode
 {
     /// <summary>The node shut down on request.</summary>
-    public const int Left = 0;
+    public const int Success = 0;
 
     /// <summary>The command line or a configuration file is invalid. A restart will not help.</summary>
     public const int BadConfiguration = 2;

@@ -16,23 +16,23 @@ namespace KeyValue.Hosting;
 internal static class NodeHost
 {
     /// <summary>If a graceful shutdown takes longer than this, the process exits without completing it.</summary>
-    private static readonly TimeSpan LeavingTime = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Runs the node until a shutdown is requested or a fatal fault occurs. Returns the exit code.</summary>
     public static async Task<int> Run(NodeOptions options)
     {
         PrepareStorage(options);
-        var end = new NodeEnd();
-        using var terminate = StopOn(PosixSignal.SIGTERM, end);
-        using var interrupt = StopOn(PosixSignal.SIGINT, end);
-        if (options.LeavesWithInput)
-            _ = Task.Run(() => EndWithInput(end));
+        var shutdown = new ShutdownSignal();
+        using var terminate = StopOn(PosixSignal.SIGTERM, shutdown);
+        using var interrupt = StopOn(PosixSignal.SIGINT, shutdown);
+        if (options.StopsAtEndOfInput)
+            _ = Task.Run(() => ShutDownAtEndOfInput(shutdown));
 
         using var system = StartSystem(options);
         _ = system.WhenTerminated.ContinueWith(
-            _ => end.Request(ExitCode.Quarantined, "The actor system terminated unexpectedly. Restart the node."), TaskScheduler.Default);
+            _ => shutdown.Request(ExitCode.Quarantined, "The actor system terminated unexpectedly. Restart the node."), TaskScheduler.Default);
         // Subscribe before the replica starts, so that no event is missed.
-        var watcher = system.ActorOf(Props.Create(() => new Watcher(end, () => FindDamage(options))), "watcher");
+        var watcher = system.ActorOf(Props.Create(() => new ReplicaEventListener(shutdown, () => FindCorruption(options))), "watcher");
         system.EventStream.Subscribe(watcher, typeof(SmrEvent));
         Cluster.Get(system).RegisterOnMemberUp(() => Console.WriteLine("up in the cluster"));
 
@@ -42,7 +42,7 @@ internal static class NodeHost
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "http", http.Stop);
         Console.WriteLine($"{options.Node} serves http://{options.Http}");
 
-        var exitCode = await end.Requested.ConfigureAwait(false);
+        var exitCode = await shutdown.Requested.ConfigureAwait(false);
         await Leave(system).ConfigureAwait(false);
         return exitCode;
     }
@@ -71,9 +71,9 @@ internal static class NodeHost
         SqliteFile.RequireDurability(NodeConfiguration.SnapshotsOf(options));
     }
 
-    private static string? FindDamage(NodeOptions options) =>
+    private static string? FindCorruption(NodeOptions options) =>
         options.UsesSqlite
-            ? SqliteFile.FindDamage(NodeConfiguration.JournalOf(options)) ?? SqliteFile.FindDamage(NodeConfiguration.SnapshotsOf(options))
+            ? SqliteFile.FindCorruption(NodeConfiguration.JournalOf(options)) ?? SqliteFile.FindCorruption(NodeConfiguration.SnapshotsOf(options))
             : null;
 
     private static ActorSystem StartSystem(NodeOptions options)
@@ -97,26 +97,26 @@ internal static class NodeHost
             smr.Start(NodeConfiguration.Group, options.TestHooks ? Props.Create<HookedMachine>() : Props.Create<KeyValueMachine>());
             return smr.Client(NodeConfiguration.Group);
         }
-        catch (ConfigurationException mistake)
+        catch (ConfigurationException error)
         {
-            throw new OptionException(mistake.Message);
+            throw new OptionException(error.Message);
         }
     }
 
-    private static PosixSignalRegistration StopOn(PosixSignal signal, NodeEnd end) => PosixSignalRegistration.Create(signal, context =>
+    private static PosixSignalRegistration StopOn(PosixSignal signal, ShutdownSignal shutdown) => PosixSignalRegistration.Create(signal, context =>
     {
         context.Cancel = true;
-        end.Request(ExitCode.Left);
+        shutdown.Request(ExitCode.Success);
     });
 
-    private static void EndWithInput(NodeEnd end)
+    private static void ShutDownAtEndOfInput(ShutdownSignal shutdown)
     {
         while (Console.In.Read() >= 0)
         {
             // The input is ignored. Only its end matters.
         }
 
-        end.Request(ExitCode.Left);
+        shutdown.Request(ExitCode.Success);
     }
 
     /// <summary>Transfers leadership, completes the requests in flight, and leaves the cluster.</summary>
@@ -124,7 +124,7 @@ internal static class NodeHost
     {
         try
         {
-            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(LeavingTime).ConfigureAwait(false);
+            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(ShutdownTimeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

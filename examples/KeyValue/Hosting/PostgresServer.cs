@@ -27,9 +27,9 @@ internal static class PostgresServer
         {
             throw new StorageException(ExitCode.DiskFault, $"PostgreSQL: {failure.Message}");
         }
-        catch (ArgumentException mistake)
+        catch (ArgumentException error)
         {
-            throw new StorageException(ExitCode.BadConfiguration, $"--journal: {mistake.Message}");
+            throw new StorageException(ExitCode.BadConfiguration, $"--journal: {error.Message}");
         }
     }
 }

@@ -24,20 +24,20 @@ internal static class SqliteFile
             DurableSqlite.Prepare(connection);
             DurableSqlite.Flush(connection);
         }
-        catch (InvalidOperationException weakness)
+        catch (InvalidOperationException notDurable)
         {
-            throw new StorageException(ExitCode.DiskFault, weakness.Message);
+            throw new StorageException(ExitCode.DiskFault, notDurable.Message);
         }
         catch (SqliteException failure)
         {
-            throw IsDamage(failure)
+            throw IsCorruption(failure)
                 ? new StorageException(ExitCode.StorageDamaged, $"{connectionString} is corrupt: {failure.Message} {StorageException.Rejoin}")
                 : new StorageException(ExitCode.DiskFault, $"{connectionString}: {failure.Message}");
         }
     }
 
     /// <summary>Checks the file for corruption after a failure. Returns a message that names the file and the problem, or null.</summary>
-    public static string? FindDamage(string connectionString)
+    public static string? FindCorruption(string connectionString)
     {
         try
         {
@@ -45,11 +45,11 @@ internal static class SqliteFile
         }
         catch (SqliteException failure)
         {
-            return IsDamage(failure) ? $"{connectionString} is corrupt: {failure.Message}" : null;
+            return IsCorruption(failure) ? $"{connectionString} is corrupt: {failure.Message}" : null;
         }
     }
 
-    private static bool IsDamage(SqliteException failure) => failure.SqliteErrorCode is Corrupt or NotADatabase;
+    private static bool IsCorruption(SqliteException failure) => failure.SqliteErrorCode is Corrupt or NotADatabase;
 
     private static object? Scalar(string connectionString, string statement)
     {

@@ -12,13 +12,13 @@ internal static class Body
         {
             return await JsonDocument.ParseAsync(request.Body, cancellationToken: deadline).ConfigureAwait(false);
         }
-        catch (JsonException mistake)
+        catch (JsonException error)
         {
-            throw new BadRequestException($"the body is not JSON: {mistake.Message}");
+            throw new BadRequestException($"the body is not JSON: {error.Message}");
         }
-        catch (BadHttpRequestException mistake)
+        catch (BadHttpRequestException error)
         {
-            throw new BadRequestException(mistake.Message, mistake.StatusCode);
+            throw new BadRequestException(error.Message, error.StatusCode);
         }
         catch (OperationCanceledException)
         {

@@ -12,10 +12,10 @@ namespace KeyValue.Http;
 /// <param name="Sequence">The command's sequence number in the session.</param>
 internal sealed record CommandRequest(object Command, string? Session, long Sequence)
 {
-    private const int SleepMilliseconds = 60_000;
+    private const int MaxSleepMilliseconds = 60_000;
 
     // A hundred years.
-    private const long LongestLifetime = 3_155_760_000_000;
+    private const long MaxLifetime = 3_155_760_000_000;
 
     /// <summary>Parses a request body. Throws <see cref="BadRequestException"/> if it is invalid.</summary>
     public static CommandRequest Read(JsonElement body, NodeOptions options)
@@ -40,7 +40,7 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
         "put" => new Put(key, Value(fields)),
         "delete" => new Delete(key),
         "append" => new Append(key, Value(fields)),
-        "incr" => new Increment(key, By(fields)),
+        "incr" => new Increment(key, Operand(fields)),
         "cas" => new CompareAndSet(key, fields.Optional("expected"), Value(fields)),
         "get" => new Fetch(key),
         _ => null,
@@ -49,7 +49,7 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
     private static object? ReadHook(string op, string key, Fields fields) => op switch
     {
         "throw" => new Throw(key),
-        "sleep" => new Sleep(key, Math.Clamp(By(fields), 0, SleepMilliseconds)),
+        "sleep" => new Sleep(key, Math.Clamp(Operand(fields), 0, MaxSleepMilliseconds)),
         "kill-child" => new KillChild(key),
         _ => null,
     };
@@ -61,10 +61,10 @@ internal sealed record CommandRequest(object Command, string? Session, long Sequ
     }
 
     private static long Lifetime(long milliseconds) =>
-        milliseconds is > 0 and <= LongestLifetime ? milliseconds : throw new BadRequestException($"ttl_ms must be between 1 and {LongestLifetime}");
+        milliseconds is > 0 and <= MaxLifetime ? milliseconds : throw new BadRequestException($"ttl_ms must be between 1 and {MaxLifetime}");
 
     /// <summary>Returns the operand in the "value" field, or 1 if the field is missing or empty.</summary>
-    private static long By(Fields fields)
+    private static long Operand(Fields fields)
     {
         if (fields.Optional("value") is not { Length: > 0 } text)
             return 1;

@@ -15,7 +15,7 @@ internal sealed class HttpServer : IAsyncDisposable
     /// <summary>Clients are guaranteed a response within five seconds.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMilliseconds(4700);
 
-    private static readonly TimeSpan StoppingTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     private readonly WebApplication _app;
     private readonly Metrics _metrics = new();
@@ -48,8 +48,8 @@ internal sealed class HttpServer : IAsyncDisposable
     /// <summary>Stops accepting requests, and ends the requests in flight.</summary>
     public async Task<Done> Stop()
     {
-        using var patience = new CancellationTokenSource(StoppingTime);
-        await _app.StopAsync(patience.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(StopTimeout);
+        await _app.StopAsync(timeout.Token).ConfigureAwait(false);
         return Done.Instance;
     }
 
@@ -72,7 +72,7 @@ internal sealed class HttpServer : IAsyncDisposable
     private void Map(NodeOptions options, ActorSystem system, SmrClient client)
     {
         _app.Use(Guard);
-        _app.Use(StoreApi.KeepKeysWhole);
+        _app.Use(StoreApi.PreserveRawKey);
         _app.UseRouting();
         _app.MapGet("/", () => Results.Text(Resource.Text("page.html"), "text/html; charset=utf-8"));
         _app.MapGet("/v1/metrics", () => Results.Text(_metrics.Write(), "text/plain; version=0.0.4; charset=utf-8"));
@@ -90,27 +90,27 @@ internal sealed class HttpServer : IAsyncDisposable
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         deadline.CancelAfter(Deadline);
         http.RequestAborted = deadline.Token;
-        IResult? answer;
+        IResult? response;
         try
         {
             await next(http).ConfigureAwait(false);
-            answer = http.GetEndpoint() is null || http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed ? Unmapped(http.Response.StatusCode) : null;
+            response = http.GetEndpoint() is null || http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed ? Unmapped(http.Response.StatusCode) : null;
         }
-        catch (BadRequestException mistake)
+        catch (BadRequestException error)
         {
-            answer = Failed(mistake.Message, mistake.Status);
+            response = Failed(error.Message, error.Status);
         }
-        catch (Microsoft.AspNetCore.Http.BadHttpRequestException mistake)
+        catch (Microsoft.AspNetCore.Http.BadHttpRequestException error)
         {
-            answer = Failed(mistake.Message, mistake.StatusCode);
+            response = Failed(error.Message, error.StatusCode);
         }
         catch (Exception failure)
         {
-            answer = Failed(failure is OperationCanceledException ? "timeout" : failure.Message, StatusCodes.Status503ServiceUnavailable);
+            response = Failed(failure is OperationCanceledException ? "timeout" : failure.Message, StatusCodes.Status503ServiceUnavailable);
         }
 
-        if (answer is not null && !http.Response.HasStarted)
-            await answer.ExecuteAsync(http).ConfigureAwait(false);
+        if (response is not null && !http.Response.HasStarted)
+            await response.ExecuteAsync(http).ConfigureAwait(false);
     }
 
     private static IResult Unmapped(int status) =>

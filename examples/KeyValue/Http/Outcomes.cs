@@ -18,7 +18,7 @@ internal static class Outcomes
     {
         SmrOutcome.Done => AnswerJson.Of(new CommandDone(ValueOf(result.Value), result.Index, result.Term)),
         SmrOutcome.Failed => NotDone(StatusCodes.Status400BadRequest, No, result.Detail ?? "failed"),
-        SmrOutcome.Rejected => Later(NotDone(StatusOf(result.Rejection), No, NameOf(result.Rejection), result.Leader, result.Detail), result.RetryAfter),
+        SmrOutcome.Rejected => WithRetryAfter(NotDone(StatusOf(result.Rejection), No, NameOf(result.Rejection), result.Leader, result.Detail), result.RetryAfter),
         _ => result.Unknown switch
         {
             UnknownReason.SessionExpired => NotDone(StatusCodes.Status409Conflict, Unknown, "session_expired", detail: result.Detail),
@@ -36,7 +36,7 @@ internal static class Outcomes
     public static IResult OfQuery(in SmrResult<Text> result) => result.Outcome switch
     {
         SmrOutcome.Done => AnswerJson.Of(new ValueRead(result.Value!.Value, result.Index)),
-        SmrOutcome.Rejected => Later(AnswerJson.Of(new Failure(NameOf(result.Rejection), result.Leader, result.Detail), StatusOf(result.Rejection)), result.RetryAfter),
+        SmrOutcome.Rejected => WithRetryAfter(AnswerJson.Of(new Failure(NameOf(result.Rejection), result.Leader, result.Detail), StatusOf(result.Rejection)), result.RetryAfter),
         SmrOutcome.Failed => AnswerJson.Of(new Failure("failed", null, result.Detail), StatusCodes.Status400BadRequest),
         // A retry would fail in the same way, on any node.
         _ when result.Unknown == UnknownReason.UnreadableReply =>
@@ -48,13 +48,13 @@ internal static class Outcomes
     public static IResult Refused(int status, string error) => NotDone(status, No, error);
 
     /// <summary>Returns the response to a command whose outcome is unknown to this node.</summary>
-    public static IResult Lost(string detail) => NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "timeout", detail: detail);
+    public static IResult UnknownOutcome(string detail) => NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "timeout", detail: detail);
 
     private static IResult NotDone(int status, string applied, string error, string? leader = null, string? detail = null) =>
         AnswerJson.Of(new CommandNotDone(applied, error, leader, detail), status);
 
     /// <summary>Adds a Retry-After header if the plugin suggests a delay.</summary>
-    private static IResult Later(IResult answer, TimeSpan retryAfter) => retryAfter > TimeSpan.Zero ? new RetryLater(answer, retryAfter) : answer;
+    private static IResult WithRetryAfter(IResult response, TimeSpan retryAfter) => retryAfter > TimeSpan.Zero ? new RetryLater(response, retryAfter) : response;
 
     private static object? ValueOf(object? reply) => reply switch
     {

@@ -22,7 +22,7 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
     /// Middleware that treats everything below the key path as a key. Otherwise the server would resolve dot segments before routing: the
     /// key ".." would match no route, and other keys would match a different route.
     /// </summary>
-    public static Task KeepKeysWhole(HttpContext http, RequestDelegate next)
+    public static Task PreserveRawKey(HttpContext http, RequestDelegate next)
     {
         if (KeyIn(PathOf(http)) is not null)
             http.Request.Path = ReadPath;
@@ -31,27 +31,27 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
 
     private async Task<IResult> Run(HttpRequest request, CancellationToken deadline)
     {
-        CommandRequest asked;
+        CommandRequest parsed;
         try
         {
             using var body = await Body.Read(request, deadline).ConfigureAwait(false);
-            asked = CommandRequest.Read(body.RootElement, options);
+            parsed = CommandRequest.Read(body.RootElement, options);
         }
-        catch (BadRequestException mistake)
+        catch (BadRequestException error)
         {
-            return Outcomes.Refused(mistake.Status, mistake.Message);
+            return Outcomes.Refused(error.Status, error.Message);
         }
 
         try
         {
             // With the client's own session, the command is applied once, however often and through whichever node it is retried.
-            return Outcomes.OfCommand(asked.Session is { } session
-                ? await client.Execute<object>(asked.Command, session, asked.Sequence, deadline).ConfigureAwait(false)
-                : await client.Execute<object>(asked.Command, deadline).ConfigureAwait(false));
+            return Outcomes.OfCommand(parsed.Session is { } session
+                ? await client.Execute<object>(parsed.Command, session, parsed.Sequence, deadline).ConfigureAwait(false)
+                : await client.Execute<object>(parsed.Command, deadline).ConfigureAwait(false));
         }
         catch (Exception failure)
         {
-            return Outcomes.Lost(failure.Message);
+            return Outcomes.UnknownOutcome(failure.Message);
         }
     }
 

@@ -16,7 +16,7 @@ internal static class TestApi
             fields.Flag("hang"),
             (int)Math.Clamp(fields.Number("delay_ms") ?? 0, 0, 600_000),
             fields.Flag("fail_recovery"));
-        JournalFaults.Get(system).Order(faults);
+        JournalFaults.Get(system).Set(faults);
         return AnswerJson.Of(faults);
     });
 }

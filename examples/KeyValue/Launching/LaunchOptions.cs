@@ -7,9 +7,9 @@ namespace KeyValue.Launching;
 /// <param name="Shared">The options that are passed to every node.</param>
 internal sealed record LaunchOptions(string Data, IReadOnlyList<string> Shared)
 {
-    public static LaunchOptions Read(IReadOnlyList<string> words)
+    public static LaunchOptions Read(IReadOnlyList<string> args)
     {
-        var line = new CommandLine(words, [.. NodeOptionsReader.SharedNames, "--data"], NodeOptionsReader.SharedSwitches);
+        var line = new CommandLine(args, [.. NodeOptionsReader.SharedNames, "--data"], NodeOptionsReader.SharedSwitches);
         var shared = new List<string>();
         foreach (var name in NodeOptionsReader.SharedNames)
         {

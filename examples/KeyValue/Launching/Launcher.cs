@@ -13,11 +13,11 @@ internal static class Launcher
     public static async Task<int> Run(LaunchOptions options)
     {
         var layout = Layout.Of(options.Data);
-        var nodes = layout.Nodes.Select(place => new LaunchedNode(place, layout.Peers, options)).ToArray();
+        var nodes = layout.Nodes.Select(endpoints => new LaunchedNode(endpoints, layout.Peers, options)).ToArray();
         using var stop = new CancellationTokenSource();
         using var terminate = StopOn(PosixSignal.SIGTERM, stop);
         using var interrupt = StopOn(PosixSignal.SIGINT, stop);
-        Explain(options, layout);
+        PrintInstructions(options, layout);
         try
         {
             foreach (var node in nodes)
@@ -36,7 +36,7 @@ internal static class Launcher
         }
 
         // Return the exit code of the first node that failed permanently. Nodes that shut down on request do not affect it.
-        return nodes.Select(node => node.GaveUpWith).FirstOrDefault(code => code is not null) ?? ExitCode.Left;
+        return nodes.Select(node => node.FatalExitCode).FirstOrDefault(code => code is not null) ?? ExitCode.Success;
     }
 
     private static PosixSignalRegistration StopOn(PosixSignal signal, CancellationTokenSource stop) => PosixSignalRegistration.Create(signal, context =>
@@ -45,7 +45,7 @@ internal static class Launcher
         stop.Cancel();
     });
 
-    private static void Explain(LaunchOptions options, Layout layout)
+    private static void PrintInstructions(LaunchOptions options, Layout layout)
     {
         var url = layout.Nodes[0].Url;
         Console.WriteLine($$"""
@@ -71,20 +71,20 @@ internal static class Launcher
         do
         {
             foreach (var node in nodes)
-                node.Look();
-            var status = await Task.WhenAll(nodes.Select(node => Ask(http, node, stop))).ConfigureAwait(false);
+                node.Poll();
+            var status = await Task.WhenAll(nodes.Select(node => GetStatus(http, node, stop))).ConfigureAwait(false);
             view.Draw(nodes.Zip(status).ToArray());
         }
-        while (!nodes.All(node => node.HasGivenUp) && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        while (!nodes.All(node => node.HasFailedPermanently) && await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }
 
-    private static async Task<NodeStatus?> Ask(HttpClient http, LaunchedNode node, CancellationToken stop)
+    private static async Task<NodeStatus?> GetStatus(HttpClient http, LaunchedNode node, CancellationToken stop)
     {
         if (node.ProcessId is null)
             return null;
         try
         {
-            return await http.GetFromJsonAsync(node.Place.Url + "/v1/status", AnswerJson.Default.NodeStatus, stop).ConfigureAwait(false);
+            return await http.GetFromJsonAsync(node.Endpoints.Url + "/v1/status", AnswerJson.Default.NodeStatus, stop).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException || (failure is OperationCanceledException && !stop.IsCancellationRequested))
         {

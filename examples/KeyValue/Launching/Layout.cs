@@ -9,7 +9,7 @@ namespace KeyValue.Launching;
 /// <summary>
 /// The nodes of a data folder and their ports. They are stored in the folder, because the members of a group must keep their addresses.
 /// </summary>
-internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
+internal sealed record Layout(IReadOnlyList<NodeEndpoints> Nodes)
 {
     private const string FileName = "nodes.json";
 
@@ -24,7 +24,7 @@ internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
             return Read(file);
 
         var ports = FreePorts(6);
-        var layout = new Layout(Enumerable.Range(0, 3).Select(i => new PlacedNode($"n{i + 1}", ports[i], ports[i + 3])).ToArray());
+        var layout = new Layout(Enumerable.Range(0, 3).Select(i => new NodeEndpoints($"n{i + 1}", ports[i], ports[i + 3])).ToArray());
         Directory.CreateDirectory(folder);
         File.WriteAllText(file, JsonSerializer.Serialize(layout));
         return layout;
@@ -65,7 +65,7 @@ internal sealed record Layout(IReadOnlyList<PlacedNode> Nodes)
 }
 
 /// <summary>A node and its ports.</summary>
-internal sealed record PlacedNode(string Name, int HttpPort, int AkkaPort)
+internal sealed record NodeEndpoints(string Name, int HttpPort, int AkkaPort)
 {
     /// <summary>The node's HTTP base URL.</summary>
     public string Url => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{HttpPort}");

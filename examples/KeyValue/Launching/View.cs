@@ -23,10 +23,10 @@ internal sealed class View
     private static string Heading => string.Create(CultureInfo.InvariantCulture, $"{"node",-5}{"role",-13}{"leader",-8}{"term",6}{"commit",10}{"applied",10}{"process",10}  at");
 
     private static string Describe(LaunchedNode node, NodeStatus? status) => status is null
-        ? string.Create(CultureInfo.InvariantCulture, $"{node.Place.Name,-5}{(node.ProcessId is { } id ? $"not responding, process {id}" : node.Ended)}")
+        ? string.Create(CultureInfo.InvariantCulture, $"{node.Endpoints.Name,-5}{(node.ProcessId is { } id ? $"not responding, process {id}" : node.ExitDescription)}")
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{node.Place.Name,-5}{status.Role,-13}{status.Leader ?? "-",-8}{status.Term,6}{status.Commit,10}{status.Applied,10}{node.ProcessId,10}  {node.Place.Url}{(status.Healthy ? "" : $"  {status.Fault}")}");
+            $"{node.Endpoints.Name,-5}{status.Role,-13}{status.Leader ?? "-",-8}{status.Term,6}{status.Commit,10}{status.Applied,10}{node.ProcessId,10}  {node.Endpoints.Url}{(status.Healthy ? "" : $"  {status.Fault}")}");
 
     private void Redraw(string[] lines)
     {
@@ -44,7 +44,7 @@ internal sealed class View
             Console.WriteLine(Heading);
         for (var i = 0; i < lines.Length; i++)
         {
-            var name = nodes[i].Node.Place.Name;
+            var name = nodes[i].Node.Endpoints.Name;
             if (_shown.GetValueOrDefault(name) != lines[i])
                 Console.WriteLine(lines[i]);
             _shown[name] = lines[i];

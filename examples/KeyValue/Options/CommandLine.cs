@@ -7,18 +7,18 @@ internal sealed class CommandLine
 {
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
-    /// <param name="words">The arguments of the process.</param>
+    /// <param name="args">The arguments of the process.</param>
     /// <param name="names">The options that take a value.</param>
     /// <param name="switches">The options that take no value.</param>
-    public CommandLine(IReadOnlyList<string> words, IReadOnlyCollection<string> names, IReadOnlyCollection<string> switches)
+    public CommandLine(IReadOnlyList<string> args, IReadOnlyCollection<string> names, IReadOnlyCollection<string> switches)
     {
-        for (var i = 0; i < words.Count; i++)
+        for (var i = 0; i < args.Count; i++)
         {
-            var (name, value) = words[i].Split('=', 2) is [var left, var right] ? (left, right) : (words[i], null);
+            var (name, value) = args[i].Split('=', 2) is [var left, var right] ? (left, right) : (args[i], null);
             if (names.Contains(name))
-                value ??= ++i < words.Count ? words[i] : throw new OptionException($"{name} needs a value.");
+                value ??= ++i < args.Count ? args[i] : throw new OptionException($"{name} needs a value.");
             else if (!switches.Contains(name))
-                throw new OptionException($"Unknown option [{words[i]}].");
+                throw new OptionException($"Unknown option [{args[i]}].");
             else if (value is not null)
                 throw new OptionException($"{name} takes no value.");
             if (!_values.TryAdd(name, value ?? ""))
@@ -32,13 +32,13 @@ internal sealed class CommandLine
 
     public string Required(string name) => Optional(name) is { Length: > 0 } value ? value : throw new OptionException($"{name} is required.");
 
-    public long? Number(string name, long least, long most)
+    public long? Number(string name, long min, long max)
     {
         if (Optional(name) is not { } text)
             return null;
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most)
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max)
             return number;
-        throw new OptionException($"{name} is [{text}]; it must be an integer from {least} to {most}.");
+        throw new OptionException($"{name} is [{text}]; it must be an integer from {min} to {max}.");
     }
 
     /// <summary>Parses a duration such as "90s" or "15m". A number without a unit means seconds.</summary>

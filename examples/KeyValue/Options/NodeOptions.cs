@@ -42,7 +42,7 @@ internal sealed record NodeOptions
     /// <summary>
     /// True if the node shuts down when its standard input closes, so that the launcher's nodes do not outlive the launcher.
     /// </summary>
-    public bool LeavesWithInput { get; init; }
+    public bool StopsAtEndOfInput { get; init; }
 }
 
 /// <summary>A member of the group.</summary>

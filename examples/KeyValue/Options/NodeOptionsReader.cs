@@ -41,12 +41,12 @@ internal static class NodeOptionsReader
             ConfigFile = ReadConfigFile(line.Optional("--config")),
             MaxCommandBytes = (int)(line.Number("--max-command-bytes", 1024, 64 << 20) ?? ((1 << 20) + (64 << 10))),
             TestHooks = line.Has("--test-hooks"),
-            LeavesWithInput = line.Has("--leave-with-input"),
+            StopsAtEndOfInput = line.Has("--leave-with-input"),
         };
-        return Checked(options with { Tuning = ReadTuning(line, options.MaxCommandBytes), UsesSqlite = FindSqlite(options, line.Optional("--journal")) });
+        return Validate(options with { Tuning = ReadTuning(line, options.MaxCommandBytes), UsesSqlite = UsesSqlite(options, line.Optional("--journal")) });
     }
 
-    private static NodeOptions Checked(NodeOptions options)
+    private static NodeOptions Validate(NodeOptions options)
     {
         var self = options.Peers.FirstOrDefault(peer => peer.Name == options.Node);
         if (self is null && !options.Joins)
@@ -86,7 +86,7 @@ internal static class NodeOptionsReader
     /// <summary>
     /// Returns true if the node uses SQLite. An existing folder keeps its journal type. The test hooks require the SQLite journal.
     /// </summary>
-    private static bool FindSqlite(NodeOptions options, string? journal)
+    private static bool UsesSqlite(NodeOptions options, string? journal)
     {
         if (options.Postgres is not null)
             return false;

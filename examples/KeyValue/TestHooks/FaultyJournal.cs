@@ -20,8 +20,8 @@ internal sealed class FaultyJournal(Config config) : SqlWriteJournal(config)
         var written = faults.FailWrites || faults.RejectWrites ? null : base.WriteMessagesAsync(writes, cancellationToken);
         if (faults.DelayMs > 0)
             await Task.Delay(faults.DelayMs, cancellationToken).ConfigureAwait(false);
-        for (var end = _faults.End; _faults.Current.Hang; end = _faults.End)
-            await end.ConfigureAwait(false);
+        for (var changed = _faults.Changed; _faults.Current.Hang; changed = _faults.Changed)
+            await changed.ConfigureAwait(false);
         if (written is not null)
             return await written.ConfigureAwait(false);
         return faults.RejectWrites

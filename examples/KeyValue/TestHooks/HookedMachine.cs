@@ -13,7 +13,7 @@ internal sealed class HookedMachine : KeyValueMachine
     /// <summary>
     /// The log indexes at which a state machine in this process has already been killed. Its successors apply those entries normally.
     /// </summary>
-    private static readonly ConcurrentDictionary<long, bool> Died = new();
+    private static readonly ConcurrentDictionary<long, bool> KilledAt = new();
 
     /// <summary>State machines are denied <c>Self</c> for good reasons. This one bypasses the restriction in order to misbehave.</summary>
     private readonly IActorRef _self = ActorBase.Context.Self;
@@ -29,7 +29,7 @@ internal sealed class HookedMachine : KeyValueMachine
         });
         Command<KillChild>((entries, _) =>
         {
-            if (Died.TryAdd(Apply.Index, true))
+            if (KilledAt.TryAdd(Apply.Index, true))
                 _self.Tell(Kill.Instance);
             return (entries, new Text(null));
         });

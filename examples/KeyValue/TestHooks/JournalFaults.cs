@@ -14,24 +14,24 @@ internal sealed record Faults(bool FailWrites = false, bool RejectWrites = false
 internal sealed class JournalFaults : IExtension
 {
     private volatile Faults _current = new();
-    private volatile TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The active faults.</summary>
     public Faults Current => _current;
 
     /// <summary>Completes when the faults are next replaced.</summary>
-    public Task End => _end.Task;
+    public Task Changed => _changed.Task;
 
     public static JournalFaults Get(ActorSystem system) => system.WithExtension<JournalFaults, JournalFaultsProvider>();
 
     /// <summary>Replaces the active faults.</summary>
-    public void Order(Faults faults)
+    public void Set(Faults faults)
     {
         // The order matters: a caller that reads the task and then the faults must not miss a change.
         _current = faults;
-        var ended = _end;
-        _end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        ended.SetResult();
+        var previous = _changed;
+        _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        previous.SetResult();
     }
 }
 

@@ -16,7 +16,7 @@ internal sealed class EventLog
     public EventLog(Func<JournalFile> open)
     {
         _open = open;
-        _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, Leave);
+        _thread = new StorageThread<LogRequest>("akka-persistence-log", Run, OnThreadExit);
     }
 
     /// <summary>
@@ -24,21 +24,21 @@ internal sealed class EventLog
     /// other failure it is unknown whether they were written.
     /// </summary>
     /// <param name="events">The events with their persistence ids.</param>
-    /// <param name="answer">The task's result once the events are flushed.</param>
-    public Task<T> Write<T>(IReadOnlyList<(string Id, StoredEvent Event)> events, T answer) => Ask(true, file =>
+    /// <param name="result">The task's result once the events are flushed.</param>
+    public Task<T> Write<T>(IReadOnlyList<(string Id, StoredEvent Event)> events, T result) => Enqueue(true, file =>
     {
         file.Append(events);
-        return answer;
+        return result;
     });
 
     /// <summary>Returns the highest sequence number ever written for a persistence id, including all writes requested earlier.</summary>
-    public Task<long> HighestOf(string id) => Ask(false, file => file.HighestOf(id));
+    public Task<long> HighestOf(string id) => Enqueue(false, file => file.HighestOf(id));
 
     /// <summary>Reads a batch of events from a range of sequence numbers. The batch is empty only if the range has no events.</summary>
-    public Task<List<StoredEvent>> Read(string id, long from, long to, long most) => Ask(false, file => file.Read(id, from, to, most));
+    public Task<List<StoredEvent>> Read(string id, long from, long to, long maxCount) => Enqueue(false, file => file.Read(id, from, to, maxCount));
 
     /// <summary>Deletes all events up to a sequence number.</summary>
-    public Task<bool> Delete(string id, long to) => Ask(true, file =>
+    public Task<bool> Delete(string id, long to) => Enqueue(true, file =>
     {
         file.Delete(id, to);
         Sweep(id);
@@ -46,19 +46,19 @@ internal sealed class EventLog
     });
 
     /// <summary>Finishes the queued requests and closes the file. Returns false if that exceeds the timeout.</summary>
-    public bool End(TimeSpan patience) => _thread.End(patience);
+    public bool Stop(TimeSpan timeout) => _thread.Stop(timeout);
 
     /// <summary>Removes deleted events from the file in small steps, between other requests.</summary>
-    private void Sweep(string id) => _ = Ask(true, file =>
+    private void Sweep(string id) => _ = Enqueue(true, file =>
     {
         if (file.Sweep(id))
             Sweep(id);
         return true;
     });
 
-    private Task<T> Ask<T>(bool changes, Func<JournalFile, T> run)
+    private Task<T> Enqueue<T>(bool isWrite, Func<JournalFile, T> run)
     {
-        var request = new LogRequest<T>(changes, run);
+        var request = new LogRequest<T>(isWrite, run);
         if (!_thread.Post(request))
             request.Fail(new ObjectDisposedException(nameof(EventLog), "The journal is closed."));
         return request.Answer;
@@ -66,13 +66,13 @@ internal sealed class EventLog
 
     private void Run(List<LogRequest> requests)
     {
-        if (!TryChange(requests))
+        if (!TryRunWrites(requests))
             return;
 
         // Reads run after the writes, so they see the writes and do not delay them.
         foreach (var request in requests)
         {
-            if (request.Changes)
+            if (request.IsWrite)
                 continue;
             try
             {
@@ -87,17 +87,17 @@ internal sealed class EventLog
         }
     }
 
-    private bool TryChange(List<LogRequest> requests)
+    private bool TryRunWrites(List<LogRequest> requests)
     {
         try
         {
             _file ??= _open();
-            if (requests.Exists(static request => request.Changes))
+            if (requests.Exists(static request => request.IsWrite))
             {
                 _file.Begin();
                 foreach (var request in requests)
                 {
-                    if (request.Changes)
+                    if (request.IsWrite)
                         request.Run(_file);
                 }
 
@@ -114,18 +114,18 @@ internal sealed class EventLog
 
         foreach (var request in requests)
         {
-            if (request.Changes)
+            if (request.IsWrite)
                 request.Complete();
         }
 
         return true;
     }
 
-    private void Leave()
+    private void OnThreadExit()
     {
         try
         {
-            _file?.Tidy();
+            _file?.PrepareForClose();
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException)
         {

@@ -14,7 +14,7 @@ internal sealed class JournalFile : IDisposable
     public const long MaxSequenceNr = (1L << SequenceBits) - 1;
 
     /// <summary>The maximum number of persistence ids, about eight million.</summary>
-    public const long MaxSeries = (1L << (63 - SequenceBits)) - 1;
+    public const long MaxStreams = (1L << (63 - SequenceBits)) - 1;
 
     /// <summary>The format of a file in which all events are in the main table.</summary>
     public const int Format = 1;
@@ -23,21 +23,21 @@ internal sealed class JournalFile : IDisposable
     public const string Columns = "key, time, writer, adapter, serializer, manifest, checksum, payload";
 
     /// <summary>The declarations of the columns other than the key.</summary>
-    public const string ColumnsBesideKey =
+    public const string NonKeyColumnDefinitions =
         "time INTEGER NOT NULL, writer TEXT NOT NULL, adapter TEXT NOT NULL, serializer INTEGER NOT NULL, manifest TEXT NOT NULL, checksum INTEGER NOT NULL, payload BLOB NOT NULL";
 
     // From this many writes in one flush on, small events go to the staging table.
-    private const int Crowd = 4;
+    private const int StagingThreshold = 4;
     private const int SequenceBits = 40;
-    private const int RowsAtOnce = 1000;
-    private const int BytesAtOnce = 1 << 20;
+    private const int MaxBatchRows = 1000;
+    private const int MaxBatchBytes = 1 << 20;
 
     private readonly string _path;
     private readonly Database _database;
-    private readonly Dictionary<string, StreamMetadata> _series = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, StreamMetadata> _streams = new(StringComparer.Ordinal);
     private readonly Statement _begin;
     private readonly Statement _commit;
-    private readonly Statement _addSeries;
+    private readonly Statement _addStream;
     private readonly Statement _markDeleted;
     private readonly Statement _add;
     private readonly Statement _highest;
@@ -51,13 +51,13 @@ internal sealed class JournalFile : IDisposable
         (_path, _database) = (path, database);
         _begin = database.Prepare("BEGIN IMMEDIATE");
         _commit = database.Prepare("COMMIT");
-        _addSeries = database.Prepare("INSERT INTO series (number, id, deleted, highest, checksum) VALUES (?, ?, 0, 0, ?)");
+        _addStream = database.Prepare("INSERT INTO series (number, id, deleted, highest, checksum) VALUES (?, ?, 0, 0, ?)");
         _markDeleted = database.Prepare("UPDATE series SET deleted = ?, highest = ?, checksum = ? WHERE number = ?");
         _add = database.Prepare($"INSERT INTO events ({Columns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
         _highest = database.Prepare("SELECT max(key) FROM events WHERE key BETWEEN ? AND ?");
         _read = database.Prepare($"SELECT {Columns} FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?");
         _remove = database.Prepare("DELETE FROM events WHERE key IN (SELECT key FROM events WHERE key BETWEEN ? AND ? ORDER BY key LIMIT ?)");
-        LoadSeries();
+        LoadStreams();
     }
 
     /// <summary>
@@ -67,11 +67,11 @@ internal sealed class JournalFile : IDisposable
     /// <param name="path">The path of the file. Its folder must exist.</param>
     /// <param name="isChecked">If true, the whole file is checked for corruption.</param>
     /// <param name="disk">The file system.</param>
-    /// <param name="nameOfDisk">The name of the SQLite VFS; null for the default.</param>
-    public static JournalFile Open(string path, bool isChecked, IDisk disk, string? nameOfDisk = null)
+    /// <param name="vfsName">The name of the SQLite VFS; null for the default.</param>
+    public static JournalFile Open(string path, bool isChecked, IDisk disk, string? vfsName = null)
     {
-        SecureLog(path, disk);
-        var database = Database.Open(path, nameOfDisk);
+        RewriteWriteAheadLog(path, disk);
+        var database = Database.Open(path, vfsName);
         try
         {
             Prepare(path, database, isChecked);
@@ -91,16 +91,16 @@ internal sealed class JournalFile : IDisposable
     public void Commit()
     {
         if (_recent is { IsFull: true })
-            _recent.Settle();
+            _recent.Merge();
         _writesInTransaction = 0;
         _commit.Run();
     }
 
     /// <summary>Converts a healthy file to the format that all versions can read. Call it just before closing.</summary>
-    public void Tidy()
+    public void PrepareForClose()
     {
         if (_recent is not null)
-            RecentEvents.Dissolve(_database);
+            RecentEvents.MergeAndDrop(_database);
     }
 
     /// <summary>
@@ -116,50 +116,50 @@ internal sealed class JournalFile : IDisposable
                 throw Refused($"Event {added.SequenceNr} of {id} cannot be written: event {highest} already exists. Check whether two actors use this persistence id.");
             if (added.SequenceNr > MaxSequenceNr)
                 throw Refused($"Event {added.SequenceNr} of {id} cannot be written: the highest sequence number that this journal supports is {MaxSequenceNr}.");
-            if (_series.Count >= MaxSeries && !_series.ContainsKey(id))
-                throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxSeries} persistence ids.");
+            if (_streams.Count >= MaxStreams && !_streams.ContainsKey(id))
+                throw Refused($"{id} cannot be written: this journal has reached its limit of {MaxStreams} persistence ids.");
             last = (id, added.SequenceNr);
         }
 
         _writesInTransaction++;
         foreach (var (id, added) in events)
-            Append(_series.GetValueOrDefault(id) ?? AddSeries(id), added);
+            Append(_streams.GetValueOrDefault(id) ?? AddStream(id), added);
     }
 
     /// <summary>Returns the highest sequence number ever written for a persistence id; 0 for none.</summary>
     public long HighestOf(string id)
     {
-        if (!_series.TryGetValue(id, out var series))
+        if (!_streams.TryGetValue(id, out var stream))
             return 0;
-        if (series.Highest is { } known)
+        if (stream.Highest is { } known)
             return known;
 
-        _highest.Bind(1, KeyOf(series, 0));
-        _highest.Bind(2, KeyOf(series, MaxSequenceNr));
+        _highest.Bind(1, KeyOf(stream, 0));
+        _highest.Bind(2, KeyOf(stream, MaxSequenceNr));
         _highest.Step();
         var left = _highest.IsNull(0) ? 0 : _highest.Integer(0) & MaxSequenceNr;
         _highest.Reset();
-        var highest = Math.Max(left, series.HighestDeleting);
-        series.Highest = highest;
+        var highest = Math.Max(left, stream.HighestAtLastDeletion);
+        stream.Highest = highest;
         return highest;
     }
 
     /// <summary>
     /// Reads one batch of events in order, with at least one event if any exists. Throws <see cref="RefusedException"/> if one is corrupt.
     /// </summary>
-    public List<StoredEvent> Read(string id, long from, long to, long most)
+    public List<StoredEvent> Read(string id, long from, long to, long maxCount)
     {
         var events = new List<StoredEvent>();
-        if (!_series.TryGetValue(id, out var series))
+        if (!_streams.TryGetValue(id, out var stream))
             return events;
 
-        var rows = _recent?.Has(series) == true ? _recent.ReadBoth : _read;
-        rows.Bind(1, KeyOf(series, Math.Clamp(from, series.Deleted + 1, MaxSequenceNr)));
-        rows.Bind(2, KeyOf(series, Math.Clamp(to, 0, MaxSequenceNr)));
-        rows.Bind(3, Math.Min(most, RowsAtOnce));
+        var rows = _recent?.Has(stream) == true ? _recent.ReadBoth : _read;
+        rows.Bind(1, KeyOf(stream, Math.Clamp(from, stream.Deleted + 1, MaxSequenceNr)));
+        rows.Bind(2, KeyOf(stream, Math.Clamp(to, 0, MaxSequenceNr)));
+        rows.Bind(3, Math.Min(maxCount, MaxBatchRows));
         try
         {
-            for (var bytes = 0; bytes < BytesAtOnce && rows.Step(); bytes += events[^1].Payload.Bytes.Length)
+            for (var bytes = 0; bytes < MaxBatchBytes && rows.Step(); bytes += events[^1].Payload.Bytes.Length)
                 events.Add(ReadRow(rows, id));
         }
         finally
@@ -176,15 +176,15 @@ internal sealed class JournalFile : IDisposable
     /// </summary>
     public void Delete(string id, long to)
     {
-        if (!_series.TryGetValue(id, out var series))
+        if (!_streams.TryGetValue(id, out var stream))
             return;
         var highest = HighestOf(id);
-        series.Deleted = Math.Max(series.Deleted, Math.Min(to, highest));
-        series.HighestDeleting = highest;
-        _markDeleted.Bind(1, series.Deleted);
+        stream.Deleted = Math.Max(stream.Deleted, Math.Min(to, highest));
+        stream.HighestAtLastDeletion = highest;
+        _markDeleted.Bind(1, stream.Deleted);
         _markDeleted.Bind(2, highest);
-        _markDeleted.Bind(3, series.Checksum);
-        _markDeleted.Bind(4, series.Number);
+        _markDeleted.Bind(3, stream.Checksum);
+        _markDeleted.Bind(4, stream.Number);
         _markDeleted.Run();
     }
 
@@ -193,15 +193,15 @@ internal sealed class JournalFile : IDisposable
     /// </summary>
     public bool Sweep(string id)
     {
-        if (!_series.TryGetValue(id, out var series))
+        if (!_streams.TryGetValue(id, out var stream))
             return false;
-        if (_recent?.Has(series) == true)
-            _recent.Settle();
-        _remove.Bind(1, KeyOf(series, 0));
-        _remove.Bind(2, KeyOf(series, series.Deleted));
-        _remove.Bind(3, RowsAtOnce);
+        if (_recent?.Has(stream) == true)
+            _recent.Merge();
+        _remove.Bind(1, KeyOf(stream, 0));
+        _remove.Bind(2, KeyOf(stream, stream.Deleted));
+        _remove.Bind(3, MaxBatchRows);
         _remove.Run();
-        return _database.Changes == RowsAtOnce;
+        return _database.Changes == MaxBatchRows;
     }
 
     public void Dispose() => _database.Dispose();
@@ -211,20 +211,20 @@ internal sealed class JournalFile : IDisposable
     /// data that is not on the disk, and a later flush may do nothing. SQLite would copy that data into the database. After a power failure
     /// it would then find an older log, and copy that over the database.
     /// </summary>
-    private static void SecureLog(string path, IDisk disk)
+    private static void RewriteWriteAheadLog(string path, IDisk disk)
     {
         var name = path + "-wal";
         if (disk.IsEmpty(name))
             return;
         if (disk.IsEmpty(path))
-            throw Database.Damage(path, "it is missing or empty, but its write-ahead log exists");
+            throw Database.CorruptionError(path, "it is missing or empty, but its write-ahead log exists");
 
         // A process that has the database open would keep writing to the replaced file, and lose those writes.
         using var locked = disk.LockDatabase(path) ?? throw Database.InUse(path);
         if (disk.Read(name) is not { Length: > 0 } log)
             return;
-        if (WriteAheadLog.FindDamage(log) is { } damage)
-            throw Database.Damage(path, damage);
+        if (WriteAheadLog.FindCorruption(log) is { } damage)
+            throw Database.CorruptionError(path, damage);
 
         var copy = name + ".copy";
         disk.Write(copy, log, []);
@@ -251,55 +251,55 @@ internal sealed class JournalFile : IDisposable
             Create(database);
         else if (format != $"{Format}" && format != $"{RecentEvents.Format}")
             throw new IOException($"{path} has format {format}, which a newer version has written; this version reads formats up to {RecentEvents.Format}. Reinstall the newer version.");
-        else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var trouble)
-            throw Database.Damage(path, trouble ?? "it cannot be read");
+        else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var problem)
+            throw Database.CorruptionError(path, problem ?? "it cannot be read");
         if (format == $"{RecentEvents.Format}")
-            RecentEvents.Dissolve(database);
+            RecentEvents.MergeAndDrop(database);
     }
 
     private static void Create(Database database)
     {
         database.Run("BEGIN IMMEDIATE");
         database.Run("CREATE TABLE series (number INTEGER PRIMARY KEY, id TEXT NOT NULL, deleted INTEGER NOT NULL, highest INTEGER NOT NULL, checksum INTEGER NOT NULL) STRICT");
-        database.Run($"CREATE TABLE events (key INTEGER PRIMARY KEY, {ColumnsBesideKey}) STRICT");
+        database.Run($"CREATE TABLE events (key INTEGER PRIMARY KEY, {NonKeyColumnDefinitions}) STRICT");
         database.Run($"PRAGMA user_version = {Format}");
         database.Run("COMMIT");
     }
 
     private static RefusedException Refused(string why) => new(new InvalidOperationException(why));
 
-    private static long KeyOf(StreamMetadata series, long sequenceNr) => (series.Number << SequenceBits) | sequenceNr;
+    private static long KeyOf(StreamMetadata stream, long sequenceNr) => (stream.Number << SequenceBits) | sequenceNr;
 
-    private void LoadSeries()
+    private void LoadStreams()
     {
         using var all = _database.Prepare("SELECT number, id, deleted, highest, checksum FROM series ORDER BY number");
         while (all.Step())
         {
             var id = all.Text(1);
-            var series = new StreamMetadata(id, all.Integer(0)) { Deleted = all.Integer(2), HighestDeleting = all.Integer(3) };
-            if (all.Integer(4) != series.Checksum || series.Number != _series.Count + 1 || !_series.TryAdd(id, series))
-                throw Database.Damage(_path, $"its list of persistence ids is wrong at number {_series.Count + 1}");
+            var stream = new StreamMetadata(id, all.Integer(0)) { Deleted = all.Integer(2), HighestAtLastDeletion = all.Integer(3) };
+            if (all.Integer(4) != stream.Checksum || stream.Number != _streams.Count + 1 || !_streams.TryAdd(id, stream))
+                throw Database.CorruptionError(_path, $"its list of persistence ids is wrong at number {_streams.Count + 1}");
         }
     }
 
-    private StreamMetadata AddSeries(string id)
+    private StreamMetadata AddStream(string id)
     {
-        var number = _series.Count + 1L;
+        var number = _streams.Count + 1L;
         var added = new StreamMetadata(id, number) { Highest = 0 };
-        _addSeries.Bind(1, number);
-        _addSeries.Bind(2, id);
-        _addSeries.Bind(3, added.Checksum);
-        _addSeries.Run();
-        _series.Add(id, added);
+        _addStream.Bind(1, number);
+        _addStream.Bind(2, id);
+        _addStream.Bind(3, added.Checksum);
+        _addStream.Run();
+        _streams.Add(id, added);
         return added;
     }
 
-    private void Append(StreamMetadata series, StoredEvent added)
+    private void Append(StreamMetadata stream, StoredEvent added)
     {
-        var key = KeyOf(series, added.SequenceNr);
+        var key = KeyOf(stream, added.SequenceNr);
         var bytes = added.Payload.Bytes.Length;
-        var isCrowded = _writesInTransaction >= Crowd || _recent is { IsEmpty: false };
-        var add = isCrowded && bytes <= RecentEvents.MaxEventBytes ? (_recent ??= new RecentEvents(_database)).Admit(series, bytes) : _add;
+        var useStaging = _writesInTransaction >= StagingThreshold || _recent is { IsEmpty: false };
+        var add = useStaging && bytes <= RecentEvents.MaxEventBytes ? (_recent ??= new RecentEvents(_database)).PrepareInsert(stream, bytes) : _add;
         add.Bind(1, key);
         add.Bind(2, added.Time);
         add.Bind(3, added.Writer);
@@ -309,7 +309,7 @@ internal sealed class JournalFile : IDisposable
         add.Bind(7, added.ChecksumAt(key));
         add.Bind(8, added.Payload.Bytes);
         add.Run();
-        series.Highest = added.SequenceNr;
+        stream.Highest = added.SequenceNr;
     }
 
     private StoredEvent ReadRow(Statement rows, string id)
@@ -317,6 +317,6 @@ internal sealed class JournalFile : IDisposable
         var key = rows.Integer(0);
         var payload = new StoredPayload((int)rows.Integer(4), rows.Text(5), rows.Bytes(7).ToArray());
         var read = new StoredEvent(key & MaxSequenceNr, rows.Integer(1), rows.Text(2), rows.Text(3), payload);
-        return read.ChecksumAt(key) == rows.Integer(6) ? read : throw new RefusedException(Database.Damage(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
+        return read.ChecksumAt(key) == rows.Integer(6) ? read : throw new RefusedException(Database.CorruptionError(_path, $"event {read.SequenceNr} of {id} has a wrong checksum"));
     }
 }

@@ -1,10 +1,10 @@
 namespace Akka.Persistence.Log.Events;
 
 /// <summary>A request to the <see cref="EventLog"/>.</summary>
-/// <param name="changes">True if the request changes the file, which must then be flushed before the request completes.</param>
-internal abstract class LogRequest(bool changes)
+/// <param name="isWrite">True if the request changes the file, which must then be flushed before the request completes.</param>
+internal abstract class LogRequest(bool isWrite)
 {
-    public bool Changes => changes;
+    public bool IsWrite => isWrite;
 
     /// <summary>Runs the request. An error that concerns only this request is kept as its result; an error of the file is thrown.</summary>
     public abstract void Run(JournalFile file);

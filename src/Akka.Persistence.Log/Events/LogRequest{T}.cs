@@ -3,9 +3,9 @@ namespace Akka.Persistence.Log.Events;
 /// <summary>
 /// A request with a result. Continuations run inline on the log's thread, not on the .NET thread pool, so they must be short.
 /// </summary>
-/// <param name="changes">True if the request changes the file.</param>
+/// <param name="isWrite">True if the request changes the file.</param>
 /// <param name="run">The operation.</param>
-internal sealed class LogRequest<T>(bool changes, Func<JournalFile, T> run) : LogRequest(changes)
+internal sealed class LogRequest<T>(bool isWrite, Func<JournalFile, T> run) : LogRequest(isWrite)
 {
     private readonly TaskCompletionSource<T> _answer = new();
     private T _result = default!;

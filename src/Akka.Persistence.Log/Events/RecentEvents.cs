@@ -18,21 +18,21 @@ internal sealed class RecentEvents
 
     // Writers wait while events are moved. With these limits that takes a few milliseconds.
     private const int MaxBytes = 1 << 20;
-    private const int MaxSeries = 256;
-    private const int BytesOfRow = 80;
+    private const int MaxStreams = 256;
+    private const int RowOverheadBytes = 80;
 
     private const string Move = $"INSERT INTO events ({JournalFile.Columns}) SELECT {JournalFile.Columns} FROM recent ORDER BY key";
 
     private readonly Database _database;
     private readonly Statement _add;
-    private readonly HashSet<StreamMetadata> _series = [];
+    private readonly HashSet<StreamMetadata> _streams = [];
     private long _bytes;
 
     /// <summary>Creates the table.</summary>
     public RecentEvents(Database database)
     {
         _database = database;
-        database.Run($"CREATE TABLE recent (key INTEGER NOT NULL, {JournalFile.ColumnsBesideKey}) STRICT");
+        database.Run($"CREATE TABLE recent (key INTEGER NOT NULL, {JournalFile.NonKeyColumnDefinitions}) STRICT");
         database.Run($"PRAGMA user_version = {Format}");
         _add = database.Prepare($"INSERT INTO recent ({JournalFile.Columns}) VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
         ReadBoth = database.Prepare($"""
@@ -44,12 +44,12 @@ internal sealed class RecentEvents
     /// <summary>The statement that reads a limited number of events in a key range from both tables.</summary>
     public Statement ReadBoth { get; }
 
-    public bool IsEmpty => _series.Count == 0;
+    public bool IsEmpty => _streams.Count == 0;
 
-    public bool IsFull => _bytes >= MaxBytes || _series.Count >= MaxSeries;
+    public bool IsFull => _bytes >= MaxBytes || _streams.Count >= MaxStreams;
 
     /// <summary>Moves all events to the main table and drops this one, leaving a file of format 1. Runs in its own transaction.</summary>
-    public static void Dissolve(Database database)
+    public static void MergeAndDrop(Database database)
     {
         database.Run("BEGIN IMMEDIATE");
         database.Run(Move);
@@ -58,22 +58,22 @@ internal sealed class RecentEvents
         database.Run("COMMIT");
     }
 
-    public bool Has(StreamMetadata series) => _series.Contains(series);
+    public bool Has(StreamMetadata stream) => _streams.Contains(stream);
 
     /// <summary>Accounts for an event and returns the statement that inserts it.</summary>
-    public Statement Admit(StreamMetadata series, int bytes)
+    public Statement PrepareInsert(StreamMetadata stream, int bytes)
     {
-        _series.Add(series);
-        _bytes += BytesOfRow + bytes;
+        _streams.Add(stream);
+        _bytes += RowOverheadBytes + bytes;
         return _add;
     }
 
     /// <summary>Moves all events to the main table.</summary>
-    public void Settle()
+    public void Merge()
     {
         _database.Run(Move);
         _database.Run("DELETE FROM recent");
-        _series.Clear();
+        _streams.Clear();
         _bytes = 0;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class StreamMetadata(string id, long number)
     public long Deleted { get; set; }
 
     /// <summary>The highest sequence number at the time of the last deletion. Remaining events may exceed it.</summary>
-    public long HighestDeleting { get; set; }
+    public long HighestAtLastDeletion { get; set; }
 
     /// <summary>The highest sequence number ever written; null until it is read from the file.</summary>
     public long? Highest { get; set; }
@@ -28,7 +28,7 @@ internal sealed class StreamMetadata(string id, long number)
             sum.Add(id);
             sum.Add(number);
             sum.Add(Deleted);
-            sum.Add(HighestDeleting);
+            sum.Add(HighestAtLastDeletion);
             return sum.Value;
         }
     }

@@ -36,7 +36,7 @@ internal sealed class SnapshotFolder
     private string Unfinished => Path.Combine(_path, "unfinished");
 
     /// <summary>Saves a snapshot, replacing any with the same sequence number.</summary>
-    public Task<bool> Save(StoredSnapshot snapshot) => Ask(() =>
+    public Task<bool> Save(StoredSnapshot snapshot) => Enqueue(() =>
     {
         var folder = FolderOf(snapshot.Id);
         _disk.CreateFolder(folder);
@@ -51,10 +51,10 @@ internal sealed class SnapshotFolder
     /// Loads the matching snapshot with the highest sequence number, or returns null. Fails if that snapshot is corrupt, because the events
     /// since an older one may have been deleted.
     /// </summary>
-    public Task<StoredSnapshot?> Load(string id, SnapshotSelectionCriteria criteria) => Ask(() => Find(id, criteria).FirstOrDefault());
+    public Task<StoredSnapshot?> Load(string id, SnapshotSelectionCriteria criteria) => Enqueue(() => Find(id, criteria).FirstOrDefault());
 
     /// <summary>Deletes the snapshot with a sequence number. If a timestamp is given, it must match too.</summary>
-    public Task<bool> Delete(string id, long sequenceNr, DateTime time) => Ask(() =>
+    public Task<bool> Delete(string id, long sequenceNr, DateTime time) => Enqueue(() =>
     {
         var folder = FolderOf(id);
         if (time == DateTime.MinValue || Read(id, folder, sequenceNr)?.Time == time.Ticks)
@@ -63,7 +63,7 @@ internal sealed class SnapshotFolder
     });
 
     /// <summary>Deletes all matching snapshots.</summary>
-    public Task<bool> Delete(string id, SnapshotSelectionCriteria criteria) => Ask(() =>
+    public Task<bool> Delete(string id, SnapshotSelectionCriteria criteria) => Enqueue(() =>
     {
         var folder = FolderOf(id);
         Delete(folder, HasTimes(criteria) ? [.. Find(id, criteria).Select(static found => found.SequenceNr)] : NumbersIn(folder, criteria));
@@ -71,14 +71,14 @@ internal sealed class SnapshotFolder
     });
 
     /// <summary>Finishes the queued requests and stops. Returns false if that exceeds the timeout.</summary>
-    public bool End(TimeSpan patience) => _thread.End(patience);
+    public bool Stop(TimeSpan timeout) => _thread.Stop(timeout);
 
     private static string FileOf(string folder, long sequenceNr) => Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{sequenceNr}{Extension}"));
 
     private static bool HasTimes(SnapshotSelectionCriteria criteria) =>
         criteria.MaxTimeStamp != DateTime.MaxValue || criteria.MinTimestamp is not (null or { Ticks: 0 });
 
-    private Task<T> Ask<T>(Func<T> run)
+    private Task<T> Enqueue<T>(Func<T> run)
     {
         var answer = new TaskCompletionSource<T>();
         if (!_thread.Post(Run))
@@ -105,8 +105,8 @@ internal sealed class SnapshotFolder
     /// </summary>
     private string FolderOf(string id)
     {
-        const int MostReadable = 60;
-        var readable = string.Concat(id.Take(MostReadable).Select(static letter => char.IsAsciiLetterOrDigit(letter) ? char.ToLowerInvariant(letter) : '-'));
+        const int MaxReadableLength = 60;
+        var readable = string.Concat(id.Take(MaxReadableLength).Select(static character => char.IsAsciiLetterOrDigit(character) ? char.ToLowerInvariant(character) : '-'));
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(id)).AsSpan(0, 16);
         return Path.Combine(_path, $"{readable}-{Convert.ToHexStringLower(hash)}");
     }
@@ -157,15 +157,15 @@ internal sealed class SnapshotFolder
         // although the events after it may have been deleted.
         numbers.Sort();
         if (numbers.Count > 1)
-            DeleteForGood(folder, numbers[..^1]);
-        DeleteForGood(folder, numbers[^1..]);
+            DeleteDurably(folder, numbers[..^1]);
+        DeleteDurably(folder, numbers[^1..]);
         if (_disk.Files(folder).Count > 0)
             return;
         _flushed.Remove(folder);
         _disk.DeleteFolder(folder);
     }
 
-    private void DeleteForGood(string folder, List<long> numbers)
+    private void DeleteDurably(string folder, List<long> numbers)
     {
         _flushed.Remove(folder);
         foreach (var number in numbers)

@@ -15,17 +15,17 @@ namespace Akka.Persistence.Log.Snapshots;
 internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, StoredPayload Payload)
 {
     private const byte Format = 1;
-    private const int SumAt = 5;
-    private const int BodyAt = SumAt + sizeof(uint);
+    private const int ChecksumOffset = 5;
+    private const int BodyOffset = ChecksumOffset + sizeof(uint);
 
-    private static ReadOnlySpan<byte> Mark => "snap"u8;
+    private static ReadOnlySpan<byte> Magic => "snap"u8;
 
     /// <summary>Returns the part of the file that precedes the payload.</summary>
     public byte[] Head()
     {
         using var head = new MemoryStream();
         using var writer = new BinaryWriter(head, Encoding.UTF8);
-        writer.Write(Mark);
+        writer.Write(Magic);
         writer.Write(Format);
         writer.Write(0u);
         writer.Write(SequenceNr);
@@ -35,7 +35,7 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
         writer.Write(Payload.Manifest);
         writer.Flush();
         var bytes = head.ToArray();
-        BitConverter.TryWriteBytes(bytes.AsSpan(SumAt), SumOf(bytes.AsSpan(BodyAt), Payload.Bytes));
+        BitConverter.TryWriteBytes(bytes.AsSpan(ChecksumOffset), SumOf(bytes.AsSpan(BodyOffset), Payload.Bytes));
         return bytes;
     }
 
@@ -45,28 +45,28 @@ internal sealed record StoredSnapshot(string Id, long SequenceNr, long Time, Sto
     /// </summary>
     public static StoredSnapshot Read(string path, byte[] file)
     {
-        if (file.Length < BodyAt || !file.AsSpan().StartsWith(Mark))
-            throw Damage(path, "it does not start with a snapshot header");
-        if (file[Mark.Length] > Format)
-            throw new IOException($"{path} has format {file[Mark.Length]}, which a newer version has written; this version reads format {Format}. Reinstall the newer version.");
+        if (file.Length < BodyOffset || !file.AsSpan().StartsWith(Magic))
+            throw CorruptionError(path, "it does not start with a snapshot header");
+        if (file[Magic.Length] > Format)
+            throw new IOException($"{path} has format {file[Magic.Length]}, which a newer version has written; this version reads format {Format}. Reinstall the newer version.");
 
         try
         {
-            using var reader = new BinaryReader(new MemoryStream(file, BodyAt, file.Length - BodyAt), Encoding.UTF8);
+            using var reader = new BinaryReader(new MemoryStream(file, BodyOffset, file.Length - BodyOffset), Encoding.UTF8);
             var (number, time, serializer, id, manifest) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadString(), reader.ReadString());
-            var bytes = file[(BodyAt + (int)reader.BaseStream.Position)..];
-            if (BitConverter.ToUInt32(file, SumAt) == SumOf(file.AsSpan(BodyAt, file.Length - BodyAt - bytes.Length), bytes) && file[Mark.Length] == Format)
+            var bytes = file[(BodyOffset + (int)reader.BaseStream.Position)..];
+            if (BitConverter.ToUInt32(file, ChecksumOffset) == SumOf(file.AsSpan(BodyOffset, file.Length - BodyOffset - bytes.Length), bytes) && file[Magic.Length] == Format)
                 return new StoredSnapshot(id, number, time, new StoredPayload(serializer, manifest, bytes));
         }
-        catch (Exception wrong) when (wrong is IOException or FormatException or ArgumentException)
+        catch (Exception invalid) when (invalid is IOException or FormatException or ArgumentException)
         {
             // An invalid length. The checksum would be wrong too.
         }
 
-        throw Damage(path, "its checksum is wrong");
+        throw CorruptionError(path, "its checksum is wrong");
     }
 
-    private static InvalidDataException Damage(string path, string what) =>
+    private static InvalidDataException CorruptionError(string path, string what) =>
         new($"The snapshot {path} is corrupt: {what}. Restore a copy of the file, or delete it to fall back to an older snapshot if the events since that snapshot still exist.");
 
     private static uint SumOf(ReadOnlySpan<byte> head, ReadOnlySpan<byte> bytes)

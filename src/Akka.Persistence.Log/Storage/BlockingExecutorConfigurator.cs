@@ -22,6 +22,6 @@ internal class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisi
                 throw new RejectedExecutionException($"{Id} is shut down.");
         }
 
-        public override void Shutdown() => _thread.End(TimeSpan.Zero);
+        public override void Shutdown() => _thread.Stop(TimeSpan.Zero);
     }
 }

@@ -16,11 +16,11 @@ internal sealed class Database : IDisposable
 
     /// <summary>Opens the file, creating it if it is missing.</summary>
     /// <param name="file">The path of the file.</param>
-    /// <param name="disk">The name of the SQLite VFS; null for the default.</param>
-    public static Database Open(string file, string? disk)
+    /// <param name="vfsName">The name of the SQLite VFS; null for the default.</param>
+    public static Database Open(string file, string? vfsName)
     {
         Batteries_V2.Init();
-        var code = raw.sqlite3_open_v2(file, out var connection, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX, disk!);
+        var code = raw.sqlite3_open_v2(file, out var connection, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX, vfsName!);
         var database = new Database(file, connection);
         if (code != raw.SQLITE_OK)
         {
@@ -70,14 +70,14 @@ internal sealed class Database : IDisposable
     /// <summary>Creates the exception for a SQLite result code.</summary>
     public Exception Failure(int code)
     {
-        var said = $"{raw.sqlite3_errmsg(_connection).utf8_to_string()} (SQLite's code {code})";
+        var detail = $"{raw.sqlite3_errmsg(_connection).utf8_to_string()} (SQLite's code {code})";
         return (code & 0xff) switch
         {
             // The statements are fixed and valid, so SQLITE_ERROR means that the schema is corrupt.
-            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => Damage(_file, said),
-            raw.SQLITE_FULL => new IOException($"{_file} cannot grow: {said}. Free some space on its disk."),
+            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => CorruptionError(_file, detail),
+            raw.SQLITE_FULL => new IOException($"{_file} cannot grow: {detail}. Free some space on its disk."),
             raw.SQLITE_BUSY => InUse(_file),
-            _ => new IOException($"{_file} cannot be used: {said}."),
+            _ => new IOException($"{_file} cannot be used: {detail}."),
         };
     }
 
@@ -87,7 +87,7 @@ internal sealed class Database : IDisposable
         "a folder of its own: akka.persistence.log.folder.");
 
     /// <summary>The error for a corrupt file.</summary>
-    public static InvalidDataException Damage(string file, string what) =>
+    public static InvalidDataException CorruptionError(string file, string what) =>
         new($"{file} is corrupt: {what}. Nothing in it was changed. Restore a copy of the folder, or move the folder away to start with an empty journal.");
 
     public void Dispose()

@@ -6,11 +6,11 @@ namespace Akka.Persistence.Log.Storage;
 internal static class DispatcherExtensions
 {
     /// <summary>Returns a task with the same outcome that completes on the dispatcher's threads.</summary>
-    public static Task<T> Take<T>(this MessageDispatcher dispatcher, Task<T> answer)
+    public static Task<T> ContinueOn<T>(this MessageDispatcher dispatcher, Task<T> task)
     {
-        var taken = new TaskCompletionSource<T>();
-        answer.ContinueWith(
-            done => dispatcher.Schedule(() => taken.SetFromTask(done)), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-        return taken.Task;
+        var completion = new TaskCompletionSource<T>();
+        task.ContinueWith(
+            done => dispatcher.Schedule(() => completion.SetFromTask(done)), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        return completion.Task;
     }
 }

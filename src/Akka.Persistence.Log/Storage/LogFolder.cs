@@ -11,7 +11,7 @@ namespace Akka.Persistence.Log.Storage;
 internal sealed class LogFolder : IDisposable
 {
     // Disposal waits this long for a hung disk. After that the folder stays locked.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private readonly IDisk _disk;
@@ -43,7 +43,7 @@ internal sealed class LogFolder : IDisposable
 
     public void Dispose()
     {
-        if (Events.End(Patience) & Snapshots.End(Patience))
+        if (Events.Stop(StopTimeout) & Snapshots.Stop(StopTimeout))
             _lock?.Dispose();
     }
 

@@ -7,16 +7,16 @@ namespace Akka.Persistence.Log.Storage;
 internal sealed class StorageThread<TWork>
 {
     private readonly Lock _gate = new();
-    private readonly Action<List<TWork>> _do;
+    private readonly Action<List<TWork>> _process;
     private readonly Action _close;
     private readonly Thread _thread;
     private List<TWork> _waiting = [];
-    private List<TWork> _taken = [];
-    private bool _ends;
+    private List<TWork> _batch = [];
+    private bool _isStopping;
 
     // The event that the thread waits on while idle. It is signalled outside the lock, because the woken thread often preempts the
     // signalling one.
-    private AutoResetEvent? _sleeper;
+    private AutoResetEvent? _wakeUp;
 
     /// <summary>Starts the thread.</summary>
     /// <param name="name">The thread's name in debuggers.</param>
@@ -24,7 +24,7 @@ internal sealed class StorageThread<TWork>
     /// <param name="close">Called on the thread after all work is done.</param>
     public StorageThread(string name, Action<List<TWork>> work, Action close)
     {
-        (_do, _close) = (work, close);
+        (_process, _close) = (work, close);
         _thread = new Thread(Run) { Name = name, IsBackground = true };
         _thread.Start();
     }
@@ -32,54 +32,54 @@ internal sealed class StorageThread<TWork>
     /// <summary>Queues work. Returns false if the thread is stopping.</summary>
     public bool Post(TWork work)
     {
-        AutoResetEvent? sleeper;
+        AutoResetEvent? wakeUp;
         lock (_gate)
         {
-            if (_ends)
+            if (_isStopping)
                 return false;
             _waiting.Add(work);
-            (sleeper, _sleeper) = (_sleeper, null);
+            (wakeUp, _wakeUp) = (_wakeUp, null);
         }
 
-        sleeper?.Set();
+        wakeUp?.Set();
         return true;
     }
 
     /// <summary>Finishes the queued work and stops the thread. Returns false if that exceeds the timeout.</summary>
-    public bool End(TimeSpan patience)
+    public bool Stop(TimeSpan timeout)
     {
         lock (_gate)
         {
-            _ends = true;
-            _sleeper?.Set();
-            _sleeper = null;
+            _isStopping = true;
+            _wakeUp?.Set();
+            _wakeUp = null;
         }
 
-        return _thread.Join(patience);
+        return _thread.Join(timeout);
     }
 
     private void Run()
     {
         using var signal = new AutoResetEvent(false);
-        while (Take(signal))
+        while (DequeueBatch(signal))
         {
-            _do(_taken);
-            _taken.Clear();
+            _process(_batch);
+            _batch.Clear();
         }
 
         _close();
     }
 
-    private bool Take(AutoResetEvent signal)
+    private bool DequeueBatch(AutoResetEvent signal)
     {
         while (true)
         {
             lock (_gate)
             {
-                (_taken, _waiting) = (_waiting, _taken);
-                if (_taken.Count > 0 || _ends)
-                    return _taken.Count > 0;
-                _sleeper = signal;
+                (_batch, _waiting) = (_waiting, _batch);
+                if (_batch.Count > 0 || _isStopping)
+                    return _batch.Count > 0;
+                _wakeUp = signal;
             }
 
             signal.WaitOne();

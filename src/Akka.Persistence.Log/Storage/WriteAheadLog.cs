@@ -17,7 +17,7 @@ internal static class WriteAheadLog
     private const uint Magic = 0x377f0682;
 
     /// <summary>Returns a description of the corruption, or null if there is none.</summary>
-    public static string? FindDamage(ReadOnlySpan<byte> log)
+    public static string? FindCorruption(ReadOnlySpan<byte> log)
     {
         if (log.Length < HeaderBytes || !log[..HeaderBytes].ContainsAnyExcept((byte)0))
             return null;
@@ -34,7 +34,7 @@ internal static class WriteAheadLog
         {
             var frame = log.Slice(HeaderBytes + i * frameBytes, frameBytes);
             sum = SumOf(frame, sum, isBigEndian);
-            if (IsOf(frame, log) && sum == SumAt(frame, 16))
+            if (HasCurrentSalts(frame, log) && sum == SumAt(frame, 16))
                 continue;
             return HasLaterTransaction(log, i, frameBytes, sum, isBigEndian) ? $"frame {i + 1} of its write-ahead log is invalid, but valid frames follow it" : null;
         }
@@ -52,11 +52,11 @@ internal static class WriteAheadLog
         {
             var frame = log.Slice(start, frameBytes);
             var stored = SumAt(frame, 16);
-            var isGood = IsOf(frame, log) && (SumOf(frame, SumAt(before, 16), isBigEndian) == stored || SumOf(frame, sum, isBigEndian) == stored);
+            var isGood = HasCurrentSalts(frame, log) && (SumOf(frame, SumAt(before, 16), isBigEndian) == stored || SumOf(frame, sum, isBigEndian) == stored);
             if (isGood && hasEnded)
                 return true;
             sum = stored;
-            hasEnded |= IsOf(frame, log) && IsCommit(frame);
+            hasEnded |= HasCurrentSalts(frame, log) && IsCommit(frame);
             before = frame;
         }
 
@@ -67,7 +67,7 @@ internal static class WriteAheadLog
     /// Returns true if a frame has the log's current salts. Frames with other salts are from an earlier cycle and are already in the
     /// database.
     /// </summary>
-    private static bool IsOf(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> log) => frame.Slice(8, 8).SequenceEqual(log.Slice(16, 8));
+    private static bool HasCurrentSalts(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> log) => frame.Slice(8, 8).SequenceEqual(log.Slice(16, 8));
 
     private static bool IsCommit(ReadOnlySpan<byte> frame) => Word(frame, 4) != 0;
 

@@ -6,13 +6,13 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>The JSON serialization context for the requests and responses of a region's endpoints.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(TextConverter), typeof(NumberConverter)])]
-[JsonSerializable(typeof(RegionOrder))]
+[JsonSerializable(typeof(RegionAdminRequest))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>
-internal sealed record RegionOrder(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
+internal sealed record RegionAdminRequest(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
 
 /// <summary>A summary of the plan for operators. It counts slices and replicas so that imbalances are visible.</summary>
 internal sealed record PlanView(long Version, bool Held, bool Moving, PlannedNode[] Nodes, PlannedGroup[] Groups, PlannedHandover[] Handovers)

@@ -8,29 +8,29 @@ using Microsoft.AspNetCore.Routing;
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>The JSON endpoints with which operators inspect and change one region.</summary>
-internal sealed class RegionRoutes(JsonResponder desk, string name)
+internal sealed class RegionRoutes(JsonResponder responder, string name)
 {
-    private RegionClient Region => Smr.Get(desk.Node.System) is var smr && smr.Groups.Any(group => group.Name == RegionGroups.NameOf(name, 0))
+    private RegionClient Region => Smr.Get(responder.Node.System) is var smr && smr.Groups.Any(group => group.Name == RegionGroups.NameOf(name, 0))
         ? smr.Region(name)
         : throw new BadRequestException($"The region \"{name}\" was not started on this node: call WithAggregates or WithAggregatesProxy.", StatusCodes.Status404NotFound);
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/token", desk.Answer(desk.Token));
-        routes.MapGet("/plan", desk.Answer(http => Show(Region.Plan(http.RequestAborted), PlanView.Of)));
-        routes.MapGet("/load", desk.Answer(http => Show(Region.Load(http.RequestAborted), static load => load)));
-        routes.MapPost("/admin/hold", desk.Answer(http => Show(Region.Hold(http.RequestAborted), PlanView.Of)));
-        routes.MapPost("/admin/release", desk.Answer(http => Show(Region.Release(http.RequestAborted), PlanView.Of)));
-        routes.MapPost("/admin/dismiss", WithBody((order, end) => Region.Dismiss(Node(order.Node, "node"), end)));
-        routes.MapPost("/admin/recall", WithBody((order, end) => Region.Recall(Node(order.Node, "node"), end)));
-        routes.MapPost("/admin/move", WithBody((order, end) => Region.Move(Number(order.Group, "group"), Node(order.From, "from"), Node(order.To, "to"), end)));
-        routes.MapPost("/admin/split", WithBody((order, end) => Region.Split(Number(order.Shard, "shard"), end)));
-        routes.MapPost("/admin/merge", WithBody((order, end) => Region.Merge(Number(order.Shard, "shard"), Number(order.Into, "into"), end)));
+        routes.MapGet("/token", responder.Handle(responder.Token));
+        routes.MapGet("/plan", responder.Handle(http => Respond(Region.Plan(http.RequestAborted), PlanView.Of)));
+        routes.MapGet("/load", responder.Handle(http => Respond(Region.GetLoad(http.RequestAborted), static load => load)));
+        routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region.PauseRebalancing(http.RequestAborted), PlanView.Of)));
+        routes.MapPost("/admin/release", responder.Handle(http => Respond(Region.ResumeRebalancing(http.RequestAborted), PlanView.Of)));
+        routes.MapPost("/admin/dismiss", WithBody((request, cancellationToken) => Region.Drain(Node(request.Node, "node"), cancellationToken)));
+        routes.MapPost("/admin/recall", WithBody((request, cancellationToken) => Region.Undrain(Node(request.Node, "node"), cancellationToken)));
+        routes.MapPost("/admin/move", WithBody((request, cancellationToken) => Region.Move(Number(request.Group, "group"), Node(request.From, "from"), Node(request.To, "to"), cancellationToken)));
+        routes.MapPost("/admin/split", WithBody((request, cancellationToken) => Region.Split(Number(request.Shard, "shard"), cancellationToken)));
+        routes.MapPost("/admin/merge", WithBody((request, cancellationToken) => Region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), cancellationToken)));
     }
 
-    private static async Task<IResult> Show<T, TView>(Task<SmrResult<T>> asked, Func<T, TView> view)
+    private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)
     {
-        var result = await asked.ConfigureAwait(false);
+        var result = await call.ConfigureAwait(false);
         return result.IsDone ? Results.Json(view(result.Value!), RegionJson.Default) : Json.NotDone(result);
     }
 
@@ -40,9 +40,9 @@ internal sealed class RegionRoutes(JsonResponder desk, string name)
     private static int Number(long? number, string field) =>
         number is >= 0 and <= int.MaxValue ? (int)number : throw new BadRequestException($"{field} must be the number of a group in the plan");
 
-    private RequestDelegate WithBody(Func<RegionOrder, CancellationToken, Task<SmrResult<RegionPlan>>> change) => desk.Answer(async http =>
+    private RequestDelegate WithBody(Func<RegionAdminRequest, CancellationToken, Task<SmrResult<RegionPlan>>> change) => responder.Handle(async http =>
     {
-        var order = await Json.Read(http, RegionJson.Default.RegionOrder).ConfigureAwait(false);
-        return await Show(change(order, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
+        var request = await Json.Read(http, RegionJson.Default.RegionOrder).ConfigureAwait(false);
+        return await Respond(change(request, http.RequestAborted), PlanView.Of).ConfigureAwait(false);
     });
 }

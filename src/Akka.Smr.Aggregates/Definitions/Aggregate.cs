@@ -80,7 +80,7 @@ public abstract class Aggregate<TState> : AggregateBase
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(apply);
-        Definition.Declare(new EventHandling<T>(happened => _state = apply(_state, happened)));
+        Definition.Declare(new EventHandling<T>(@event => _state = apply(_state, @event)));
     }
 
     /// <summary>
@@ -108,9 +108,9 @@ public abstract class Aggregate<TState> : AggregateBase
     protected static Decision<TState> Persist(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
-        object[] happened = [.. events];
-        return happened.Length > 0 && !happened.Contains(null)
-            ? new Decision<TState> { Events = happened }
+        object[] @event = [.. events];
+        return @event.Length > 0 && !@event.Contains(null)
+            ? new Decision<TState> { Events = @event }
             : throw new InvalidOperationException("Persist requires at least one event, and no event may be null. If there is nothing to persist, return a Reply.");
     }
 

@@ -101,13 +101,13 @@ public abstract partial class AggregateBase
     /// <summary>
     /// Rejects Akka's actor interfaces (timers, stashes, mailboxes), which would reorder messages or deliver them outside the log.
     /// </summary>
-    private static void RefuseInterfaces(Type aggregate)
+    private static void RejectActorInterfaces(Type aggregate)
     {
         var akka = typeof(ActorBase).Assembly;
-        foreach (var demanded in aggregate.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
+        foreach (var implemented in aggregate.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
-            if (demanded.Assembly == akka)
-                throw new InvalidOperationException($"An aggregate can't be {demanded.Name}: it only receives commands from the log. Use Timers to schedule a command.");
+            if (implemented.Assembly == akka)
+                throw new InvalidOperationException($"An aggregate can't be {implemented.Name}: it only receives commands from the log. Use Timers to schedule a command.");
         }
     }
 }

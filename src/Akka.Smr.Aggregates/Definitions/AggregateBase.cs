@@ -10,24 +10,24 @@ public abstract partial class AggregateBase : ActorBase
 {
     internal AggregateBase(AggregateDefinition definition)
     {
-        RefuseInterfaces(GetType());
+        RejectActorInterfaces(GetType());
         Definition = definition;
-        Turn = new AggregateContext(definition);
-        Timers = new AggregateTimers(Turn);
-        Effects = new AggregateEffects(Turn);
+        AggregateContext = new AggregateContext(definition);
+        Timers = new AggregateTimers(AggregateContext);
+        Effects = new AggregateEffects(AggregateContext);
         Log = ActorBase.Context.GetLogger();
     }
 
     /// <summary>
     /// The id of the aggregate whose command or query is being handled. Throws <see cref="InvalidOperationException"/> outside a handler.
     /// </summary>
-    protected string Id => Turn.Id;
+    protected string Id => AggregateContext.Id;
 
     /// <summary>
     /// Time, random numbers and new GUIDs that are the same on every replica. Available while a command or query is being handled; throws
     /// <see cref="InvalidOperationException"/> at any other time.
     /// </summary>
-    protected ApplyContext Apply => Turn.Apply;
+    protected ApplyContext Apply => AggregateContext.Apply;
 
     /// <summary>Schedules commands for this aggregate.</summary>
     protected AggregateTimers Timers { get; }
@@ -42,7 +42,7 @@ public abstract partial class AggregateBase : ActorBase
 
     internal AggregateDefinition Definition { get; }
 
-    internal AggregateContext Turn { get; }
+    internal AggregateContext AggregateContext { get; }
 
     /// <summary>The state of the current aggregate.</summary>
     internal abstract object? State { get; set; }

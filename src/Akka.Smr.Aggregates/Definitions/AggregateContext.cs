@@ -18,7 +18,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     private string? _id;
 
     // The timers and effects of imported events have already run in the source system, so they are not started again.
-    private bool _isOfPast;
+    private bool _isImporting;
 
     public string Id => _id ?? throw new InvalidOperationException("An aggregate's Id is available only while a command or a query is handled.");
 
@@ -30,13 +30,13 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     public AggregateMetadata Metadata { get; private set; }
 
     /// <summary>Attaches the context to the shard that hosts the aggregates.</summary>
-    public void Serve(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) =>
+    public void Attach(StateMachineApi shard, ApplyContext apply, ReplicatedEffects effects) =>
         (_shard, _apply, _effects) = (shard, apply, effects);
 
     /// <summary>Makes an aggregate the current one.</summary>
-    public void Begin(string id, AggregateMetadata plans, bool isOfPast) => (_id, Metadata, _isOfPast) = (id, plans, isOfPast);
+    public void Enter(string id, AggregateMetadata metadata, bool isImporting) => (_id, Metadata, _isImporting) = (id, metadata, isImporting);
 
-    public void End() => _id = null;
+    public void Exit() => _id = null;
 
     public void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
@@ -44,7 +44,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(message.GetType()) is not { IsQuery: false })
             throw new InvalidOperationException($"Cannot start the timer: its message has no command handler. Declare Command<{message.GetType().Name}>(...) in the constructor.");
-        if (_isOfPast)
+        if (_isImporting)
             return;
         var timer = new AggregateTimer(Id, message, key, interval > TimeSpan.Zero);
         Shard.StartTimer(TimerName(Id, key), timer, delay, interval);
@@ -54,13 +54,13 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return !_isOfPast && Shard.IsTimerActive(TimerName(Id, key));
+        return !_isImporting && Shard.IsTimerActive(TimerName(Id, key));
     }
 
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (_isOfPast)
+        if (_isImporting)
             return;
         Shard.CancelTimer(TimerName(Id, key));
         Metadata = Metadata.Without(key);
@@ -68,22 +68,22 @@ internal sealed class AggregateContext(AggregateDefinition definition)
 
     public void CancelAllTimers()
     {
-        if (_isOfPast)
+        if (_isImporting)
             return;
         foreach (var key in Metadata.Timers ?? None)
             Shard.CancelTimer(TimerName(Id, key));
         Metadata = Metadata with { Timers = null };
     }
 
-    public void Call(object message)
+    public void StartEffect(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (definition.Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException($"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        if (_isOfPast)
+        if (_isImporting)
             return;
-        Shard.StartEffect(new AggregateCall(Id, message, Metadata.Born));
-        Metadata = Metadata with { Calls = Metadata.Calls + 1 };
+        Shard.StartEffect(new AggregateEffect(Id, message, Metadata.CreatedAtIndex));
+        Metadata = Metadata with { PendingEffects = Metadata.PendingEffects + 1 };
     }
 
     private StateMachineApi Shard =>

@@ -19,7 +19,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     public object? Initial => initial;
 
     /// <summary>Commands and queries.</summary>
-    public HandlerTable Handlers { get; } = WithHistory();
+    public HandlerTable Handlers { get; } = WithImportHandlers();
 
     /// <summary>The upgrade from the previous version; null for the first version and for one that needs no conversion.</summary>
     public StateUpgrade? Upgrade { get; private set; }
@@ -66,9 +66,9 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     public void Close() => _isClosed = true;
 
     /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
-    public EventHandling HandlingOf(object happened)
+    public EventHandling HandlingOf(object @event)
     {
-        var type = happened.GetType();
+        var type = @event.GetType();
         if (_byConcreteType.TryGetValue(type, out var known))
             return known;
         var found = _events.Find(handling => handling.Type.IsAssignableFrom(type))
@@ -78,17 +78,17 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     }
 
     /// <summary>The distinct tags of an event, in declaration order.</summary>
-    public IReadOnlyList<string> TagsOf(object happened)
+    public IReadOnlyList<string> TagsOf(object @event)
     {
         List<string>? tags = null;
         foreach (var (type, tagsOf) in _tags)
         {
-            if (!type.IsInstanceOfType(happened))
+            if (!type.IsInstanceOfType(@event))
                 continue;
-            foreach (var tag in tagsOf(happened))
+            foreach (var tag in tagsOf(@event))
             {
                 if (string.IsNullOrEmpty(tag))
-                    throw new InvalidOperationException($"A tag of {happened.GetType().Name} is empty.");
+                    throw new InvalidOperationException($"A tag of {@event.GetType().Name} is empty.");
                 if (tags?.Contains(tag) != true)
                     (tags ??= []).Add(tag);
             }
@@ -101,7 +101,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// Creates a table with the import messages, which the shard handles for every aggregate. They are listed here because regions learn
     /// the handled types from this table.
     /// </summary>
-    private static HandlerTable WithHistory()
+    private static HandlerTable WithImportHandlers()
     {
         var handlers = new HandlerTable();
         handlers.Add(new Handler<ImportEvents>(HandledByShard, isQuery: false));

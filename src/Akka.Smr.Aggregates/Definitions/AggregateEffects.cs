@@ -10,9 +10,9 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed class AggregateEffects
 {
-    private readonly AggregateContext _turn;
+    private readonly AggregateContext _context;
 
-    internal AggregateEffects(AggregateContext turn) => _turn = turn;
+    internal AggregateEffects(AggregateContext context) => _context = context;
 
     /// <summary>
     /// Runs an effect that needs a reply. The effect actor given when the aggregates were started receives it as an
@@ -25,7 +25,7 @@ public sealed class AggregateEffects
     /// reply.
     /// </remarks>
     /// <param name="message">Describes the effect. It is stored until the reply arrives.</param>
-    public void Run(object message) => _turn.Call(message);
+    public void Run(object message) => _context.StartEffect(message);
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and may arrive
@@ -33,10 +33,10 @@ public sealed class AggregateEffects
     /// </summary>
     /// <param name="target">The actor.</param>
     /// <param name="message">The message. It must not be mutated afterwards.</param>
-    public void Tell(IActorRef target, object message) => _turn.Effects.Tell(target, message);
+    public void Tell(IActorRef target, object message) => _context.Effects.Tell(target, message);
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
     /// <param name="path">The actor's path, either local to the leader, such as <c>/user/mailer</c>, or with an address.</param>
     /// <param name="message">The message. It must not be mutated afterwards.</param>
-    public void Tell(string path, object message) => _turn.Effects.Tell(path, message);
+    public void Tell(string path, object message) => _context.Effects.Tell(path, message);
 }

@@ -3,20 +3,20 @@ using System.Collections.Immutable;
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>The data that a shard keeps about an aggregate besides its state and events.</summary>
-/// <param name="Born">
+/// <param name="CreatedAtIndex">
 /// The index of the command that created the aggregate. Distinguishes it from other aggregates that had the same id.
 /// </param>
-/// <param name="Calls">The number of its effects that have no reply yet.</param>
+/// <param name="PendingEffects">The number of its effects that have no reply yet.</param>
 /// <param name="Timers">The names of its timers; null for none.</param>
-internal readonly record struct AggregateMetadata(long Born, int Calls, ImmutableSortedSet<string>? Timers)
+internal readonly record struct AggregateMetadata(long CreatedAtIndex, int PendingEffects, ImmutableSortedSet<string>? Timers)
 {
     /// <summary>The sequence number of the last imported event; zero if the aggregate was not imported.</summary>
-    public long Arrived { get; init; }
+    public long LastImported { get; init; }
 
     /// <summary>True while the import is incomplete.</summary>
-    public bool IsArriving { get; init; }
+    public bool IsImporting { get; init; }
 
-    public bool IsEmpty => Calls == 0 && Timers is null;
+    public bool IsEmpty => PendingEffects == 0 && Timers is null;
 
     /// <summary>Returns a copy without the given timer.</summary>
     public AggregateMetadata Without(string timer) => this with { Timers = Timers?.Remove(timer) is { Count: > 0 } left ? left : null };

@@ -14,17 +14,17 @@ namespace Akka.Smr.Aggregates;
 /// </remarks>
 public sealed class AggregateTimers
 {
-    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(1);
 
-    private readonly AggregateContext _turn;
+    private readonly AggregateContext _context;
 
-    internal AggregateTimers(AggregateContext turn) => _turn = turn;
+    internal AggregateTimers(AggregateContext context) => _context = context;
 
     /// <summary>Runs a command once after a delay. Replaces a timer with the same key.</summary>
     /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
     /// <param name="timeout">The delay; zero to run right after the current command.</param>
-    public void StartSingleTimer(string key, object message, TimeSpan timeout) => _turn.StartTimer(key, message, timeout, TimeSpan.Zero);
+    public void StartSingleTimer(string key, object message, TimeSpan timeout) => _context.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces a timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />
@@ -39,16 +39,16 @@ public sealed class AggregateTimers
     /// <param name="interval">The time between firings, at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(interval, ShortestInterval);
-        _turn.StartTimer(key, message, initialDelay, interval);
+        ArgumentOutOfRangeException.ThrowIfLessThan(interval, MinInterval);
+        _context.StartTimer(key, message, initialDelay, interval);
     }
 
     /// <summary>Returns true if a timer with this key is pending. May also be called in queries.</summary>
-    public bool IsTimerActive(string key) => _turn.IsTimerActive(key);
+    public bool IsTimerActive(string key) => _context.IsTimerActive(key);
 
     /// <summary>Cancels the aggregate's timer with this key, if there is one.</summary>
-    public void Cancel(string key) => _turn.CancelTimer(key);
+    public void Cancel(string key) => _context.CancelTimer(key);
 
     /// <summary>Cancels all timers of the aggregate.</summary>
-    public void CancelAll() => _turn.CancelAllTimers();
+    public void CancelAll() => _context.CancelAllTimers();
 }

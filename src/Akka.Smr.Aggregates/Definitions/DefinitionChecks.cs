@@ -9,16 +9,16 @@ namespace Akka.Smr.Aggregates.Definitions;
 /// </summary>
 internal static class DefinitionChecks
 {
-    private const int MostDepth = 8;
+    private const int MaxDepth = 8;
 
     /// <summary>Returns one message per mistake.</summary>
     /// <param name="definition">The declarations of the class.</param>
     /// <param name="readBack">The initial state after a serialization round trip.</param>
     public static IEnumerable<string> Of(AggregateDefinition definition, object? readBack)
     {
-        foreach (var place in LostComparers(definition.Initial, readBack, definition.StateType.Name, MostDepth))
+        foreach (var path in LostComparers(definition.Initial, readBack, definition.StateType.Name, MaxDepth))
         {
-            yield return $"{place} loses its comparer when the state is serialized. That happens at different times on each replica, so the replicas would diverge. "
+            yield return $"{path} loses its comparer when the state is serialized. That happens at different times on each replica, so the replicas would diverge. "
                 + "Store normalized keys (for example in lower case), sort a list in the handler, or bind a serializer that restores the comparer.";
         }
 
@@ -31,17 +31,17 @@ internal static class DefinitionChecks
         : aggregate.IsGenericType && aggregate.GetGenericTypeDefinition() == typeof(Aggregate<>) ? aggregate.GenericTypeArguments[0]
         : StateTypeOf(aggregate.BaseType);
 
-    private static IEnumerable<string> LostComparers(object? before, object? after, string place, int depth)
+    private static IEnumerable<string> LostComparers(object? before, object? after, string path, int depth)
     {
         if (before is null or string || after is null || ReferenceEquals(before, after) || depth == 0)
             return [];
         if (before is IEnumerable)
-            return IsAsGood(ComparerOf(after), ComparerOf(before)) ? [] : [place];
+            return IsEquivalent(ComparerOf(after), ComparerOf(before)) ? [] : [path];
 
         // Reads fields, because a property may compute its value and throw.
         return
             from field in before.GetType() == after.GetType() && !before.GetType().IsPrimitive ? FieldsOf(before.GetType()) : []
-            from lost in LostComparers(field.GetValue(before), field.GetValue(after), $"{place}.{field.Name.TrimStart('<').Split('>')[0]}", depth - 1)
+            from lost in LostComparers(field.GetValue(before), field.GetValue(after), $"{path}.{field.Name.TrimStart('<').Split('>')[0]}", depth - 1)
             select lost;
     }
 
@@ -55,6 +55,6 @@ internal static class DefinitionChecks
     /// Returns true if the restored comparer is equivalent. String equality is ordinal by default, and so is string order in
     /// globalization-invariant mode.
     /// </summary>
-    private static bool IsAsGood(object? now, object? before) => before is null || before.Equals(now) || (now is not null && before is not StringComparer && before.GetType() == now.GetType())
+    private static bool IsEquivalent(object? now, object? before) => before is null || before.Equals(now) || (now is not null && before is not StringComparer && before.GetType() == now.GetType())
         || (StringComparer.Ordinal.Equals(before) && (ReferenceEquals(now, EqualityComparer<string>.Default) || (now is IComparer<string> order && order.Compare("a", "B") > 0)));
 }

@@ -5,11 +5,11 @@ internal abstract class EventHandling(Type type)
 {
     public Type Type { get; } = type;
 
-    public abstract void Apply(object happened);
+    public abstract void Apply(object @event);
 }
 
 /// <inheritdoc />
 internal sealed class EventHandling<T>(Action<T> apply) : EventHandling(typeof(T))
 {
-    public override void Apply(object happened) => apply((T)happened);
+    public override void Apply(object @event) => apply((T)@event);
 }

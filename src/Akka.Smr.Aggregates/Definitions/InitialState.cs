@@ -30,10 +30,10 @@ internal static class InitialState
         var type = parameter.ParameterType;
 
         // ImmutableArray is a value type, but its default value is unusable.
-        var isUnmade = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
-        if (type.IsValueType && !isUnmade)
+        var isImmutableArray = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
+        if (type.IsValueType && !isImmutableArray)
             return Nullable.GetUnderlyingType(type) is null ? Activator.CreateInstance(type) : null;
-        return !isUnmade && nullability.Create(parameter).WriteState == NullabilityState.Nullable
+        return !isImmutableArray && nullability.Create(parameter).WriteState == NullabilityState.Nullable
             ? null
             : throw new InvalidOperationException(
                 $"{parameter.Name} of {state.Name} has no default value. Pass the initial state in the aggregate's constructor: base(new {state.Name}(...)).");

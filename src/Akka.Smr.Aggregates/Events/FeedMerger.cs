@@ -16,11 +16,11 @@ namespace Akka.Smr.Aggregates.Events;
 internal sealed class FeedMerger(
     IReadOnlyDictionary<int, long> after, Predicate<RegionEvent> isWanted, IReadOnlyDictionary<int, long>? timestamps = null)
 {
-    private readonly ImmutableSortedDictionary<int, long>.Builder _passed = after.ToImmutableSortedDictionary().ToBuilder();
+    private readonly ImmutableSortedDictionary<int, long>.Builder _positions = after.ToImmutableSortedDictionary().ToBuilder();
     private readonly ImmutableSortedDictionary<int, long>.Builder _timestamps =
         timestamps?.ToImmutableSortedDictionary().ToBuilder() ?? ImmutableSortedDictionary.CreateBuilder<int, long>();
 
-    private readonly List<FeedPage> _stopped = [];
+    private readonly List<FeedPage> _blocked = [];
 
     /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
     public Exception? Failure { get; private set; }
@@ -30,33 +30,33 @@ internal sealed class FeedMerger(
     /// </summary>
     public List<RegionEvent> Add(FeedPage page)
     {
-        _stopped.Add(page);
-        var told = new List<RegionEvent>();
+        _blocked.Add(page);
+        var ready = new List<RegionEvent>();
         for (var hasMoved = true; hasMoved;)
         {
             hasMoved = false;
-            foreach (var stopped in _stopped)
+            foreach (var blocked in _blocked)
             {
-                var before = stopped.Events.Count;
-                Pass(stopped, told);
-                hasMoved |= stopped.Events.Count < before;
+                var before = blocked.Events.Count;
+                Drain(blocked, ready);
+                hasMoved |= blocked.Events.Count < before;
             }
 
-            _stopped.RemoveAll(static stopped => stopped.Events.Count == 0);
+            _blocked.RemoveAll(static blocked => blocked.Events.Count == 0);
         }
 
-        return told;
+        return ready;
     }
 
-    private void Pass(FeedPage page, List<RegionEvent> told)
+    private void Drain(FeedPage page, List<RegionEvent> ready)
     {
         while (page.Events.TryPeek(out var next))
         {
             var (shard, entry) = next;
-            var happened = (AggregateEvent?)entry.Event;
-            foreach (var place in happened?.Follows ?? [])
+            var aggregateEvent = (AggregateEvent?)entry.Event;
+            foreach (var dependency in aggregateEvent?.Follows ?? [])
             {
-                if (_passed.GetValueOrDefault(place.Shard) < place.Offset)
+                if (_positions.GetValueOrDefault(dependency.Shard) < dependency.Offset)
                     return;
             }
 
@@ -68,12 +68,12 @@ internal sealed class FeedMerger(
             }
 
             // A skipped event advances the position too: events in other shards may be waiting for it.
-            (_passed[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
-            if (happened is not null && new RegionEvent(shard, entry.Sequence, happened) is var read && isWanted(read))
-                told.Add(read with { Places = _passed.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() });
+            (_positions[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
+            if (aggregateEvent is not null && new RegionEvent(shard, entry.Sequence, aggregateEvent) is var read && isWanted(read))
+                ready.Add(read with { Places = _positions.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() });
         }
 
-        page.Passed.TrySetResult(page);
+        page.Consumed.TrySetResult(page);
     }
 }
 
@@ -86,7 +86,7 @@ internal sealed class FeedPage
     /// Completes with the now empty page when all its events are consumed. The shard is not read until then, so a blocked feed buffers only
     /// one page.
     /// </summary>
-    public TaskCompletionSource<FeedPage> Passed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource<FeedPage> Consumed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public FeedPage With(int shard, FeedEntry next)
     {

@@ -46,20 +46,20 @@ internal sealed class RegionReader
     private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
     {
         // Created for the first plan, before any feed is read.
-        FeedMerger? weaver = null;
+        FeedMerger? merger = null;
         return _shards.Numbers(ShardsWithPosition)
             .SelectAsync(1, async numbers =>
             {
-                if (weaver is not null)
+                if (merger is not null)
                     return numbers.Select(number => Feed(number, acceptsTrimmed: false));
-                weaver = new FeedMerger(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
+                merger = new FeedMerger(await StartPositions(numbers).ConfigureAwait(false), isWanted, _timestamps);
                 return ShardsWithPosition.Except(numbers).ToList() is [var unknown, ..]
                     ? [UnknownShard(unknown)]
                     : numbers.Select(number => Feed(number, AcceptsTrimmed));
             })
             .SelectMany(static feeds => feeds)
             .MergeMany(Slices.Count, static feed => feed)
-            .SelectMany(page => Weave(weaver!, page));
+            .SelectMany(page => Merge(merger!, page));
     }
 
     /// <summary>
@@ -107,12 +107,12 @@ internal sealed class RegionReader
     /// <summary>Splits a shard's feed into pages. Each page is emitted after the previous one has been consumed.</summary>
     private static Source<FeedPage, NotUsed> Pages(int shard, Source<FeedEntry, NotUsed> feed) => feed
         .Batch(PageEvents, first => new FeedPage().With(shard, first), (page, next) => page.With(shard, next))
-        .SelectMany(static page => new[] { Task.FromResult(page), page.Passed.Task })
+        .SelectMany(static page => new[] { Task.FromResult(page), page.Consumed.Task })
         .SelectAsync(1, static page => page);
 
-    private static List<(RegionEvent?, Exception?)> Weave(FeedMerger weaver, FeedPage page)
+    private static List<(RegionEvent?, Exception?)> Merge(FeedMerger merger, FeedPage page)
     {
-        var woven = weaver.Add(page).ConvertAll(static read => ((RegionEvent?)read, (Exception?)null));
-        return weaver.Failure is { } failure ? [.. woven, (null, failure)] : woven;
+        var merged = merger.Add(page).ConvertAll(static read => ((RegionEvent?)read, (Exception?)null));
+        return merger.Failure is { } failure ? [.. merged, (null, failure)] : merged;
     }
 }

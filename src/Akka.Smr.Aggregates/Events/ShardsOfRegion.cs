@@ -13,15 +13,15 @@ namespace Akka.Smr.Aggregates.Events;
 internal sealed class ShardsOfRegion
 {
     // The maximum number of plan queries per second, even when they fail.
-    private const int MostLooks = 5;
+    private const int MaxPollsPerSecond = 5;
 
     private readonly RegionGroups _groups;
-    private readonly SmrClient _keepers;
+    private readonly SmrClient _coordinator;
 
     public ShardsOfRegion(Smr smr, string region)
     {
         _groups = RegionExtension.Of(smr.System).GroupsOf(region);
-        _keepers = smr.Client(_groups.NameOf(0));
+        _coordinator = smr.Client(_groups.NameOf(0));
     }
 
     /// <summary>
@@ -33,7 +33,7 @@ internal sealed class ShardsOfRegion
     /// </param>
     public Source<IReadOnlyList<int>, NotUsed> Numbers(IReadOnlyCollection<int> expected) => Source
         .UnfoldAsync((Plan: new RegionPlan(), Read: ReadConsistency.Local), known => Next(known.Plan, known.Read, expected))
-        .Throttle(MostLooks, TimeSpan.FromSeconds(1), MostLooks, ThrottleMode.Shaping)
+        .Throttle(MaxPollsPerSecond, TimeSpan.FromSeconds(1), MaxPollsPerSecond, ThrottleMode.Shaping)
         .Where(static numbers => numbers.Count > 0);
 
     /// <summary>Returns the group name of a shard.</summary>
@@ -44,17 +44,17 @@ internal sealed class ShardsOfRegion
     {
         try
         {
-            var question = new SmrQuery(new GetPlan(known.Version), read);
-            var answer = await PlanRequest.Ask<PlanUpdate>(_keepers, question, MessageKind.Query).ConfigureAwait(false);
+            var query = new SmrQuery(new GetPlan(known.Version), read);
+            var answer = await PlanRequest.Ask<PlanUpdate>(_coordinator, query, MessageKind.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
             {
                 return !known.IsFounded && read == ReadConsistency.Local && expected.Except(Used(plan)).Any()
                     ? ((known, ReadConsistency.Linearizable), [])
-                    : ((plan, ReadConsistency.Local), Meet(plan, known));
+                    : ((plan, ReadConsistency.Local), Connect(plan, known));
             }
 
             if (answer.IsDone)
-                await _keepers.WaitForNews(answer.Index).ConfigureAwait(false);
+                await _coordinator.WaitForIndexAfter(answer.Index).ConfigureAwait(false);
         }
         catch (SmrRejectedException)
         {
@@ -64,10 +64,10 @@ internal sealed class ShardsOfRegion
         return ((known, read), []);
     }
 
-    private List<int> Meet(RegionPlan plan, RegionPlan known)
+    private List<int> Connect(RegionPlan plan, RegionPlan known)
     {
         foreach (var number in Used(plan))
-            _groups.Meet(number, plan.AddressesOf(number));
+            _groups.Connect(number, plan.AddressesOf(number));
         return [.. Used(plan).Except(Used(known))];
     }
 

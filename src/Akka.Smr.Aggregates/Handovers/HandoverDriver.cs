@@ -16,41 +16,41 @@ namespace Akka.Smr.Aggregates.Handovers;
 /// </summary>
 internal sealed class HandoverDriver : UntypedActor
 {
-    private const int MostPieceBytes = 96 * 1024;
+    private const int MaxChunkBytes = 96 * 1024;
 
     // The overhead of a chunk besides its data, which grows by a third in JSON.
-    private const int PieceHeadBytes = 240;
+    private const int ChunkOverheadBytes = 240;
 
     // Limits one run, so that the plan records the progress of a long handover and no attempt times out while slices are out of service.
-    private static readonly TimeSpan Shift = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan RunDuration = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
     private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
-    private readonly RegionHandover _what;
-    private readonly IActorRef _asker;
-    private readonly IActorRef _giver;
-    private readonly IActorRef _taker;
-    private readonly HandoverProtocol _errand;
-    private readonly TimeSpan _begunAt = Now;
-    private string? _trouble;
+    private readonly RegionHandover _handover;
+    private readonly IActorRef _replyTo;
+    private readonly IActorRef _source;
+    private readonly IActorRef _target;
+    private readonly HandoverProtocol _protocol;
+    private readonly TimeSpan _startedAt = Now;
+    private string? _lastError;
 
-    public HandoverDriver(RegionGroups groups, RunHandover order, IActorRef asker)
+    public HandoverDriver(RegionGroups groups, RunHandover effect, IActorRef replyTo)
     {
-        (_settings, _what, _asker) = (groups.Settings, order.What, asker);
-        (_giver, _taker) = (groups.Meet(_what.From, order.FromAt), groups.Meet(_what.To, order.ToAt));
-        _errand = new HandoverProtocol(_what, Math.Min(MostPieceBytes, (_settings.Group.MaxCommandBytes - PieceHeadBytes) / 4 * 3));
+        (_settings, _handover, _replyTo) = (groups.Settings, effect.What, replyTo);
+        (_source, _target) = (groups.Connect(_handover.From, effect.FromAt), groups.Connect(_handover.To, effect.ToAt));
+        _protocol = new HandoverProtocol(_handover, Math.Min(MaxChunkBytes, (_settings.Group.MaxCommandBytes - ChunkOverheadBytes) / 4 * 3));
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     // The members of a new shard learn about it with their next node heartbeats, so the first batch gets more time.
-    private TimeSpan Patience => _errand.HasMoved ? Shift : TimeSpan.FromTicks(Math.Min((_settings.AwayAfter + Shift).Ticks, LongestWait.Ticks));
+    private TimeSpan TimeLimit => _protocol.HasMoved ? RunDuration : TimeSpan.FromTicks(Math.Min((_settings.AwayAfter + RunDuration).Ticks, MaxWait.Ticks));
 
-    public static Props Props(RegionGroups groups, RunHandover order, IActorRef asker) =>
-        Actor.Props.Create(() => new HandoverDriver(groups, order, asker)).OnThreadsOf(groups.Settings.Group);
+    public static Props Props(RegionGroups groups, RunHandover effect, IActorRef replyTo) =>
+        Actor.Props.Create(() => new HandoverDriver(groups, effect, replyTo)).OnDispatcherOf(groups.Settings.Group);
 
-    protected override void PreStart() => Ask();
+    protected override void PreStart() => SendNext();
 
     protected override void PostStop() => _timers.CancelAll();
 
@@ -60,23 +60,23 @@ internal sealed class HandoverDriver : UntypedActor
     {
         switch (message)
         {
-            case RequestCompleted { Result.IsDone: true } told:
-                _errand.Hear(told.Result.Value);
-                if (_errand.Outcome is { } outcome)
+            case RequestCompleted { Result.IsDone: true } completed:
+                _protocol.OnReply(completed.Result.Value);
+                if (_protocol.Outcome is { } outcome)
                     Report(outcome);
-                else if (_errand is { Refusal: not null, Next.Question: AdvanceHandover { Next: 0 } })
-                    AskLater();
+                else if (_protocol is { Refusal: not null, Next.Question: AdvanceHandover { Next: 0 } })
+                    ScheduleRetry();
                 else
-                    Ask();
+                    SendNext();
                 break;
             case RequestCompleted { Result: var result }:
-                _trouble = $"Shard {_errand.Next.Shard}: {result.Detail}";
-                if (IsForGood(result))
-                    _errand.Fail(_trouble);
-                AskLater();
+                _lastError = $"Shard {_protocol.Next.Shard}: {result.Detail}";
+                if (IsPermanentFailure(result))
+                    _protocol.Fail(_lastError);
+                ScheduleRetry();
                 break;
-            case Rested:
-                Ask();
+            case RetryDue:
+                SendNext();
                 break;
             default:
                 Unhandled(message);
@@ -85,32 +85,32 @@ internal sealed class HandoverDriver : UntypedActor
     }
 
     // A chunk can be too large if nodes have different max-command-bytes.
-    private static bool IsForGood(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
+    private static bool IsPermanentFailure(in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
         or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }
         or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply };
 
-    private void AskLater() => _timers.StartSingleTimer(this, new Rested(), _settings.Group.Raft.HeartbeatInterval);
+    private void ScheduleRetry() => _timers.StartSingleTimer(this, new RetryDue(), _settings.Group.Raft.HeartbeatInterval);
 
-    private void Ask()
+    private void SendNext()
     {
-        if (Now - _begunAt >= Patience)
-            _errand.Close();
-        var (shard, question) = _errand.Next;
+        if (Now - _startedAt >= TimeLimit)
+            _protocol.Close();
+        var (shard, request) = _protocol.Next;
 
         // Commands are sent without a session: a shard with a full session table is one that needs to split.
-        object asked = question is ReadCargo ? new SmrQuery(question, ReadConsistency.Linearizable) : ProxyApi.Idempotent(question);
-        (shard == _what.From ? _giver : _taker).Submit(asked, MessageKind.None, new ActorCompletion(Self, question));
+        object message = request is ReadTransferChunk ? new SmrQuery(request, ReadConsistency.Linearizable) : ProxyApi.Idempotent(request);
+        (shard == _handover.From ? _source : _target).Submit(message, MessageKind.None, new ActorCompletion(Self, request));
     }
 
     private void Report(HandedOver outcome)
     {
         var log = Context.GetLogger();
         if (outcome.Slices.Count > 0)
-            log.Info("Region {0}: {1} of {2} slices have moved from shard {3} to {4}.", _settings.Name, outcome.Slices.Count, _what.Slices.Count, _what.From, _what.To);
+            log.Info("Region {0}: {1} of {2} slices have moved from shard {3} to {4}.", _settings.Name, outcome.Slices.Count, _handover.Slices.Count, _handover.From, _handover.To);
         else
-            log.Warning("Region {0}: {1} slices stay in shard {2} because the handover to shard {3} failed. {4}", _settings.Name, _what.Slices.Count, _what.From, _what.To, _errand.Refusal ?? _trouble);
-        _asker.Tell(outcome);
+            log.Warning("Region {0}: {1} slices stay in shard {2} because the handover to shard {3} failed. {4}", _settings.Name, _handover.Slices.Count, _handover.From, _handover.To, _protocol.Refusal ?? _lastError);
+        _replyTo.Tell(outcome);
     }
 
-    private sealed record Rested : ILocalMessage;
+    private sealed record RetryDue : ILocalMessage;
 }

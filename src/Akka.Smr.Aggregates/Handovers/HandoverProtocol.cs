@@ -12,14 +12,14 @@ namespace Akka.Smr.Aggregates.Handovers;
 /// Slices move in batches of about one chunk, so commands wait for only a few writes however large the shard is. The first batch has no
 /// slices. It transfers the names of ended sessions, which may be many, and verifies that the target accepts the source's payloads.
 /// </remarks>
-/// <param name="what">The handover.</param>
-/// <param name="pieceBytes">The number of payload bytes that fit in one command.</param>
-internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
+/// <param name="handover">The handover.</param>
+/// <param name="chunkBytes">The number of payload bytes that fit in one command.</param>
+internal sealed class HandoverProtocol(RegionHandover handover, int chunkBytes)
 {
-    private const int MostSlices = 32;
+    private const int MaxSlicesPerBatch = 32;
 
     private HandoverProgress _open = new(null, []);
-    private UInt128 _mark;
+    private UInt128 _sessionMark;
     private int _slices;
     private bool _isClosing;
 
@@ -27,7 +27,7 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
     /// The next request and its shard. The first one rejects a batch that never exists, which verifies that the target can write before any
     /// slice is taken out of service.
     /// </summary>
-    public (int Shard, object Question) Next { get; private set; } = (what.To, new RefuseLeg(new TransferBatchId(what.Number, 0), ""));
+    public (int Shard, object Question) Next { get; private set; } = (handover.To, new RejectTransferBatch(new TransferBatchId(handover.Number, 0), ""));
 
     /// <summary>True once a slice has moved.</summary>
     public bool HasMoved { get; private set; }
@@ -42,35 +42,35 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
     public void Close()
     {
         _isClosing = true;
-        if (Next.Question is AdvanceHandover or RefuseLeg { Leg.Index: 0 })
-            TellGiver((Next.Question as AdvanceHandover)?.Heard);
+        if (Next.Question is AdvanceHandover or RejectTransferBatch { Leg.Index: 0 })
+            AdvanceSource((Next.Question as AdvanceHandover)?.Heard);
     }
 
     /// <summary>Handles the reply to <see cref="Next"/>.</summary>
-    public void Hear(object? reply)
+    public void OnReply(object? reply)
     {
         switch (reply)
         {
-            case HandoverProgress { Open: null } over:
-                Outcome = new HandedOver(what.Number, over.Slices);
+            case HandoverProgress { Open: null } finished:
+                Outcome = new HandedOver(handover.Number, finished.Slices);
                 break;
             case HandoverProgress open:
                 _open = open;
                 Read(0);
                 break;
-            case TransferChunk piece:
-                _slices = (int)Math.Clamp((long)_open.Slices.Count * pieceBytes / piece.Length, 1, Math.Min(MostSlices, (2 * _open.Slices.Count) + 1));
-                Next = (what.To, piece);
+            case TransferChunk chunk:
+                _slices = (int)Math.Clamp((long)_open.Slices.Count * chunkBytes / chunk.Length, 1, Math.Min(MaxSlicesPerBatch, (2 * _open.Slices.Count) + 1));
+                Next = (handover.To, chunk);
                 break;
             case TransferAck { Verdict: null } missing:
                 Read(missing.Bytes);
                 break;
-            case TransferAck { Verdict: { } verdict } when verdict.Leg == _open.Open:
-                Hear(verdict);
+            case TransferAck { Verdict: { } decision } when decision.Leg == _open.Open:
+                OnReply(decision);
                 break;
             default:
                 // No batch is open, or the open one is not the batch known here.
-                TellGiver(null);
+                AdvanceSource(null);
                 break;
         }
     }
@@ -79,26 +79,26 @@ internal sealed class HandoverProtocol(RegionHandover what, int pieceBytes)
     /// Handles an exception that the shard threw for <see cref="Next"/>. Slices that cannot be serialized or deserialized stay in the
     /// source shard.
     /// </summary>
-    public void Fail(string why)
+    public void Fail(string reason)
     {
-        if (Next.Question is ReadCargo or TransferChunk)
-            Next = (what.To, new RefuseLeg(_open.Open!.Value, why));
+        if (Next.Question is ReadTransferChunk or TransferChunk)
+            Next = (handover.To, new RejectTransferBatch(_open.Open!.Value, reason));
     }
 
-    private void Hear(TransferDecision verdict)
+    private void OnReply(TransferDecision decision)
     {
-        Refusal = verdict.Refusal;
-        _mark = verdict.Mark == 0 ? _mark : verdict.Mark;
+        Refusal = decision.Refusal;
+        _sessionMark = decision.Mark == 0 ? _sessionMark : decision.Mark;
         if (Refusal is null)
             HasMoved |= _open.Slices.Count > 0;
         else if (_open.Slices.Count > 0)
             _isClosing = true;
         else
             _slices = 0; // Retrying an empty batch blocks no command, and a new shard may be about to reach the source's version.
-        TellGiver(verdict);
+        AdvanceSource(decision);
     }
 
-    private void TellGiver(TransferDecision? heard) => Next = (what.From, new AdvanceHandover(what, heard, _isClosing ? null : _slices));
+    private void AdvanceSource(TransferDecision? decision) => Next = (handover.From, new AdvanceHandover(handover, decision, _isClosing ? null : _slices));
 
-    private void Read(int offset) => Next = (what.From, new ReadCargo(_open.Open!.Value, _mark, offset, pieceBytes));
+    private void Read(int offset) => Next = (handover.From, new ReadTransferChunk(_open.Open!.Value, _sessionMark, offset, chunkBytes));
 }

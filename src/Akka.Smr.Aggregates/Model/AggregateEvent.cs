@@ -20,5 +20,5 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     public bool IsLast { get; init; }
 
     /// <summary>The positions in other shards' feeds up to which earlier events of the aggregate may be stored.</summary>
-    internal IReadOnlyList<FeedPlace> Follows { get; init; } = [];
+    internal IReadOnlyList<ShardFeedOffset> Follows { get; init; } = [];
 }

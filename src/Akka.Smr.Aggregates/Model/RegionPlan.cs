@@ -41,7 +41,7 @@ public sealed record RegionPlan : IRegionMessage
     internal int FoundedWith { get; init; }
 
     /// <summary>The initial shard count.</summary>
-    internal int FirstShards => FoundedWith > 0 ? FoundedWith : Groups.Count - 1;
+    internal int InitialShards => FoundedWith > 0 ? FoundedWith : Groups.Count - 1;
 
     /// <summary>True once the region has shards.</summary>
     internal bool IsFounded => Slices.Count > 0;

@@ -71,16 +71,16 @@ public sealed record RegionSettings
     internal string NodeName => Group.NodeName;
 
     /// <summary>The number of nodes that bootstrap the region.</summary>
-    internal int FoundingNodes => Members.Count > 0 ? Members.Count : ExpectNodes;
+    internal int BootstrapNodes => Members.Count > 0 ? Members.Count : ExpectNodes;
 
     /// <summary>
     /// The number of those nodes that bootstrap the coordinator group. It is odd from three on, because one more member would not improve
     /// fault tolerance.
     /// </summary>
-    internal int KeeperCount => FoundingNodes switch { >= 5 => 5, >= 3 => 3, var few => few };
+    internal int CoordinatorCount => BootstrapNodes switch { >= 5 => 5, >= 3 => 3, var few => few };
 
     /// <summary>The initial members of the coordinator group, if there is a member list.</summary>
-    internal IReadOnlyList<MemberAddress> Keepers => [.. Members.Take(KeeperCount)];
+    internal IReadOnlyList<MemberAddress> CoordinatorMembers => [.. Members.Take(CoordinatorCount)];
 
     /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>

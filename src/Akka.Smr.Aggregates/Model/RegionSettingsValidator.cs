@@ -25,38 +25,38 @@ internal static class RegionSettingsValidator
     {
         CheckName(settings.Name);
         var path = $"akka.smr.regions.{settings.Name}";
-        var complaints = new ValidationErrors(path);
-        complaints.Require(settings.Members.Count <= MaxNodes, "members", settings.Members.Count, $"at most {MaxNodes} nodes can bootstrap a region; more can join later");
-        complaints.Require(
+        var errors = new ValidationErrors(path);
+        errors.Require(settings.Members.Count <= MaxNodes, "members", settings.Members.Count, $"at most {MaxNodes} nodes can bootstrap a region; more can join later");
+        errors.Require(
             settings.Members.Select(static member => member.Name).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count, "members",
             string.Join(", ", settings.Members.Select(static member => member.Name)), "node names must be unique");
-        complaints.Require(
+        errors.Require(
             settings.Members.All(static member => !member.IsWitness && member.Priority == 0 && Address.TryParse(member.Address, out _)), "members",
             string.Join(", ", settings.Members.Select(static member => member.Address)), "each entry must be a node's name and address; witnesses and priorities are not supported");
-        complaints.Between("expect-nodes", settings.ExpectNodes, 0, MaxNodes);
-        complaints.Require(
+        errors.Between("expect-nodes", settings.ExpectNodes, 0, MaxNodes);
+        errors.Require(
             settings.Members.Count > 0 || settings.ExpectNodes > 0, "members", "[]",
             "a region needs nodes: list them, as in [\"n1=akka.tcp://shop@10.0.0.1:4051\"], or set expect-nodes");
-        complaints.Require(settings.Members.Count == 0 || settings.ExpectNodes == 0, "expect-nodes", settings.ExpectNodes, "members is also set; set only one of the two");
-        complaints.Require(settings.ExpectNodes == 0 || isInCluster, "expect-nodes", settings.ExpectNodes, "it counts nodes of the cluster: set akka.actor.provider = cluster, or list the members");
-        complaints.Require(settings.Role.Length == 0 || isInCluster, "role", settings.Role, "only nodes of a cluster have roles: set akka.actor.provider = cluster, or leave it out");
-        complaints.Between("shards", settings.Shards, 1, Slices.Count);
-        complaints.Between("replicas", settings.Replicas, 1, Raft.Membership.Configuration.MaxVoters);
-        complaints.Between("moves-at-once", settings.MovesAtOnce, 1, 64);
-        complaints.Between("beacon-interval", settings.BeaconInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(60));
-        complaints.Between("away-after", settings.AwayAfter, 3 * settings.BeaconInterval, TimeSpan.FromHours(1));
-        complaints.Require(
+        errors.Require(settings.Members.Count == 0 || settings.ExpectNodes == 0, "expect-nodes", settings.ExpectNodes, "members is also set; set only one of the two");
+        errors.Require(settings.ExpectNodes == 0 || isInCluster, "expect-nodes", settings.ExpectNodes, "it counts nodes of the cluster: set akka.actor.provider = cluster, or list the members");
+        errors.Require(settings.Role.Length == 0 || isInCluster, "role", settings.Role, "only nodes of a cluster have roles: set akka.actor.provider = cluster, or leave it out");
+        errors.Between("shards", settings.Shards, 1, Slices.Count);
+        errors.Between("replicas", settings.Replicas, 1, Raft.Membership.Configuration.MaxVoters);
+        errors.Between("moves-at-once", settings.MovesAtOnce, 1, 64);
+        errors.Between("beacon-interval", settings.BeaconInterval, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(60));
+        errors.Between("away-after", settings.AwayAfter, 3 * settings.BeaconInterval, TimeSpan.FromHours(1));
+        errors.Require(
             settings.ReplaceAfter > settings.AwayAfter && settings.ReplaceAfter <= TimeSpan.FromDays(30), "replace-after", settings.ReplaceAfter,
             $"it must exceed away-after, {ValidationErrors.Show(settings.AwayAfter)}, and be at most 30 d");
-        complaints.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
-        complaints.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
-        complaints.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
-        complaints.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
-        complaints.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);
-        complaints.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
-        complaints.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
-        complaints.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
-        complaints.Throw();
+        errors.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
+        errors.Between("awake-aggregates", settings.AwakeAggregates, 1, 10_000_000);
+        errors.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
+        errors.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
+        errors.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);
+        errors.Between("growth.merge-after", settings.Growth.MergeAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
+        errors.Between("growth.max-shards", settings.Growth.MaxShards, 1, Slices.Count);
+        errors.Between("growth.min-shards", settings.Growth.MinShards, 0, settings.Growth.MaxShards);
+        errors.Throw();
         GroupSettingsValidator.Check(settings.Group, $"{path}.group");
     }
 }

@@ -11,16 +11,16 @@ internal static class Slices
     /// <summary>The number of slices. A shard holds whole slices.</summary>
     public const int Count = 1024;
 
-    private const int MostBytesOnStack = 256;
+    private const int MaxBytesOnStack = 256;
 
     /// <summary>Returns the initial shard of a slice, given the region's initial shard count.</summary>
-    public static int FirstShardOf(int slice, int shards) => 1 + (slice * shards / Count);
+    public static int InitialShardOf(int slice, int shards) => 1 + (slice * shards / Count);
 
     /// <summary>Returns the slice of an id, from 0 to 1023, by hashing its UTF-8 bytes.</summary>
     public static int Of(string id)
     {
         var size = Encoding.UTF8.GetMaxByteCount(id.Length);
-        var bytes = size <= MostBytesOnStack ? stackalloc byte[MostBytesOnStack] : new byte[size];
+        var bytes = size <= MaxBytesOnStack ? stackalloc byte[MaxBytesOnStack] : new byte[size];
         return Of(bytes[..Encoding.UTF8.GetBytes(id, bytes)]);
     }
 

@@ -18,9 +18,9 @@ internal static class LeaderBalancer
     /// Returns the plan with preferred leaders balanced by load, changing as few as possible. Skips the coordinator group and groups with a
     /// move in progress.
     /// </summary>
-    public static RegionPlan Spread(RegionPlan plan, Func<RegionNode, NodeLiveness> presence, IReadOnlyDictionary<int, ShardLoad>? loads = null)
+    public static RegionPlan Balance(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness, IReadOnlyDictionary<int, ShardLoad>? loads = null)
     {
-        var leads = plan.Nodes.Where(node => presence(node) == NodeLiveness.Here).ToDictionary(static node => node.Name, static _ => 0L, StringComparer.Ordinal);
+        var leads = plan.Nodes.Where(node => liveness(node) == NodeLiveness.Available).ToDictionary(static node => node.Name, static _ => 0L, StringComparer.Ordinal);
         foreach (var group in plan.Groups.Skip(1))
         {
             if (leads.TryGetValue(group.Members[0], out var led))
@@ -37,12 +37,12 @@ internal static class LeaderBalancer
             var next = group.Members.Where(leads.ContainsKey).MinBy(member => leads[member]);
             if (next is null || next == first)
                 continue;
-            var isHere = leads.TryGetValue(first, out var present);
-            if (isHere && present - leads[next] <= WeightOf(group) + slack)
+            var isAvailable = leads.TryGetValue(first, out var currentLoad);
+            if (isAvailable && currentLoad - leads[next] <= WeightOf(group) + slack)
                 continue;
             leads[next] += WeightOf(group);
-            if (isHere)
-                leads[first] = present - WeightOf(group);
+            if (isAvailable)
+                leads[first] = currentLoad - WeightOf(group);
             changed[group.Number] = group with { Members = [next, .. group.Members.Where(member => member != next)] };
         }
 

@@ -9,35 +9,35 @@ internal sealed partial class PlacementCoordinator
     {
         Query<ShowLoad>(static (state, _) => new RegionLoad([.. state.Growth?.Loads.Values ?? []]));
         Command<ShardStatsReport>((state, report) =>
-            Answer(Advance(state with { Growth = (state.Growth ?? new GrowthState(report.Limits)).Hear(report, state.Plan, Apply.ClusterTime) })));
-        Command<HandedOver>((state, done) => Answer(Advance(Carry(state, Reshape(state).End(done)))));
-        Command<SplitShard>((state, order) => Reshape(state).WhyNoSplit(order.Shard) is { } why
-            ? (state, Fail($"Shard {order.Shard} can't split: {why}."))
-            : Tell(Carry(state, Reshape(state).Split(order.Shard))));
-        Command<MergeShard>((state, order) => Reshape(state).WhyNoMerge(order.Shard, order.Into) is { } why
-            ? (state, Fail($"Shard {order.Shard} can't merge into {order.Into}: {why}."))
-            : Tell(Carry(state, Reshape(state).Merge(order.Shard, order.Into))));
+            WithoutReply(Advance(state with { Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime) })));
+        Command<HandedOver>((state, done) => WithoutReply(Advance(StartNewHandovers(state, SplitMerge(state).CompleteHandover(done)))));
+        Command<SplitShard>((state, command) => SplitMerge(state).SplitRefusal(command.Shard) is { } reason
+            ? (state, Fail($"Shard {command.Shard} can't split: {reason}."))
+            : AdvanceAndReply(StartNewHandovers(state, SplitMerge(state).Split(command.Shard))));
+        Command<MergeShard>((state, command) => SplitMerge(state).MergeRefusal(command.Shard, command.Into) is { } reason
+            ? (state, Fail($"Shard {command.Shard} can't merge into {command.Into}: {reason}."))
+            : AdvanceAndReply(StartNewHandovers(state, SplitMerge(state).Merge(command.Shard, command.Into))));
     }
 
-    private SplitMergePolicy Reshape(PlanState state) => new(state, Apply.ClusterTime);
+    private SplitMergePolicy SplitMerge(PlanState state) => new(state, Apply.ClusterTime);
 
     /// <summary>Starts an effect for each new handover.</summary>
-    private PlanState Carry(PlanState before, PlanState after)
+    private PlanState StartNewHandovers(PlanState before, PlanState after)
     {
         foreach (var handover in after.Plan.Handovers.Where(handover => handover.Number > before.Growth!.LastHandover))
-            Call(handover, after.Plan);
+            StartHandover(handover, after.Plan);
         return after;
     }
 
     /// <summary>
     /// Retries a handover. A handover is never abandoned: only the shards know where its slices are, and some may be out of service.
     /// </summary>
-    private PlanState CarryAgain(PlanState state, long number)
+    private PlanState RetryHandover(PlanState state, long number)
     {
         foreach (var handover in state.Plan.Handovers.Where(handover => handover.Number == number))
-            Call(handover, state.Plan);
+            StartHandover(handover, state.Plan);
         return state;
     }
 
-    private void Call(RegionHandover handover, RegionPlan plan) => Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To)));
+    private void StartHandover(RegionHandover handover, RegionPlan plan) => Effects.Run(new RunHandover(handover, plan.AddressesOf(handover.From), plan.AddressesOf(handover.To)));
 }

@@ -18,59 +18,59 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     public PlacementCoordinator()
         : base(new PlanState(new RegionPlan(), null))
     {
-        Command<NodeHeartbeat>((state, node) => Enlist(state, node));
-        Query<GetPlan>(static (state, question) => News(state, question.Known));
+        Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
+        Query<GetPlan>(static (state, query) => UpdateSince(state, query.Known));
         Query<ShowPlan>(static (state, _) => state.Plan);
-        Query<ReadPlan>(static (state, question) => PackedPlan.PageOf(state.Plan, question));
-        Command<ReplicaAdded>((state, done) => Answer(BroughtIn(state, done)));
-        Command<ReplicaRemoved>((state, done) => Answer(SentOff(state, done)));
-        Command<EffectGivenUp>((state, failed) => Answer(failed.Message is RunHandover call ? CarryAgain(state, call.What.Number) : GivenUp(state, failed.Message)));
-        Command<ReplicaLost>((state, lost) => Answer(Disown(state, lost)));
-        Command<HoldPlan>((state, order) => Tell(Changed(state, state.Plan with { IsHeld = order.IsHeld })));
+        Query<ReadPlan>(static (state, query) => PackedPlan.PageOf(state.Plan, query));
+        Command<ReplicaAdded>((state, done) => WithoutReply(OnReplicaAdded(state, done)));
+        Command<ReplicaRemoved>((state, done) => WithoutReply(OnReplicaRemoved(state, done)));
+        Command<EffectGivenUp>((state, failed) => WithoutReply(failed.Message is RunHandover effect ? RetryHandover(state, effect.What.Number) : OnEffectGivenUp(state, failed.Message)));
+        Command<ReplicaLost>((state, lost) => WithoutReply(OnReplicaLost(state, lost)));
+        Command<HoldPlan>((state, command) => AdvanceAndReply(Changed(state, state.Plan with { IsHeld = command.IsHeld })));
         Command<DismissNode>(Dismiss);
-        Command<MoveMember>(MoveByHand);
+        Command<MoveMember>(MoveManually);
         DeclareGrowth();
         Snapshot(static state => state, static state => state);
     }
 
-    private static PlanUpdate News(PlanState state, long known) => new(state.Plan.Version > known ? state.Plan : null);
+    private static PlanUpdate UpdateSince(PlanState state, long known) => new(state.Plan.Version > known ? state.Plan : null);
 
-    private static (PlanState Next, object? Reply) Answer(PlanState next) => (next, null);
+    private static (PlanState Next, object? Reply) WithoutReply(PlanState next) => (next, null);
 
     private static PlanState Changed(PlanState state, RegionPlan plan) => state with { Plan = plan with { Version = state.Plan.Version + 1 } };
 
-    private (PlanState Next, object? Reply) Tell(PlanState state)
+    private (PlanState Next, object? Reply) AdvanceAndReply(PlanState state)
     {
         var next = Advance(state);
         return (next, next.Plan);
     }
 
-    private (PlanState Next, object? Reply) Enlist(PlanState state, NodeHeartbeat node)
+    private (PlanState Next, object? Reply) OnHeartbeat(PlanState state, NodeHeartbeat node)
     {
-        var next = Advance(state.Hear(node, Apply.ClusterTime).ForgetGone(Apply.ClusterTime));
-        return (next, News(next, node.Known));
+        var next = Advance(state.WithHeartbeat(node, Apply.ClusterTime).RemoveGoneNodes(Apply.ClusterTime));
+        return (next, UpdateSince(next, node.Known));
     }
 
-    private (PlanState Next, object? Reply) Dismiss(PlanState state, DismissNode order)
+    private (PlanState Next, object? Reply) Dismiss(PlanState state, DismissNode command)
     {
-        if (state.Plan.Find(order.Node) is not { } node)
-            return (state, Fail($"The region has no node {order.Node}; it has {string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
-        var nodes = state.Plan.Nodes.Select(known => known == node ? node with { IsLeaving = order.IsLeaving } : known);
-        return Tell(Changed(state, state.Plan with { Nodes = [.. nodes] }));
+        if (state.Plan.Find(command.Node) is not { } node)
+            return (state, Fail($"The region has no node {command.Node}; it has {string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
+        var nodes = state.Plan.Nodes.Select(known => known == node ? node with { IsLeaving = command.IsLeaving } : known);
+        return AdvanceAndReply(Changed(state, state.Plan with { Nodes = [.. nodes] }));
     }
 
-    private (PlanState Next, object? Reply) MoveByHand(PlanState state, MoveMember order)
+    private (PlanState Next, object? Reply) MoveManually(PlanState state, MoveMember command)
     {
-        var group = state.Plan.Find(order.Group);
-        var why = group is null ? $"there is no group {order.Group}"
-            : group.IsMoving ? $"group {order.Group} already has a move in progress"
-            : !group.Members.Contains(order.From) ? $"{order.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
-            : group.Members.Contains(order.To) ? $"{order.To} is already a member of the group"
-            : state.Plan.Find(order.To) is null ? $"the region has no node {order.To}"
+        var group = state.Plan.Find(command.Group);
+        var reason = group is null ? $"there is no group {command.Group}"
+            : group.IsMoving ? $"group {command.Group} already has a move in progress"
+            : !group.Members.Contains(command.From) ? $"{command.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
+            : group.Members.Contains(command.To) ? $"{command.To} is already a member of the group"
+            : state.Plan.Find(command.To) is null ? $"the region has no node {command.To}"
             : null;
-        if (why is not null)
-            return (state, Fail($"A member can't move from {order.From} to {order.To}: {why}."));
-        var next = Begin(state, new Move(order.Group, order.To, order.From));
+        if (reason is not null)
+            return (state, Fail($"A member can't move from {command.From} to {command.To}: {reason}."));
+        var next = StartMove(state, new Move(command.Group, command.To, command.From));
         return (next, next.Plan);
     }
 
@@ -78,36 +78,36 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     private PlanState Advance(PlanState state)
     {
         var now = Apply.ClusterTime;
-        state = Reshape(state).ForgetUnused();
-        while (state is { Terms: { } terms, Plan: { IsFounded: true, IsHeld: false } plan }
-            && plan.Groups.Count(group => group.IsMoving && (Apply.Version == 1 || Rebalancer.CanGoOn(plan, group, Presence))) < terms.Moves)
+        state = SplitMerge(state).RemoveUnusedShards();
+        while (state is { Terms: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
+            && plan.Groups.Count(group => group.IsMoving && (Apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
         {
-            if (Rebalancer.Of(plan, Presence) is { } move)
-                state = Begin(state, move);
-            else if (Apply.Version > 1 && Rebalancer.Spare(plan, Presence) is var (group, member))
-                state = Part(state, group, member);
+            if (Rebalancer.Of(plan, Liveness) is { } move)
+                state = StartMove(state, move);
+            else if (Apply.Version > 1 && Rebalancer.FindSurplusMember(plan, Liveness) is var (group, member))
+                state = StartRemoval(state, group, member);
             else
                 break;
         }
 
-        while (Reshape(state).Next() is { } next)
-            state = Carry(state, next);
+        while (SplitMerge(state).Next() is { } next)
+            state = StartNewHandovers(state, next);
         return state.Plan is { IsFounded: true, IsHeld: false }
-            ? state with { Plan = LeaderBalancer.Spread(state.Plan, Presence, state.Growth?.Loads) }
+            ? state with { Plan = LeaderBalancer.Balance(state.Plan, Liveness, state.Growth?.Loads) }
             : state;
 
-        NodeLiveness Presence(RegionNode node) => state.PresenceOf(node, now);
+        NodeLiveness Liveness(RegionNode node) => state.LivenessOf(node, now);
     }
 
-    private PlanState Begin(PlanState state, Move move)
+    private PlanState StartMove(PlanState state, Move move)
     {
         var group = state.Plan.Groups.First(group => group.Number == move.Group);
-        var taker = state.Plan.Find(move.To)!;
-        Effects.Run(new AddReplica(move.Group, taker.Name, taker.Address, state.Plan.AddressesOf(group)));
+        var target = state.Plan.Find(move.To)!;
+        Effects.Run(new AddReplica(move.Group, target.Name, target.Address, state.Plan.AddressesOf(group)));
         return state with { Plan = state.Plan.With(group with { Joining = move.To, Leaving = move.From }) };
     }
 
-    private PlanState BroughtIn(PlanState state, ReplicaAdded done)
+    private PlanState OnReplicaAdded(PlanState state, ReplicaAdded done)
     {
         if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
             return state;
@@ -118,23 +118,23 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
         return Advance(state);
     }
 
-    private PlanState SentOff(PlanState state, ReplicaRemoved done)
+    private PlanState OnReplicaRemoved(PlanState state, ReplicaRemoved done)
     {
         if (state.Plan.Find(done.Group) is not { } group || group.Leaving != done.Node)
             return state;
         group = group with { Members = [.. group.Members.Where(member => member != done.Node)], Leaving = null, HasMoved = true };
-        return Advance((state with { Plan = state.Plan.With(group) }).ForgetGone(Apply.ClusterTime));
+        return Advance((state with { Plan = state.Plan.With(group) }).RemoveGoneNodes(Apply.ClusterTime));
     }
 
-    private PlanState Disown(PlanState state, ReplicaLost lost)
+    private PlanState OnReplicaLost(PlanState state, ReplicaLost lost)
     {
         var group = state.Plan.Find(lost.Group);
         if (state.Plan.IsHeld || group is null or { IsMoving: true } or { Members.Count: 1 } || !group.Members.Contains(lost.Node))
             return state;
-        return Part(state, group, lost.Node);
+        return StartRemoval(state, group, lost.Node);
     }
 
-    private PlanState Part(PlanState state, RegionGroup group, string member)
+    private PlanState StartRemoval(PlanState state, RegionGroup group, string member)
     {
         Effects.Run(new RemoveReplica(group.Number, member, state.Plan.AddressesOf(group)));
         return state with { Plan = state.Plan.With(group with { Leaving = member }) };
@@ -144,16 +144,16 @@ internal sealed partial class PlacementCoordinator : StateMachineActor<PlanState
     /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
     /// the plan does not list. A failed removal is retried.
     /// </summary>
-    private PlanState GivenUp(PlanState state, object call)
+    private PlanState OnEffectGivenUp(PlanState state, object call)
     {
         var (number, node) = call switch
         {
-            AddReplica bring => (bring.Group, bring.Node),
-            RemoveReplica send => (send.Group, send.Node),
+            AddReplica add => (add.Group, add.Node),
+            RemoveReplica remove => (remove.Group, remove.Node),
             _ => throw new InvalidOperationException($"The placement coordinator has no effect of type {call.GetType()}."),
         };
         if (state.Plan.Find(number) is not { } group || (call is AddReplica ? group.Joining : group.Leaving) != node)
             return state;
-        return Part(state, group with { Joining = null }, node);
+        return StartRemoval(state, group with { Joining = null }, node);
     }
 }

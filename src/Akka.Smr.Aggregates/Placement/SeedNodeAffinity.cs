@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Placement;
 internal static class SeedNodeAffinity
 {
     // One of them may be down.
-    private const int AtHome = 2;
+    private const int MinSeedMembers = 2;
 
     /// <summary>
     /// Returns the move that a node should request, or null. The move never increases zone crowding, because <see cref="Rebalancer"/> would
@@ -20,12 +20,12 @@ internal static class SeedNodeAffinity
     /// <param name="node">The requesting node.</param>
     public static MoveMember? Of(RegionPlan plan, IReadOnlyList<string> listed, string node)
     {
-        var keepers = plan.Groups[0];
-        if (keepers.IsMoving || keepers.Members.Count(listed.Contains) >= AtHome || !listed.Except(keepers.Members).Contains(node) || plan.Find(node) is not { IsLeaving: false } back)
+        var coordinator = plan.Groups[0];
+        if (coordinator.IsMoving || coordinator.Members.Count(listed.Contains) >= MinSeedMembers || !listed.Except(coordinator.Members).Contains(node) || plan.Find(node) is not { IsLeaving: false } returning)
             return null;
 
-        var members = keepers.Members.Select(plan.Find).OfType<RegionNode>().ToList();
-        var goes = members.Find(member => !listed.Contains(member.Name) && Zones.Crowding([.. members.Except([member]), back]) <= Zones.Crowding(members));
-        return goes is null ? null : new MoveMember(0, goes.Name, node);
+        var members = coordinator.Members.Select(plan.Find).OfType<RegionNode>().ToList();
+        var replaced = members.Find(member => !listed.Contains(member.Name) && Zones.Crowding([.. members.Except([member]), returning]) <= Zones.Crowding(members));
+        return replaced is null ? null : new MoveMember(0, replaced.Name, node);
     }
 }

@@ -8,7 +8,7 @@ namespace Akka.Smr.Aggregates.Plans;
 internal sealed record GrowthState(GrowthSettings Limits)
 {
     // The fill level below which a shard may merge. Two such shards together are still far from splitting again.
-    private const double Small = 0.25;
+    private const double MergeThreshold = 0.25;
 
     /// <summary>The nodes that have reported shard statistics. Any other node may run a version without handovers.</summary>
     public IReadOnlyList<string> Able { get; init; } = [];
@@ -33,7 +33,7 @@ internal sealed record GrowthState(GrowthSettings Limits)
         Limits.SplitAboveCommands > 0 ? (double)load.Commands / Limits.SplitAboveCommands : 0);
 
     /// <summary>Applies a node's report, ignoring measurements taken before slices moved.</summary>
-    public GrowthState Hear(ShardStatsReport report, RegionPlan plan, TimeSpan now)
+    public GrowthState WithReport(ShardStatsReport report, RegionPlan plan, TimeSpan now)
     {
         var next = this with { Limits = report.Limits, Able = [.. plan.Nodes.Select(static node => node.Name).Where(node => node == report.Node || Able.Contains(node))] };
         var slices = plan.Slices.CountBy(static shard => shard).ToDictionary();
@@ -42,7 +42,7 @@ internal sealed record GrowthState(GrowthSettings Limits)
             next = next with
             {
                 Loads = next.Loads.SetItem(load.Shard, load),
-                SmallSince = next.FillOf(load) < Small ? next.SmallSince.SetItem(load.Shard, SmallSince.GetValueOrDefault(load.Shard, now)) : next.SmallSince.Remove(load.Shard),
+                SmallSince = next.FillOf(load) < MergeThreshold ? next.SmallSince.SetItem(load.Shard, SmallSince.GetValueOrDefault(load.Shard, now)) : next.SmallSince.Remove(load.Shard),
             };
         }
 

@@ -4,7 +4,7 @@ namespace Akka.Smr.Aggregates.Plans;
 internal enum NodeLiveness : byte
 {
     /// <summary>The node has sent a heartbeat recently.</summary>
-    Here = 0,
+    Available = 0,
 
     /// <summary>The node has missed heartbeats but may return.</summary>
     Away = 1,

@@ -13,47 +13,47 @@ internal sealed record PlanState(RegionPlan Plan, RegionParameters? Terms) : IRe
     public GrowthState? Growth { get; init; }
 
     /// <summary>Applies a node's heartbeat. The plan's version increases only if more than the heartbeat time has changed.</summary>
-    public PlanState Hear(NodeHeartbeat node, TimeSpan now)
+    public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {
         var known = Plan.Find(node.Name);
-        var heard = new RegionNode(node.Name, node.Address, node.Zone) { IsLeaving = known?.IsLeaving ?? false, HeardAt = now };
-        var isNews = known is null || heard with { HeardAt = known.HeardAt } != known;
+        var updated = new RegionNode(node.Name, node.Address, node.Zone) { IsLeaving = known?.IsLeaving ?? false, HeardAt = now };
+        var hasChanged = known is null || updated with { HeardAt = known.HeardAt } != known;
         var plan = Plan with
         {
-            Version = Plan.Version + (isNews ? 1 : 0),
-            Nodes = [.. Plan.Nodes.Where(other => other.Name != node.Name).Append(heard).OrderBy(static other => other.Name, StringComparer.Ordinal)],
+            Version = Plan.Version + (hasChanged ? 1 : 0),
+            Nodes = [.. Plan.Nodes.Where(other => other.Name != node.Name).Append(updated).OrderBy(static other => other.Name, StringComparer.Ordinal)],
         };
         if (!plan.IsFounded)
-            plan = Found(plan, node);
+            plan = TryBootstrap(plan, node);
         return this with { Plan = plan, Terms = node.Terms };
     }
 
     /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
-    public NodeLiveness PresenceOf(RegionNode node, TimeSpan now)
+    public NodeLiveness LivenessOf(RegionNode node, TimeSpan now)
     {
         var silence = now - node.HeardAt;
-        var answers = Terms is null || silence < Terms.AwayAfter;
+        var isLive = Terms is null || silence < Terms.AwayAfter;
         if (node.IsLeaving)
-            return answers ? NodeLiveness.Leaving : NodeLiveness.Gone;
-        return answers ? NodeLiveness.Here : silence < Terms!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
+            return isLive ? NodeLiveness.Leaving : NodeLiveness.Gone;
+        return isLive ? NodeLiveness.Available : silence < Terms!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
     }
 
     /// <summary>Removes the nodes that are gone and have no replicas left. A node that returns registers as a new one.</summary>
-    public PlanState ForgetGone(TimeSpan now)
+    public PlanState RemoveGoneNodes(TimeSpan now)
     {
-        var left = Plan.Nodes.Where(node => PresenceOf(node, now) != NodeLiveness.Gone || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
+        var left = Plan.Nodes.Where(node => LivenessOf(node, now) != NodeLiveness.Gone || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
         return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
     }
 
     /// <summary>Creates the initial placement once the required number of nodes has registered.</summary>
-    private static RegionPlan Found(RegionPlan plan, NodeHeartbeat node)
+    private static RegionPlan TryBootstrap(RegionPlan plan, NodeHeartbeat node)
     {
-        var keepers = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);
-        if (node.IsKeeper && !keepers.Members.Contains(node.Name))
-            keepers = keepers with { Members = [.. keepers.Members, node.Name] };
-        plan = plan with { Groups = [keepers] };
-        return plan.Nodes.Count >= node.Terms.Nodes && keepers.Members.Count > 0
-            ? FirstPlacement.Of(plan with { Replicas = node.Terms.Replicas }, node.Terms.Shards)
+        var coordinator = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);
+        if (node.IsKeeper && !coordinator.Members.Contains(node.Name))
+            coordinator = coordinator with { Members = [.. coordinator.Members, node.Name] };
+        plan = plan with { Groups = [coordinator] };
+        return plan.Nodes.Count >= node.Terms.Nodes && coordinator.Members.Count > 0
+            ? InitialPlacement.Of(plan with { Replicas = node.Terms.Replicas }, node.Terms.Shards)
             : plan;
     }
 }

@@ -12,6 +12,6 @@ internal static class Zones
     public static int Crowding(IEnumerable<RegionNode> members)
     {
         var all = members.ToList();
-        return all.Where((node, place) => all.Take(place).Any(before => AreSame(before, node))).Count();
+        return all.Where((node, index) => all.Take(index).Any(before => AreSame(before, node))).Count();
     }
 }

@@ -7,25 +7,25 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// </summary>
 /// <param name="After">The sequence number before the first event; with a snapshot, that of the last event included in it.</param>
 /// <param name="Events">The events after that number.</param>
-internal sealed record ImportEvents(long After, IReadOnlyList<PastEvent> Events)
+internal sealed record ImportEvents(long After, IReadOnlyList<ImportedEvent> Events)
 {
     /// <summary>The state as of <see cref="After"/>; null if there is no snapshot.</summary>
     public object? Snapshot { get; init; }
 
     /// <summary>True for the last batch, after which the aggregate accepts commands.</summary>
-    public bool IsWhole { get; init; }
+    public bool IsComplete { get; init; }
 
     /// <summary>
     /// True if the event handlers start timers and effects. Set only in commands written by older versions, whose logs must replay with the
     /// same results.
     /// </summary>
-    public bool StartsPlans { get; init; }
+    public bool StartsScheduledWork { get; init; }
 }
 
 /// <summary>An imported event.</summary>
 /// <param name="Event">The event, converted for this aggregate.</param>
 /// <param name="UtcTicks">The time at which the event was originally written.</param>
-internal readonly record struct PastEvent(object Event, long UtcTicks)
+internal readonly record struct ImportedEvent(object Event, long UtcTicks)
 {
     /// <summary>The events that share this event's sequence number.</summary>
     public IReadOnlyList<object> Parts => Event is EventGroup group ? group.Events : [Event];
@@ -38,7 +38,7 @@ internal sealed record EventGroup(IReadOnlyList<object> Events);
 /// An import that contains an <see cref="EventGroup"/>. Version 1.0.0 cannot apply that and does not know this type, so the command is not
 /// admitted to the log while a member of that version rejects it.
 /// </summary>
-internal sealed record AdaptedImport(ImportEvents History);
+internal sealed record AdaptedImport(ImportEvents Import);
 
 /// <summary>A query for the last imported event number of an imported aggregate that has ended. The reply is zero for other ids.</summary>
 internal sealed record GetEndedImport

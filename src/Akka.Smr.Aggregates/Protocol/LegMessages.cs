@@ -38,7 +38,7 @@ internal sealed record HandoverProgress(TransferBatchId? Open, IReadOnlyList<int
 /// <param name="Mark">The session mark from the target's decisions so far.</param>
 /// <param name="Offset">The offset of the first byte.</param>
 /// <param name="MostBytes">The maximum number of bytes.</param>
-internal sealed record ReadCargo(TransferBatchId Leg, UInt128 Mark, int Offset, int MostBytes) : IRegionMessage;
+internal sealed record ReadTransferChunk(TransferBatchId Leg, UInt128 Mark, int Offset, int MostBytes) : IRegionMessage;
 
 /// <summary>
 /// A chunk of a <see cref="TransferPayload"/>. It is sent to the target shard as a command, whose reply is a <see cref="TransferAck"/>.
@@ -54,7 +54,7 @@ internal sealed record ReadCargo(TransferBatchId Leg, UInt128 Mark, int Offset, 
 internal sealed record TransferChunk(TransferBatchId Leg, string Hash, int Length, int Offset, ReadOnlyMemory<byte> Bytes) : IRegionMessage;
 
 /// <summary>Tells the target shard to reject a batch unless it is already decided. The reply is a <see cref="TransferAck"/>.</summary>
-internal sealed record RefuseLeg(TransferBatchId Leg, string Why) : IRegionMessage;
+internal sealed record RejectTransferBatch(TransferBatchId Leg, string Why) : IRegionMessage;
 
 /// <summary>The target shard's progress on a batch.</summary>
 /// <param name="Bytes">The number of payload bytes received.</param>

@@ -13,7 +13,7 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     public static SliceOwnership Untouched { get; } = new();
 
     /// <summary>The slices that were received from other shards and are served here.</summary>
-    public ImmutableSortedDictionary<int, SlicePast> Come { get; init; } = ImmutableSortedDictionary<int, SlicePast>.Empty;
+    public ImmutableSortedDictionary<int, SliceOffsets> Come { get; init; } = ImmutableSortedDictionary<int, SliceOffsets>.Empty;
 
     /// <summary>The slices that are no longer served here, each with its target shard; zero for those in <see cref="Leaving"/>.</summary>
     public ImmutableSortedDictionary<int, int> Gone { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
@@ -37,8 +37,8 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
 /// </param>
 /// <param name="Ticks">The same for <c>Apply.ClusterTime</c>.</param>
 /// <param name="Trail">The positions at which its events end in the feeds of those shards.</param>
-internal sealed record SlicePast(long Index, long Ticks, IReadOnlyList<FeedPlace> Trail)
+internal sealed record SliceOffsets(long Index, long Ticks, IReadOnlyList<ShardFeedOffset> Trail)
 {
     /// <summary>The value for a slice that has never moved.</summary>
-    public static SlicePast None { get; } = new(0, 0, []);
+    public static SliceOffsets None { get; } = new(0, 0, []);
 }

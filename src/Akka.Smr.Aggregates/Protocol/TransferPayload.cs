@@ -16,42 +16,42 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// }
 /// </code>
 /// </summary>
-internal sealed record TransferPayload(int Version, TransferBatch Leg, ShardPart Aggregates, ReadOnlyMemory<byte> Sessions)
+internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPart Aggregates, ReadOnlyMemory<byte> Sessions)
 {
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes), 0, 16);
 
     /// <summary>Throws <see cref="System.Runtime.Serialization.SerializationException"/> for malformed bytes.</summary>
     public static TransferPayload Read(byte[] bytes)
     {
-        var (version, leg, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
+        var (version, batch, aggregates, sessions) = (0, (TransferBatch?)null, new ShardPart([]), ReadOnlyMemory<byte>.Empty);
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
             if (reader.Field == 1)
                 version = reader.Small(int.MaxValue);
             else if (reader.Field == 2)
-                leg = ReadLeg(reader.Bytes().Span);
+                batch = ReadBatch(reader.Bytes().Span);
             else if (reader.Field == 3)
                 aggregates = PartCodec.Read(reader.Bytes());
             else if (reader.Field == 4)
                 sessions = reader.Bytes();
         }
 
-        return new TransferPayload(version, leg ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
+        return new TransferPayload(version, batch ?? throw ProtoReader.Malformed("a transfer payload has no transfer id"), aggregates, sessions);
     }
 
     public byte[] Write()
     {
-        var (leg, aggregates) = (JsonSerializer.SerializeToUtf8Bytes(Leg), PartCodec.Write(Aggregates));
-        var writer = new ProtoWriter(32 + leg.Length + aggregates.Length + Sessions.Length);
+        var (batch, aggregates) = (JsonSerializer.SerializeToUtf8Bytes(Batch), PartCodec.Write(Aggregates));
+        var writer = new ProtoWriter(32 + batch.Length + aggregates.Length + Sessions.Length);
         writer.Int64(1, Version);
-        writer.Bytes(2, leg);
+        writer.Bytes(2, batch);
         writer.Bytes(3, aggregates);
         writer.Bytes(4, Sessions.Span);
         return writer.ToArray();
     }
 
-    private static TransferBatch? ReadLeg(ReadOnlySpan<byte> json)
+    private static TransferBatch? ReadBatch(ReadOnlySpan<byte> json)
     {
         try
         {

@@ -17,11 +17,11 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     public object? Read(object message, out string id)
     {
         var (found, content) = Extract(message);
-        if (found.Length == 0 && Inside(message) is { } inside)
+        if (found.Length == 0 && Unwrap(message) is { } inner)
         {
             // The envelope may also be inside a session command or a query with a consistency level.
-            (found, content) = Extract(inside);
-            content = content is null ? null : Around(message, content);
+            (found, content) = Extract(inner);
+            content = content is null ? null : Rewrap(message, content);
         }
 
         id = found;
@@ -29,7 +29,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     }
 
     /// <summary>Converts an extracted query to a linearizable one, whatever consistency the caller requested.</summary>
-    public static SmrQuery AsLinearizable(object query) => new(Inside(query) ?? query, ReadConsistency.Linearizable);
+    public static SmrQuery AsLinearizable(object query) => new(Unwrap(query) ?? query, ReadConsistency.Linearizable);
 
     private (string Id, object? Content) Extract(object message) => message switch
     {
@@ -38,7 +38,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         _ => ("", null),
     };
 
-    private static object? Inside(object message) => message switch
+    private static object? Unwrap(object message) => message switch
     {
         SmrCommand command => command.Message,
         SmrQuery query => query.Message,
@@ -46,7 +46,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         _ => null,
     };
 
-    private static object Around(object message, object content) => message switch
+    private static object Rewrap(object message, object content) => message switch
     {
         SmrCommand command => command with { Message = content },
         SmrQuery query => query with { Message = content },
@@ -59,12 +59,12 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
 
     private static object? Address(string id, object content)
     {
-        if (Inside(content) is { } inside)
-            content = Around(content, new Addressed(id, inside));
+        if (Unwrap(content) is { } inner)
+            content = Rewrap(content, new AggregateMessage(id, inner));
         else if (content is SmrCommand or SmrQuery or SmrBoundedQuery)
             return null;
         else
-            return new Addressed(id, content);
+            return new AggregateMessage(id, content);
         return content is SmrCommand { Session.Length: > 0 } command ? command with { Session = SessionNames.Of(id, command.Session) } : content;
     }
 }

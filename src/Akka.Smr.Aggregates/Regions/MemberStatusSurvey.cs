@@ -6,61 +6,61 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.Aggregates.Regions;
 
 /// <summary>Collects the status of all members of a group, which are queried concurrently.</summary>
-internal sealed class MemberStatusSurvey(int asked)
+internal sealed class MemberStatusSurvey(int memberCount)
 {
-    private const string Leading = "Leader";
+    private const string LeaderRole = "Leader";
     private const string Voter = "voter";
 
-    private readonly List<GroupStatus> _said = [];
-    private int _unheard = asked;
+    private readonly List<GroupStatus> _statuses = [];
+    private int _pendingReplies = memberCount;
 
     /// <summary>True when every member has replied or timed out.</summary>
-    public bool IsOver => _unheard == 0;
+    public bool IsComplete => _pendingReplies == 0;
 
     /// <summary>The leader's status; null until a leader has replied.</summary>
-    public GroupStatus? Leader => _said.Where(static status => status.Role == Leading).MaxBy(static status => status.Term);
+    public GroupStatus? Leader => _statuses.Where(static status => status.Role == LeaderRole).MaxBy(static status => status.Term);
 
     /// <summary>
     /// Queries every member, because some may be down. The requester receives one <see cref="RequestCompleted"/> about this survey per
     /// member.
     /// </summary>
-    public static MemberStatusSurvey Begin(IActorRef group, IReadOnlyList<string> members, IActorRef asker)
+    public static MemberStatusSurvey Start(IActorRef group, IReadOnlyList<string> members, IActorRef replyTo)
     {
-        var roll = new MemberStatusSurvey(members.Count);
+        var survey = new MemberStatusSurvey(members.Count);
         foreach (var address in members)
-            group.SubmitAdmin(GetStatus.Instance, new ActorCompletion(asker, roll), address);
-        return roll;
+            group.SubmitAdmin(GetStatus.Instance, new ActorCompletion(replyTo, survey), address);
+        return survey;
     }
 
     /// <summary>Records a reply; null for a member that did not reply.</summary>
-    public void Hear(GroupStatus? status)
+    public void Add(GroupStatus? status)
     {
-        _unheard--;
+        _pendingReplies--;
         if (status is not null)
-            _said.Add(status);
+            _statuses.Add(status);
     }
 
     /// <summary>Returns true if the leader lists the node as a voter.</summary>
-    public bool Votes(string node) => Voters.Contains(node);
+    public bool IsVoter(string node) => Voters.Contains(node);
 
     /// <summary>
     /// Returns true if a member can be removed without losing events, because a majority of the other voters has all of them. A new member
     /// votes as soon as it has the state and the log, and may still be fetching older events long after that.
     /// </summary>
-    public bool CanSpare(string node) => Leader is { } leader && (!Votes(node) || OthersHaveAll(node, leader));
+    public bool CanRemove(string node) => Leader is { } leader && (!IsVoter(node) || OthersHaveAllEvents(node, leader));
 
     /// <summary>Returns true if the node is not a member and the group does not need the events stored there.</summary>
-    public bool HasDoneWithout(string node) => Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAll(node, leader);
+    public bool IsIndependentOf(string node) => Leader is { } leader && leader.Members.All(member => member.Name != node) && OthersHaveAllEvents(node, leader);
 
     private IEnumerable<string> Voters => (Leader?.Members ?? []).Where(static member => member.Kind == Voter).Select(static member => member.Name);
 
-    private bool OthersHaveAll(string node, GroupStatus leader)
+    private bool OthersHaveAllEvents(string node, GroupStatus leader)
     {
         var staying = Voters.Where(voter => voter != node).ToList();
-        return staying.Count(voter => _said.Exists(status => status.Node == voter && HasAll(status, leader))) > staying.Count / 2;
+        return staying.Count(voter => _statuses.Exists(status => status.Node == voter && HasAllEvents(status, leader))) > staying.Count / 2;
     }
 
     // A member that lags behind the start of the leader's log will receive a snapshot, and does not yet know which events it lacks.
-    private static bool HasAll(GroupStatus status, GroupStatus leader) =>
+    private static bool HasAllEvents(GroupStatus status, GroupStatus leader) =>
         status is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 } && status.AppliedIndex >= leader.FirstLogIndex - 1;
 }

@@ -8,33 +8,33 @@ namespace Akka.Smr.Aggregates.Regions;
 /// small, and a node may have to run it regardless of the plan.
 /// </summary>
 /// <param name="node">This node's name.</param>
-/// <param name="after">The delay between a shard's departure and its cleanup; zero for never.</param>
-internal sealed class OrphanedShardTracker(string node, TimeSpan after)
+/// <param name="delay">The delay between a shard's departure and its cleanup; zero for never.</param>
+internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
 {
     // The due time of each shard. A clean shard is not due again unless it returns to this node.
     private readonly SortedDictionary<int, TimeSpan> _due = [];
 
     /// <summary>The shard that is being erased and must not run here meanwhile; null for none.</summary>
-    public int? InHand { get; private set; }
+    public int? Current { get; private set; }
 
     /// <summary>Updates the tracked shards from a new plan.</summary>
-    public void Follow(RegionPlan plan, TimeSpan now)
+    public void ApplyPlan(RegionPlan plan, TimeSpan now)
     {
-        var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && after > TimeSpan.Zero).Select(static group => group.Number).ToHashSet();
+        var away = plan.Groups.Where(group => group.Number > 0 && group.HasLeft(node) && delay > TimeSpan.Zero).Select(static group => group.Number).ToHashSet();
         foreach (var shard in _due.Keys.Where(shard => !away.Contains(shard)).ToList())
             _due.Remove(shard);
         foreach (var shard in away)
-            _due.TryAdd(shard, now + after);
+            _due.TryAdd(shard, now + delay);
     }
 
     /// <summary>Makes the next due shard the current one and returns it; null if none is due or a cleanup is in progress.</summary>
-    public int? Begin(TimeSpan now) => InHand is null ? InHand = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
+    public int? StartNext(TimeSpan now) => Current is null ? Current = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
 
     /// <summary>Completes the current cleanup. If the shard is not clean, it is retried after the same delay.</summary>
-    public void End(bool isClean, TimeSpan now)
+    public void Complete(bool isClean, TimeSpan now)
     {
-        if (InHand is { } shard && _due.ContainsKey(shard))
-            _due[shard] = isClean ? TimeSpan.MaxValue : now + after;
-        InHand = null;
+        if (Current is { } shard && _due.ContainsKey(shard))
+            _due[shard] = isClean ? TimeSpan.MaxValue : now + delay;
+        Current = null;
     }
 }

@@ -6,22 +6,22 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class PendingRequestBuffer
 {
-    private readonly SortedSet<RoutedRequest> _letters = new(Comparer<RoutedRequest>.Create(static (one, other) => one.Number.CompareTo(other.Number)));
+    private readonly SortedSet<RoutedRequest> _requests = new(Comparer<RoutedRequest>.Create(static (one, other) => one.Number.CompareTo(other.Number)));
 
-    public int Count => _letters.Count;
+    public int Count => _requests.Count;
 
     /// <summary>The deadline of the oldest request; null if the buffer is empty.</summary>
-    public TimeSpan? NextDue => _letters.Min?.Until;
+    public TimeSpan? NextDue => _requests.Min?.Deadline;
 
-    public void Add(RoutedRequest letter) => _letters.Add(letter);
+    public void Add(RoutedRequest request) => _requests.Add(request);
 
-    public bool HasAnyFor(int slice) => _letters.Any(letter => letter.Slice == slice);
+    public bool HasAnyFor(int slice) => _requests.Any(request => request.Slice == slice);
 
     /// <summary>Removes and returns the matching requests, in order.</summary>
-    public List<RoutedRequest> Take(Func<RoutedRequest, bool> which)
+    public List<RoutedRequest> RemoveWhere(Func<RoutedRequest, bool> predicate)
     {
-        var taken = _letters.Where(which).ToList();
-        taken.ForEach(letter => _letters.Remove(letter));
-        return taken;
+        var removed = _requests.Where(predicate).ToList();
+        removed.ForEach(request => _requests.Remove(request));
+        return removed;
     }
 }

@@ -10,31 +10,31 @@ namespace Akka.Smr.Aggregates.Regions;
 /// A request to group 0 whose reply is the plan. A plan that is too large for one reply is read in pages, transparently to the caller. Each
 /// page is requested from the completion of the previous one, so only one request is in flight and no actor is needed.
 /// </summary>
-internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) : RequestCompletion
+internal sealed class PlanRequest(IActorRef coordinator, object message, MessageKind kind, RequestCompletion completion) : RequestCompletion
 {
     // In Base64, the initial page size fits the default max-command-bytes and the minimum page size fits its lower bound. Only the replica
     // knows its limit, so the size is found by halving.
-    private const int FirstPageBytes = 88 * 1024;
-    private const int LeastPageBytes = 88;
+    private const int InitialPageBytes = 88 * 1024;
+    private const int MinPageBytes = 88;
 
     // The number of times that the plan may change during the read before the request fails.
-    private const int MostRestarts = 16;
+    private const int MaxRestarts = 16;
 
     private readonly List<byte> _bytes = [];
-    private int _pageBytes = FirstPageBytes;
+    private int _pageBytes = InitialPageBytes;
     private int _restarts;
     private long _stamp;
 
     // The result that was received instead of the plan; null until then.
     private SmrResult<object?>? _unreadable;
 
-    public static void Send(IActorRef keepers, object message, MessageKind handling, RequestCompletion asker) =>
-        keepers.Submit(message, handling, new PlanRequest(keepers, message, handling, asker));
+    public static void Send(IActorRef coordinator, object message, MessageKind kind, RequestCompletion completion) =>
+        coordinator.Submit(message, kind, new PlanRequest(coordinator, message, kind, completion));
 
-    public static Task<SmrResult<T>> Ask<T>(SmrClient keepers, object message, MessageKind handling, CancellationToken cancellationToken = default)
+    public static Task<SmrResult<T>> Ask<T>(SmrClient coordinator, object message, MessageKind kind, CancellationToken cancellationToken = default)
     {
-        var (proxy, asker, result) = keepers.NewCall<T>(cancellationToken);
-        Send(proxy, message, handling, asker);
+        var (proxy, completion, result) = coordinator.NewCall<T>(cancellationToken);
+        Send(proxy, message, kind, completion);
         return result;
     }
 
@@ -45,21 +45,21 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
     {
         if (_unreadable is null && !IsUnreadable(result))
         {
-            asker.Answer(result);
+            completion.Answer(result);
         }
         else if (_unreadable is null)
         {
             _unreadable = result;
-            AskForPage();
+            RequestPage();
         }
         else if (result.Value is PlanPage page)
         {
-            Take(page, result);
+            OnPage(page, result);
         }
-        else if (IsUnreadable(result) && _pageBytes > LeastPageBytes)
+        else if (IsUnreadable(result) && _pageBytes > MinPageBytes)
         {
             _pageBytes /= 2;
-            AskForPage();
+            RequestPage();
         }
         else
         {
@@ -67,15 +67,15 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
         }
     }
 
-    private void AskForPage()
+    private void RequestPage()
     {
         // After a command, the plan must reflect that command. A query keeps its requested consistency.
         var read = new ReadPlan(_bytes.Count, _pageBytes);
-        object question = handling == MessageKind.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
-        keepers.Submit(question, MessageKind.Query, this);
+        object request = kind == MessageKind.Command ? new SmrQuery(read, ReadConsistency.Linearizable) : message is SmrQuery query ? new SmrQuery(read, query.Consistency) : read;
+        coordinator.Submit(request, MessageKind.Query, this);
     }
 
-    private void Take(PlanPage page, in SmrResult<object?> result)
+    private void OnPage(PlanPage page, in SmrResult<object?> result)
     {
         if (_bytes.Count == 0 || page.Stamp == _stamp)
         {
@@ -88,10 +88,10 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
             _restarts++;
         }
 
-        if (_restarts > MostRestarts)
+        if (_restarts > MaxRestarts)
             GiveUp("the plan changes faster than its pages can be read.");
         else if (_bytes.Count < page.Length)
-            AskForPage();
+            RequestPage();
         else
             Finish(result);
     }
@@ -110,14 +110,14 @@ internal sealed class PlanRequest(IActorRef keepers, object message, MessageKind
             return;
         }
 
-        var asked = (message as SmrQuery)?.Message ?? message;
-        var known = (asked as GetPlan)?.Known ?? (asked as NodeHeartbeat)?.Known;
-        asker.Answer(result with { Value = known is null ? plan : new PlanUpdate(plan.Version > known ? plan : null) });
+        var original = (message as SmrQuery)?.Message ?? message;
+        var known = (original as GetPlan)?.Known ?? (original as NodeHeartbeat)?.Known;
+        completion.Answer(result with { Value = known is null ? plan : new PlanUpdate(plan.Version > known ? plan : null) });
     }
 
     /// <summary>
     /// Fails with an unknown outcome, never with the outcome of a page read: an executed command must not be reported as rejected.
     /// </summary>
-    private void GiveUp(string? why) =>
-        asker.Answer(Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Reading the plan in pages also failed: {why}"));
+    private void GiveUp(string? reason) =>
+        completion.Answer(Results.Unknown(UnknownReason.UnreadableReply, $"{_unreadable?.Detail} Reading the plan in pages also failed: {reason}"));
 }

@@ -18,29 +18,29 @@ internal sealed class RegionActor : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
     private readonly RegionSettings _settings;
-    private readonly EntityMessageExtractor _reader;
-    private readonly IActorRef _keepers;
-    private readonly LocalReplicaManager? _lodgings;
+    private readonly EntityMessageExtractor _extractor;
+    private readonly IActorRef _coordinator;
+    private readonly LocalReplicaManager? _replicas;
     private readonly PlanWatch _watch;
-    private readonly ReplicaReconciler? _rounds;
-    private readonly ShardStatsCollector? _scales;
+    private readonly ReplicaReconciler? _reconciler;
+    private readonly ShardStatsCollector? _stats;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly RoutingTable _routes;
-    private long _letters;
+    private long _requestCount;
 
     // The due time of the timer that expires buffered requests; null if it is not set.
-    private TimeSpan? _armedFor;
+    private TimeSpan? _expiryDue;
 
     // The trace context of the current message; default if tracing is off.
     private ActivityContext _span;
 
-    public RegionActor(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings)
+    public RegionActor(RegionSettings settings, EntityMessageExtractor extractor, RegionGroups groups, IActorRef coordinator, LocalReplicaManager? replicas)
     {
-        (_settings, _reader, _keepers, _lodgings) = (settings, reader, keepers, lodgings);
-        _watch = new PlanWatch(Context, _timers, settings, keepers, hasAggregates: lodgings is not null);
-        _rounds = lodgings is null ? null : new ReplicaReconciler(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, keepers);
+        (_settings, _extractor, _coordinator, _replicas) = (settings, extractor, coordinator, replicas);
+        _watch = new PlanWatch(Context, _timers, settings, coordinator, hasAggregates: replicas is not null);
+        _reconciler = replicas is null ? null : new ReplicaReconciler(Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
         _routes = new RoutingTable(Self, _timers, groups, _watch, _waiting);
-        _scales = lodgings is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, keepers);
+        _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -48,24 +48,24 @@ internal sealed class RegionActor : UntypedActor
     private RegionPlan Plan => _routes.Plan;
 
     /// <summary>The completion for the sender of the current message; null if there is no sender.</summary>
-    private RequestCompletion? Asker => ProxyApi.CallerFor(Sender, Context);
+    private RequestCompletion? SenderCompletion => ProxyApi.CallerFor(Sender, Context);
 
     /// <summary>Creates the Props of a node's region actor.</summary>
     /// <param name="settings">The resolved and validated settings.</param>
-    /// <param name="reader">Extracts aggregate ids.</param>
+    /// <param name="extractor">Extracts aggregate ids.</param>
     /// <param name="groups">The region's groups.</param>
-    /// <param name="keepers">The proxy of the coordinator group.</param>
-    /// <param name="lodgings">Manages this node's replicas; null for a proxy.</param>
-    public static Props Props(RegionSettings settings, EntityMessageExtractor reader, RegionGroups groups, IActorRef keepers, LocalReplicaManager? lodgings) =>
-        Actor.Props.Create(() => new RegionActor(settings, reader, groups, keepers, lodgings));
+    /// <param name="coordinator">The proxy of the coordinator group.</param>
+    /// <param name="replicas">Manages this node's replicas; null for a proxy.</param>
+    public static Props Props(RegionSettings settings, EntityMessageExtractor extractor, RegionGroups groups, IActorRef coordinator, LocalReplicaManager? replicas) =>
+        Actor.Props.Create(() => new RegionActor(settings, extractor, groups, coordinator, replicas));
 
-    protected override void PreStart() => _watch.Look(Plan);
+    protected override void PreStart() => _watch.Poll(Plan);
 
     protected override void PostStop()
     {
         _timers.CancelAll();
-        foreach (var letter in _waiting.Take(static _ => true))
-            Refuse(letter, SmrRejection.Unavailable, "The region has stopped on this node.");
+        foreach (var request in _waiting.RemoveWhere(static _ => true))
+            Reject(request, SmrRejection.Unavailable, "The region has stopped on this node.");
     }
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -82,115 +82,115 @@ internal sealed class RegionActor : UntypedActor
     {
         switch (message)
         {
-            case PlanWatch.LookAgain:
-                _watch.Look(Plan);
-                _rounds?.Begin(Plan, Now);
-                _scales?.Begin(Plan, Now);
-                _lodgings?.Sweep(Context, Plan);
+            case PlanWatch.PollDue:
+                _watch.Poll(Plan);
+                _reconciler?.StartIfDue(Plan, Now);
+                _stats?.StartIfDue(Plan, Now);
+                _replicas?.StartNextCleanup(Context, Plan);
                 break;
-            case ShardDataCleaner.Swept swept:
-                _lodgings!.AfterSweeping(swept.IsClean, Plan);
-                _lodgings.Sweep(Context, Plan);
+            case ShardDataCleaner.CleanupCompleted cleanup:
+                _replicas!.OnCleanupCompleted(cleanup.IsClean, Plan);
+                _replicas.StartNextCleanup(Context, Plan);
                 break;
-            case RoutingTable.Search search:
-                _routes.Seek(search);
+            case RoutingTable.OwnerLookup search:
+                _routes.LookUpOwner(search);
                 break;
-            case RequestCompleted completed when _routes.Hear(completed, Now):
-                Arm();
+            case RequestCompleted completed when _routes.OnReply(completed, Now):
+                ScheduleExpiry();
                 break;
-            case RequestCompleted completed when _rounds?.Hear(completed) == true || _scales?.Hear(completed) == true:
+            case RequestCompleted completed when _reconciler?.OnReply(completed) == true || _stats?.OnReply(completed) == true:
                 break;
             case RequestCompleted completed:
-                if (_watch.Hear(completed, Plan) is { } plan)
-                    Follow(plan);
+                if (_watch.OnReply(completed, Plan) is { } plan)
+                    ApplyPlan(plan);
                 if (completed.About is NodeHeartbeat)
-                    _lodgings?.AfterEnlisting(completed.Result.IsDone, Plan);
+                    _replicas?.OnHeartbeatCompleted(completed.Result.IsDone, Plan);
                 break;
             case Overdue:
-                GiveBackOverdue();
+                RejectOverdue();
                 break;
             case ISmrMessage or Status:
                 // These are not user messages. Rejecting a failure with another failure could loop.
                 Unhandled(message);
                 break;
             default:
-                Take(message);
+                Route(message);
                 break;
         }
     }
 
-    private void Take(object message)
+    private void Route(object message)
     {
         string id;
-        object? told;
+        object? payload;
         try
         {
-            told = _reader.Read(message, out id);
+            payload = _extractor.Read(message, out id);
         }
         catch (Exception thrown)
         {
-            Refuse(Asker, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" threw an exception for {message.GetType()}: {thrown.Message}");
+            Reject(SenderCompletion, SmrRejection.NotHandled, $"The extractor of the region \"{_settings.Name}\" threw an exception for {message.GetType()}: {thrown.Message}");
             return;
         }
 
-        if (told is null)
+        if (payload is null)
         {
             var what = id.Length == 0 ? "names no aggregate" : "has no content";
-            Refuse(Asker, SmrRejection.NotHandled, $"{message.GetType()} {what}, according to the extractor of the region \"{_settings.Name}\". Send a ShardingEnvelope, or handle the type in the extractor.");
+            Reject(SenderCompletion, SmrRejection.NotHandled, $"{message.GetType()} {what}, according to the extractor of the region \"{_settings.Name}\". Send a ShardingEnvelope, or handle the type in the extractor.");
             return;
         }
 
         var now = Now;
-        var letter = new RoutedRequest(Self, Asker) { Number = ++_letters, Slice = Slices.Of(id), Message = told, Until = now + _settings.Group.RequestTimeout, Span = _span };
-        if (_routes.TrySend(letter, now))
+        var request = new RoutedRequest(Self, SenderCompletion) { Number = ++_requestCount, Slice = Slices.Of(id), Message = payload, Deadline = now + _settings.Group.RequestTimeout, Span = _span };
+        if (_routes.TrySend(request, now))
             return;
         if (_waiting.Count >= _settings.Group.MaxPendingRequests)
         {
             var what = Plan.IsFounded ? "aggregates that are moving" : "the region to start";
-            Refuse(letter, SmrRejection.Overloaded, $"{_waiting.Count} requests are already waiting for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
+            Reject(request, SmrRejection.Overloaded, $"{_waiting.Count} requests are already waiting for {what}; see group.max-pending-requests.", _settings.Group.RetryInterval);
             return;
         }
 
-        _waiting.Add(letter);
-        Arm();
+        _waiting.Add(request);
+        ScheduleExpiry();
     }
 
-    private void Follow(RegionPlan plan)
+    private void ApplyPlan(RegionPlan plan)
     {
         // A proxy-only node sends no commands to the coordinator group, so it would not otherwise learn the group's current members.
-        if (_lodgings is null && plan.IsFounded)
-            _keepers.UpdateMembers(plan.AddressesOf(0));
-        _lodgings?.Follow(Plan, plan);
-        _routes.Follow(plan, Now);
-        _scales?.Begin(plan, Now);
+        if (_replicas is null && plan.IsFounded)
+            _coordinator.UpdateMembers(plan.AddressesOf(0));
+        _replicas?.ApplyPlan(Plan, plan);
+        _routes.ApplyPlan(plan, Now);
+        _stats?.StartIfDue(plan, Now);
     }
 
-    private void GiveBackOverdue()
+    private void RejectOverdue()
     {
         var now = Now;
         var why = Plan.IsFounded
             ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". Check that both shards and group 0 have a majority of their members."
-            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of {_settings.FoundingNodes} nodes have registered. Check that all of them are running and can reach each other.";
-        foreach (var letter in _waiting.Take(letter => letter.Until <= now))
-            Refuse(letter, SmrRejection.Unavailable, _watch.Trouble ?? why);
-        _armedFor = null;
-        Arm();
+            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of {_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
+        foreach (var request in _waiting.RemoveWhere(request => request.Deadline <= now))
+            Reject(request, SmrRejection.Unavailable, _watch.LastError ?? why);
+        _expiryDue = null;
+        ScheduleExpiry();
     }
 
-    private void Arm()
+    private void ScheduleExpiry()
     {
-        if (_waiting.NextDue is not { } due || _armedFor <= due)
+        if (_waiting.NextDue is not { } due || _expiryDue <= due)
             return;
-        _armedFor = due;
+        _expiryDue = due;
         _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, due - Now);
     }
 
-    private void Refuse(RequestCompletion? asker, SmrRejection reason, string detail, TimeSpan retryAfter = default)
+    private void Reject(RequestCompletion? completion, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
-        if (asker is null or RoutedRequest { HasAsker: false })
+        if (completion is null or RoutedRequest { HasCaller: false })
             Context.System.EventStream.Publish(new Event.UnhandledMessage(detail, Context.System.DeadLetters, Self));
         else
-            asker.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
+            completion.Answer(Results.Rejected(reason, detail, leader: null, retryAfter));
     }
 
     /// <summary>Signals that a buffered request has reached its deadline.</summary>

@@ -28,12 +28,12 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var running = _running.GetOrAdd(settings.Name, mine);
         try
         {
-            var (region, asked, _, isProxy) = running.Value;
+            var (region, requested, _, isProxy) = running.Value;
             if (actors is null)
                 return region;
             if (isProxy)
                 throw new InvalidOperationException($"The region \"{settings.Name}\" already runs on this node as a proxy. To host aggregates here, call StartAggregates before StartAggregatesProxy.");
-            if (!asked.IsSameAs(settings))
+            if (!requested.IsSameAs(settings))
                 throw new InvalidOperationException($"The region \"{settings.Name}\" runs on this node with other settings. Its settings cannot change until the actor system terminates.");
             return region;
         }
@@ -51,12 +51,12 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         ? new RegionGroups(Smr.Get(system), running.Value.Settings)
         : throw new InvalidOperationException($"The region \"{region}\" was not started on this node: call StartAggregates or StartAggregatesProxy first.");
 
-    private Running Run(RegionSettings asked, ShardActors? actors, IMessageExtractor? extractor)
+    private Running Run(RegionSettings requested, ShardActors? actors, IMessageExtractor? extractor)
     {
         AggregateSerializer.Bind(system);
         var smr = Smr.Get(system);
-        var settings = RegionNodeResolver.Complete(system, asked);
-        RegionMistakes.Check(system, settings, isProxy: actors is null);
+        var settings = RegionNodeResolver.Complete(system, requested);
+        RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
         RegionSettingsValidator.Check(settings, BootstrapValidator.IsInCluster(system));
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
@@ -65,23 +65,23 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
         var groups = new RegionGroups(smr, settings);
-        var isKeeper = actors is not null && (settings.Members.Count == 0 || settings.Keepers.Any(keeper => keeper.Name == settings.NodeName));
-        var keepers = isKeeper
-            ? smr.Start(groups.ForKeepers(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
-            : smr.StartProxy(groups.ForKeepers());
-        var lodgings = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
-        var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, keepers, lodgings);
-        var region = system.SystemActorOf(props.OnThreadsOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
-        return new Running(region, asked, settings, isProxy);
+        var isCoordinator = actors is not null && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
+        var coordinator = isCoordinator
+            ? smr.Start(groups.ForCoordinator(), Props.Create(static () => new PlacementCoordinator()), ReplicaMoveExecutor.Props(groups))
+            : smr.StartProxy(groups.ForCoordinator());
+        var replicas = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
+        var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas);
+        var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
+        return new Running(region, requested, settings, isProxy);
     }
 
-    private sealed record Running(IActorRef Region, RegionSettings Asked, RegionSettings Settings, bool IsProxy);
+    private sealed record Running(IActorRef Region, RegionSettings Requested, RegionSettings Settings, bool IsProxy);
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>
     {
         public override RegionExtension CreateExtension(ExtendedActorSystem system)
         {
-            RegionMistakes.WarnOfDefaults(system);
+            RegionSettingsDiagnostics.WarnOfDefaults(system);
             return new(system);
         }
     }

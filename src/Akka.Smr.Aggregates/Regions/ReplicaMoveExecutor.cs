@@ -17,15 +17,15 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
 {
-    private IActorRef _asker = ActorRefs.Nobody;
+    private IActorRef _replyTo = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private IReadOnlyList<string> _members = [];
-    private object _answer = "";
-    private AddReplica? _bringIn;
+    private object _reply = "";
+    private AddReplica? _addition;
     private string _node = "";
 
     // Null once its result has been acted on.
-    private MemberStatusSurvey? _roll;
+    private MemberStatusSurvey? _survey;
 
     public static Props Props(RegionGroups groups) => Actor.Props.Create(() => new ReplicaMoveExecutor(groups));
 
@@ -33,28 +33,28 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     {
         switch (message)
         {
-            case EffectCall { Message: AddReplica bring }:
-                Begin(bring.Group, bring.Node, bring.At, new ReplicaAdded(bring.Group, bring.Node));
-                _bringIn = bring;
+            case EffectCall { Message: AddReplica add }:
+                Start(add.Group, add.Node, add.At, new ReplicaAdded(add.Group, add.Node));
+                _addition = add;
                 break;
-            case EffectCall { Message: RemoveReplica send }:
-                Begin(send.Group, send.Node, send.At, new ReplicaRemoved(send.Group, send.Node));
+            case EffectCall { Message: RemoveReplica remove }:
+                Start(remove.Group, remove.Node, remove.At, new ReplicaRemoved(remove.Group, remove.Node));
                 break;
-            case EffectCall { Message: RunHandover order }:
-                Context.ActorOf(HandoverDriver.Props(groups, order, Sender));
+            case EffectCall { Message: RunHandover handover }:
+                Context.ActorOf(HandoverDriver.Props(groups, handover, Sender));
                 break;
-            case RequestCompleted { About: MemberStatusSurvey roll } told:
-                if (roll == _roll)
-                    Hear(roll, (told.Result.Value as StatusReport)?.Status);
+            case RequestCompleted { About: MemberStatusSurvey survey } completed:
+                if (survey == _survey)
+                    OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
             case RequestCompleted { About: ChangeMembership, Result.IsDone: true }:
-                _asker.Tell(_answer);
+                _replyTo.Tell(_reply);
                 break;
             case RequestCompleted { About: TransferLeadership, Result.IsDone: true }:
                 FindLeader();
                 break;
-            case RequestCompleted told:
-                Fail(told.Result.Detail ?? "The membership change failed without a reported reason.");
+            case RequestCompleted completed:
+                Fail(completed.Result.Detail ?? "The membership change failed without a reported reason.");
                 break;
             default:
                 Unhandled(message);
@@ -62,41 +62,41 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
         }
     }
 
-    private void Begin(int group, string node, IReadOnlyList<string> at, object answer)
+    private void Start(int group, string node, IReadOnlyList<string> addresses, object reply)
     {
-        (_asker, _node, _members, _answer) = (Sender, node, at, answer);
-        _group = groups.Meet(group, at);
+        (_replyTo, _node, _members, _reply) = (Sender, node, addresses, reply);
+        _group = groups.Connect(group, addresses);
         FindLeader();
     }
 
     /// <summary>Queries all members, because this node's replica may be the one that is waiting to be added.</summary>
-    private void FindLeader() => _roll = MemberStatusSurvey.Begin(_group, _members, Self);
+    private void FindLeader() => _survey = MemberStatusSurvey.Start(_group, _members, Self);
 
-    private void Hear(MemberStatusSurvey roll, GroupStatus? status)
+    private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
-        roll.Hear(status);
-        if (roll.Leader is { } leader && (_bringIn is not null || roll.CanSpare(_node)))
+        survey.Add(status);
+        if (survey.Leader is { } leader && (_addition is not null || survey.CanRemove(_node)))
         {
-            _roll = null;
-            Change(leader, roll.Votes(_node));
+            _survey = null;
+            Change(leader, survey.IsVoter(_node));
         }
-        else if (roll.IsOver)
+        else if (survey.IsComplete)
         {
-            Fail(roll.Leader is null
+            Fail(survey.Leader is null
                 ? "The group has no leader yet."
-                : $"{_node} stays in {roll.Leader.Group} until a majority of the other members answers and has all events; see their GroupStatus.MissingEvents. "
+                : $"{_node} stays in {survey.Leader.Group} until a majority of the other members answers and has all events; see their GroupStatus.MissingEvents. "
                     + "If events are permanently lost, remove the member with SmrClient.RemoveMember.");
         }
     }
 
-    private void Change(GroupStatus status, bool votes)
+    private void Change(GroupStatus status, bool isVoter)
     {
         var leader = status.Members.FirstOrDefault(member => member.Name == status.Node)?.Address;
-        var isDone = _bringIn is null ? status.Members.All(member => member.Name != _node) : votes;
+        var isDone = _addition is null ? status.Members.All(member => member.Name != _node) : isVoter;
         if (isDone && status.IntendedMembers.Count == 0)
-            _asker.Tell(_answer);
-        else if (_bringIn is { } bring)
-            Ask(new ChangeMembership(MembershipStep.Add, bring.Node, bring.Address), leader);
+            _replyTo.Tell(_reply);
+        else if (_addition is { } add)
+            Ask(new ChangeMembership(MembershipStep.Add, add.Node, add.Address), leader);
         else if (status.Node == _node && status.Members.Count > 1)
             Ask(new TransferLeadership(""), leader);
         else
@@ -106,5 +106,5 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : UntypedActor
     private void Ask(ISmrMessage message, string? address) =>
         _group.SubmitAdmin(message, new ActorCompletion(Self, message), address);
 
-    private void Fail(string why) => _asker.Tell(new Status.Failure(new InvalidOperationException(why)));
+    private void Fail(string reason) => _replyTo.Tell(new Status.Failure(new InvalidOperationException(reason)));
 }

@@ -11,8 +11,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// redirects it.
 /// </summary>
 /// <param name="region">Receives redirects as <see cref="RequestCompleted"/>.</param>
-/// <param name="asker">The caller's completion; null if no reply is expected.</param>
-internal sealed class RoutedRequest(IActorRef region, RequestCompletion? asker) : RequestCompletion
+/// <param name="completion">The caller's completion; null if no reply is expected.</param>
+internal sealed class RoutedRequest(IActorRef region, RequestCompletion? completion) : RequestCompletion
 {
     // A command in a caller's session may have been executed by the redirecting shard, if its reply was lost and the session has moved
     // since.
@@ -28,14 +28,14 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? asker) 
     public required object Message { get; set; }
 
     /// <summary>The deadline for finding the request's shard.</summary>
-    public required TimeSpan Until { get; init; }
+    public required TimeSpan Deadline { get; init; }
 
     /// <summary>The trace context in which the request was sent.</summary>
     public ActivityContext Span { get; init; }
 
-    public bool HasAsker => asker is not null;
+    public bool HasCaller => completion is not null;
 
-    public override Type? Expected => asker?.Expected;
+    public override Type? Expected => completion?.Expected;
 
     public override void Answer(in SmrResult<object?> result)
     {
@@ -46,11 +46,11 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? asker) 
         }
         else if (_mayHaveRun && result.Outcome == SmrOutcome.Rejected)
         {
-            asker?.Answer(Results.Unknown(UnknownReason.TimedOut, $"The command's session has moved to another shard, which has not reported whether the command was applied: {result.Detail}"));
+            completion?.Answer(Results.Unknown(UnknownReason.TimedOut, $"The command's session has moved to another shard, which has not reported whether the command was applied: {result.Detail}"));
         }
         else
         {
-            asker?.Answer(result);
+            completion?.Answer(result);
         }
     }
 }

@@ -20,8 +20,8 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting)
 {
     // A batch takes a few writes, and so do this many lookups. Only a longer batch is worth a timer, which is slower than a write.
-    private const int QuickQuestions = 4;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
+    private const int ImmediateLookups = 4;
+    private static readonly TimeSpan BackoffStep = TimeSpan.FromMilliseconds(5);
 
     private readonly Route[] _routes = new Route[Slices.Count];
     private readonly Dictionary<int, IActorRef> _shards = [];
@@ -33,23 +33,23 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     public IActorRef ShardOf(int number)
     {
         if (!_shards.TryGetValue(number, out var shard))
-            _shards.Add(number, shard = groups.Meet(number, Plan.AddressesOf(number)));
+            _shards.Add(number, shard = groups.Connect(number, Plan.AddressesOf(number)));
         return shard;
     }
 
     /// <summary>Sends a request to its shard. Returns false if the request must wait.</summary>
-    public bool TrySend(RoutedRequest letter, TimeSpan now)
+    public bool TrySend(RoutedRequest request, TimeSpan now)
     {
-        ref var route = ref _routes[letter.Slice];
-        if (route.Shard == 0 || route.IsSought)
+        ref var route = ref _routes[request.Slice];
+        if (route.Shard == 0 || route.IsResolving)
             return false;
         route.UsedUntil = now + _settings.RequestTimeout;
-        ShardOf(route.Shard).Submit(letter.Message, MessageKind.None, letter, letter.Span);
+        ShardOf(route.Shard).Submit(request.Message, MessageKind.None, request, request.Span);
         return true;
     }
 
     /// <summary>Applies a newer plan.</summary>
-    public void Follow(RegionPlan plan, TimeSpan now)
+    public void ApplyPlan(RegionPlan plan, TimeSpan now)
     {
         var before = Plan;
         Plan = plan;
@@ -63,10 +63,10 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
         for (var slice = 0; slice < plan.Slices.Count; slice++)
         {
             ref var route = ref _routes[slice];
-            if (route.Shard == plan.Slices[slice] || route.IsSought || IsAheadOfPlan(slice))
+            if (route.Shard == plan.Slices[slice] || route.IsResolving || IsAheadOfPlan(slice))
                 continue;
             if (now < route.UsedUntil)
-                Seek(new Search(slice, 0));
+                LookUpOwner(new OwnerLookup(slice, 0));
             else
                 route.Shard = plan.Slices[slice];
         }
@@ -75,68 +75,68 @@ internal sealed class RoutingTable(IActorRef region, ActorTimers timers, RegionG
     }
 
     /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
-    public bool Hear(RequestCompleted told, TimeSpan now)
+    public bool OnReply(RequestCompleted completed, TimeSpan now)
     {
-        var said = told.Result.Value as WrongShard;
-        if (told.About is RoutedRequest letter)
-            TakeBack(letter, said!);
-        else if (told.About is Search search)
-            Hear(search, said?.Shard ?? Plan.Slices[search.Slice], now);
-        return told.About is RoutedRequest or Search;
+        var redirect = completed.Result.Value as WrongShard;
+        if (completed.About is RoutedRequest request)
+            OnRedirect(request, redirect!);
+        else if (completed.About is OwnerLookup lookup)
+            OnReply(lookup, redirect?.Shard ?? Plan.Slices[lookup.Slice], now);
+        return completed.About is RoutedRequest or OwnerLookup;
     }
 
     /// <summary>Asks the slice's current shard for the owner of the slice.</summary>
-    public void Seek(Search search)
+    public void LookUpOwner(OwnerLookup lookup)
     {
-        ref var route = ref _routes[search.Slice];
-        route.IsSought = true;
-        ShardOf(route.Shard).Submit(new GetSliceOwner(search.Slice), MessageKind.Command, new ActorCompletion(region, search));
+        ref var route = ref _routes[lookup.Slice];
+        route.IsResolving = true;
+        ShardOf(route.Shard).Submit(new GetSliceOwner(lookup.Slice), MessageKind.Command, new ActorCompletion(region, lookup));
     }
 
     private bool IsAheadOfPlan(int slice) => Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);
 
-    private void TakeBack(RoutedRequest letter, WrongShard said)
+    private void OnRedirect(RoutedRequest request, WrongShard redirect)
     {
         // A lagging replica would return the same redirect again.
-        if (said.IsQuery)
-            letter.Message = EntityMessageExtractor.AsLinearizable(letter.Message);
-        waiting.Add(letter);
-        if (!_routes[letter.Slice].IsSought)
-            Seek(new Search(letter.Slice, 0));
+        if (redirect.IsQuery)
+            request.Message = EntityMessageExtractor.AsLinearizable(request.Message);
+        waiting.Add(request);
+        if (!_routes[request.Slice].IsResolving)
+            LookUpOwner(new OwnerLookup(request.Slice, 0));
     }
 
-    private void Hear(Search search, int shard, TimeSpan now)
+    private void OnReply(OwnerLookup lookup, int shard, TimeSpan now)
     {
-        ref var route = ref _routes[search.Slice];
+        ref var route = ref _routes[lookup.Slice];
         var isFound = shard > 0 && Plan.Find(shard) is not null;
-        if (isFound || !waiting.HasAnyFor(search.Slice))
+        if (isFound || !waiting.HasAnyFor(lookup.Slice))
         {
-            (route.Shard, route.IsSought) = (isFound ? shard : Plan.Slices[search.Slice], false);
+            (route.Shard, route.IsResolving) = (isFound ? shard : Plan.Slices[lookup.Slice], false);
             SendWaiting(now);
             return;
         }
 
         // The shard is newer than this node's plan.
         if (shard > 0)
-            watch.Hurry(Plan);
-        var next = search with { Asked = search.Asked + 1 };
-        if (next.Asked < QuickQuestions)
-            Seek(next);
+            watch.Refresh(Plan);
+        var next = lookup with { Attempts = lookup.Attempts + 1 };
+        if (next.Attempts < ImmediateLookups)
+            LookUpOwner(next);
         else
-            timers.StartSingleTimer(next, next, TimeSpan.FromTicks(Math.Min(Pause.Ticks * (1 + next.Asked - QuickQuestions), _settings.RetryInterval.Ticks)));
+            timers.StartSingleTimer(next, next, TimeSpan.FromTicks(Math.Min(BackoffStep.Ticks * (1 + next.Attempts - ImmediateLookups), _settings.RetryInterval.Ticks)));
     }
 
-    private void SendWaiting(TimeSpan now) => waiting.Take(letter => now < letter.Until && TrySend(letter, now));
+    private void SendWaiting(TimeSpan now) => waiting.RemoveWhere(request => now < request.Deadline && TrySend(request, now));
 
     /// <summary>A lookup of a slice's owner.</summary>
     /// <param name="Slice">The slice.</param>
-    /// <param name="Asked">The number of unsuccessful attempts.</param>
-    internal sealed record Search(int Slice, int Asked) : ILocalMessage;
+    /// <param name="Attempts">The number of unsuccessful attempts.</param>
+    internal sealed record OwnerLookup(int Slice, int Attempts) : ILocalMessage;
 
     /// <param name="Shard">Zero until the region has started.</param>
-    /// <param name="IsSought">
-    /// True while the slice's requests are buffered. Invariant: exactly one <see cref="Search"/> is then in progress.
+    /// <param name="IsResolving">
+    /// True while the slice's requests are buffered. Invariant: exactly one <see cref="OwnerLookup"/> is then in progress.
     /// </param>
     /// <param name="UsedUntil">The time by which all requests sent on this route are complete.</param>
-    private record struct Route(int Shard, bool IsSought, TimeSpan UsedUntil);
+    private record struct Route(int Shard, bool IsResolving, TimeSpan UsedUntil);
 }

@@ -20,7 +20,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     private readonly string _node = groups.Settings.NodeName;
 
     // Null once its result has been acted on.
-    private MemberStatusSurvey? _roll;
+    private MemberStatusSurvey? _survey;
     private bool _isClean;
 
     public static Props Props(RegionGroups groups, RegionPlan plan, int shard) => Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard));
@@ -32,13 +32,13 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     {
         var members = plan.AddressesOf(shard);
         if (members.Count > 0)
-            _roll = MemberStatusSurvey.Begin(groups.Proxy(shard, members), members, Self);
+            _survey = MemberStatusSurvey.Start(groups.Proxy(shard, members), members, Self);
         else
-            End(isClean: false);
+            Finish(isClean: false);
     }
 
     // Reports in every case, and only after the child that erases has stopped: the shard cannot start here until then.
-    protected override void PostStop() => Context.Parent.Tell(new Swept(_isClean));
+    protected override void PostStop() => Context.Parent.Tell(new CleanupCompleted(_isClean));
 
     protected override void PreRestart(Exception reason, object message)
     {
@@ -51,20 +51,20 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     {
         switch (message)
         {
-            case RequestCompleted { About: MemberStatusSurvey roll } told:
-                if (roll == _roll)
-                    Hear(roll, (told.Result.Value as StatusReport)?.Status);
+            case RequestCompleted { About: MemberStatusSurvey survey } completed:
+                if (survey == _survey)
+                    OnStatus(survey, (completed.Result.Value as StatusReport)?.Status);
                 break;
-            case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate news } } when (news.Plan ?? plan).Find(shard)?.HasLeft(_node) == true:
+            case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } } when (update.Plan ?? plan).Find(shard)?.HasLeft(_node) == true:
                 Erase();
                 break;
             case Erased erased:
                 if (erased.Failure is { } failure)
                     Context.GetLogger().Warning("Group {0}: the local data of former member {1} could not be erased; retrying later: {2}", groups.NameOf(shard), _node, failure);
-                End(isClean: erased.Failure is null);
+                Finish(isClean: erased.Failure is null);
                 break;
             case RequestCompleted or Terminated:
-                End(isClean: false);
+                Finish(isClean: false);
                 break;
             default:
                 Unhandled(message);
@@ -72,18 +72,18 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         }
     }
 
-    private void Hear(MemberStatusSurvey roll, GroupStatus? status)
+    private void OnStatus(MemberStatusSurvey survey, GroupStatus? status)
     {
-        roll.Hear(status);
-        if (roll.HasDoneWithout(_node))
+        survey.Add(status);
+        if (survey.IsIndependentOf(_node))
         {
-            _roll = null;
-            var question = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
-            PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), question, MessageKind.Query, new ActorCompletion(Self, question));
+            _survey = null;
+            var query = new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable);
+            PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), query, MessageKind.Query, new ActorCompletion(Self, query));
         }
-        else if (roll.IsOver)
+        else if (survey.IsComplete)
         {
-            End(isClean: false);
+            Finish(isClean: false);
         }
     }
 
@@ -91,20 +91,20 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     {
         try
         {
-            Context.Watch(Context.ActorBeside(Smr.Get(Context.System).EraserOf(groups.ForReplica(plan.Find(shard)!, plan))));
+            Context.Watch(Context.ActorOnSameDispatcher(Smr.Get(Context.System).EraserOf(groups.ForReplica(plan.Find(shard)!, plan))));
         }
-        catch (Configuration.ConfigurationException refused)
+        catch (Configuration.ConfigurationException invalid)
         {
-            Self.Tell(new Erased(refused.Message));
+            Self.Tell(new Erased(invalid.Message));
         }
     }
 
-    private void End(bool isClean)
+    private void Finish(bool isClean)
     {
         _isClean = isClean;
         Context.Stop(Self);
     }
 
     /// <summary>Sent to the parent once. Reports whether all data of the shard is erased.</summary>
-    internal sealed record Swept(bool IsClean) : ILocalMessage;
+    internal sealed record CleanupCompleted(bool IsClean) : ILocalMessage;
 }

@@ -11,49 +11,49 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Periodically measures the shards of which this node is the preferred leader, and reports to the coordinator group. It queries the
 /// nearest replica, so no quiesced group wakes up.
 /// </summary>
-internal sealed class ShardStatsCollector(IActorRef region, RegionSettings settings, Func<int, IActorRef> shardOf, IActorRef keepers)
+internal sealed class ShardStatsCollector(IActorRef region, RegionSettings settings, Func<int, IActorRef> shardOf, IActorRef coordinator)
 {
     private readonly List<ShardLoad> _loads = [];
-    private Dictionary<int, ShardStats> _before = [];
-    private Dictionary<int, ShardStats> _weights = [];
-    private TimeSpan _begunAt;
-    private TimeSpan _between;
-    private int _unheard;
+    private Dictionary<int, ShardStats> _previous = [];
+    private Dictionary<int, ShardStats> _samples = [];
+    private TimeSpan _startedAt;
+    private TimeSpan _interval;
+    private int _pendingReplies;
 
     // No shard can split until the coordinator has a report from this node, so the first report is retried with each heartbeat.
-    private bool _isHeard;
+    private bool _hasReported;
 
     /// <summary>Starts the next measurement if it is due.</summary>
-    public void Begin(RegionPlan plan, TimeSpan now)
+    public void StartIfDue(RegionPlan plan, TimeSpan now)
     {
-        if (_unheard > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null || (_isHeard && now - _begunAt < settings.Growth.WeighInterval))
+        if (_pendingReplies > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null || (_hasReported && now - _startedAt < settings.Growth.WeighInterval))
             return;
-        (_between, _begunAt, _before, _weights) = (now - _begunAt, now, _weights, []);
-        foreach (var group in plan.Groups.Where(group => _isHeard && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
-            Ask(shardOf(group.Number), new SmrQuery(new GetShardStats(), ReadConsistency.Local), new Weighing(group.Number));
-        ReportOnceAllAreHeard();
+        (_interval, _startedAt, _previous, _samples) = (now - _startedAt, now, _samples, []);
+        foreach (var group in plan.Groups.Where(group => _hasReported && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
+            Ask(shardOf(group.Number), new SmrQuery(new GetShardStats(), ReadConsistency.Local), new StatsRequest(group.Number));
+        ReportIfComplete();
     }
 
     /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
-    public bool Hear(RequestCompleted told)
+    public bool OnReply(RequestCompleted completed)
     {
-        if (told.About is not (Weighing or ShardStatsReport))
+        if (completed.About is not (StatsRequest or ShardStatsReport))
             return false;
-        _unheard--;
-        if (told.About is not Weighing(var shard))
+        _pendingReplies--;
+        if (completed.About is not StatsRequest(var shard))
         {
-            _isHeard |= told.Result.IsDone;
+            _hasReported |= completed.Result.IsDone;
             return true;
         }
 
-        if (told.Result.Value is ShardStats weight)
+        if (completed.Result.Value is ShardStats sample)
         {
-            _weights[shard] = weight;
-            if (_before.TryGetValue(shard, out var before) && LoadOf(shard, before, weight, _between) is { } load)
+            _samples[shard] = sample;
+            if (_previous.TryGetValue(shard, out var before) && LoadOf(shard, before, sample, _interval) is { } load)
                 _loads.Add(load);
         }
 
-        ReportOnceAllAreHeard();
+        ReportIfComplete();
         return true;
     }
 
@@ -67,20 +67,20 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
             : null;
     }
 
-    private void ReportOnceAllAreHeard()
+    private void ReportIfComplete()
     {
-        if (_unheard > 0)
+        if (_pendingReplies > 0)
             return;
         var report = new ShardStatsReport(settings.NodeName, settings.Growth, [.. _loads]);
         _loads.Clear();
-        Ask(keepers, report, report);
+        Ask(coordinator, report, report);
     }
 
-    private void Ask(IActorRef group, object question, object about)
+    private void Ask(IActorRef group, object request, object about)
     {
-        _unheard++;
-        group.Submit(question, MessageKind.None, new ActorCompletion(region, about));
+        _pendingReplies++;
+        group.Submit(request, MessageKind.None, new ActorCompletion(region, about));
     }
 
-    private sealed record Weighing(int Shard);
+    private sealed record StatsRequest(int Shard);
 }

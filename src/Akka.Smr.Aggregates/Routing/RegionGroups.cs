@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Routing;
 /// <summary>Provides the names, settings and proxies of a region's groups on this node. Thread-safe.</summary>
 internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 {
-    private const int LeadersPriority = 1;
+    private const int PreferredLeaderPriority = 1;
 
     public RegionSettings Settings => settings;
 
@@ -20,11 +20,11 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>Returns a group's proxy, creating it if necessary with the given initial contact addresses.</summary>
     public IActorRef Proxy(int number, IReadOnlyList<string> addresses) => smr.StartProxy(Of(number) with
     {
-        Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(static (address, place) => new MemberAddress($"{place + 1}", address))],
+        Members = [.. addresses.Take(Raft.Membership.Configuration.MaxVoters).Select(static (address, index) => new MemberAddress($"{index + 1}", address))],
     });
 
     /// <summary>Returns a group's proxy after updating its member addresses.</summary>
-    public IActorRef Meet(int number, IReadOnlyList<string> addresses)
+    public IActorRef Connect(int number, IReadOnlyList<string> addresses)
     {
         var group = Proxy(number, addresses);
         group.UpdateMembers(addresses);
@@ -40,7 +40,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         // This node's address may have changed without the plan knowing it yet.
         var own = smr.System.Provider.DefaultAddress.ToString();
         var members = group.Members.Select(plan.Find).OfType<RegionNode>()
-            .Select((node, place) => new MemberAddress(node.Name, node.Name == settings.NodeName ? own : node.Address) { Priority = place == 0 && group.Number > 0 ? LeadersPriority : 0 });
+            .Select((node, index) => new MemberAddress(node.Name, node.Name == settings.NodeName ? own : node.Address) { Priority = index == 0 && group.Number > 0 ? PreferredLeaderPriority : 0 });
         return Of(group.Number) with
         {
             Members = [.. members],
@@ -49,7 +49,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     }
 
     /// <summary>Returns the settings with which the nodes of a new region bootstrap or contact the coordinator group.</summary>
-    public GroupSettings ForKeepers() => Of(0) with { Members = settings.Keepers, BootstrapExpect = settings.Members.Count > 0 ? 0 : settings.KeeperCount, Role = settings.Role };
+    public GroupSettings ForCoordinator() => Of(0) with { Members = settings.CoordinatorMembers, BootstrapExpect = settings.Members.Count > 0 ? 0 : settings.CoordinatorCount, Role = settings.Role };
 
     private GroupSettings Of(int number) => number > 0
         ? settings.Group with { Name = NameOf(number) }

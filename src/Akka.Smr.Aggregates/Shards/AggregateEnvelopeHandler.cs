@@ -5,25 +5,25 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>A shard's handler for envelopes of one type. Whether an envelope is supported depends on the message inside it.</summary>
-/// <param name="carried">The handlers of the aggregate.</param>
+/// <param name="aggregateHandlers">The handlers of the aggregate.</param>
 /// <param name="run">Executes an envelope.</param>
 /// <param name="isQuery">True if the envelopes contain queries.</param>
-internal sealed class AggregateEnvelopeHandler<T>(HandlerTable carried, Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
+internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers, Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
     where T : AggregateEnvelope
 {
-    public override IEnumerable<Type> MessageTypes => carried.MessageTypes;
+    public override IEnumerable<Type> MessageTypes => aggregateHandlers.MessageTypes;
 
     public override object? Run(object message) => run((T)message);
 
-    public override string? ObjectionTo(object message)
+    public override string? ValidationError(object message)
     {
         var type = ((AggregateEnvelope)message).Message.GetType();
-        var handler = carried.Find(type);
+        var handler = aggregateHandlers.Find(type);
         return handler?.IsQuery == IsQuery ? null : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
     }
 
     // Commands and queries go into one list, because a proxy matches them in declaration order, as the aggregate does.
-    public override IEnumerable<HandledType> Describe() => typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(carried.Describe()) : base.Describe();
+    public override IEnumerable<HandledType> Describe() => typeof(T) == typeof(AggregateCommand) ? base.Describe().Concat(aggregateHandlers.Describe()) : base.Describe();
 
-    public override Handler Copy() => new AggregateEnvelopeHandler<T>(carried.Copy(), run, IsQuery);
+    public override Handler Copy() => new AggregateEnvelopeHandler<T>(aggregateHandlers.Copy(), run, IsQuery);
 }

@@ -12,5 +12,5 @@ internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata
     public byte[]? Bytes { get; set; }
 
     /// <summary>True if the record is equivalent to an aggregate that does not exist.</summary>
-    public bool IsNothing => Sequence == 0 && Metadata.IsEmpty;
+    public bool IsEmpty => Sequence == 0 && Metadata.IsEmpty;
 }

@@ -23,50 +23,50 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class AggregateRecordCodec
 {
-    private const int ExpectedHead = 32;
-    private static readonly byte[] OfVersionBefore = [6 << 3, 1];
+    private const int ExpectedHeaderBytes = 32;
+    private static readonly byte[] PreviousVersionMarker = [6 << 3, 1];
 
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly AggregateDefinition _definition;
     private readonly StateCodec _states;
-    private readonly StateCodec? _statesBefore;
+    private readonly StateCodec? _previousStates;
 
     public AggregateRecordCodec(Akka.Serialization.Serialization serialization, AggregateDefinition definition)
     {
         (_serialization, _definition) = (serialization, definition);
         _states = new StateCodec(serialization, definition.StateType);
-        _statesBefore = definition.Upgrade is { } upgrade ? new StateCodec(serialization, upgrade.OldState) : null;
+        _previousStates = definition.Upgrade is { } upgrade ? new StateCodec(serialization, upgrade.OldState) : null;
     }
 
     /// <summary>
     /// Serializes a record. The bytes replace the objects, so they are deserialized once as a check. Throws
     /// <see cref="UnreadablePartException"/> if that fails; exceptions from the state's serializer propagate.
     /// </summary>
-    public byte[] Write(AggregateRecord life)
+    public byte[] Write(AggregateRecord record)
     {
-        if (life.Bytes is { } known)
-            return known;
+        if (record.Bytes is { } cached)
+            return cached;
 
         // States are immutable, so shared references need not be tracked. Tracking them would double the size.
-        var state = UserPayload.Encode(_serialization, life.State, PayloadUse.Request, PayloadFormatVersion.Second);
+        var state = UserPayload.Encode(_serialization, record.State, PayloadUse.Request, PayloadFormatVersion.Second);
         _states.Decode(state);
-        var writer = new ProtoWriter(ExpectedHead + state.Length);
-        writer.Int64(1, life.Sequence);
-        writer.Int64(2, life.Metadata.Born);
-        writer.Int64(3, life.Metadata.Calls);
-        foreach (var timer in life.Metadata.Timers ?? [])
+        var writer = new ProtoWriter(ExpectedHeaderBytes + state.Length);
+        writer.Int64(1, record.Sequence);
+        writer.Int64(2, record.Metadata.CreatedAtIndex);
+        writer.Int64(3, record.Metadata.PendingEffects);
+        foreach (var timer in record.Metadata.Timers ?? [])
             writer.String(4, timer);
         writer.Bytes(5, state);
-        writer.Int64(7, life.Metadata.Arrived);
-        writer.Bool(8, life.Metadata.IsArriving);
-        return life.Bytes = writer.ToArray();
+        writer.Int64(7, record.Metadata.LastImported);
+        writer.Bool(8, record.Metadata.IsImporting);
+        return record.Bytes = writer.ToArray();
     }
 
     /// <summary>Marks a serialized record as written by the previous version.</summary>
-    public static byte[] AsOfVersionBefore(ReadOnlySpan<byte> life) => [.. life, .. OfVersionBefore];
+    public static byte[] MarkAsPreviousVersion(ReadOnlySpan<byte> record) => [.. record, .. PreviousVersionMarker];
 
     /// <summary>Returns a serialized record with its state upgraded to this version.</summary>
-    public byte[] Upgrade(byte[] life) => life.AsSpan().EndsWith(OfVersionBefore) && Read(life) is { Bytes: null } upgraded ? Write(upgraded) : life;
+    public byte[] Upgrade(byte[] record) => record.AsSpan().EndsWith(PreviousVersionMarker) && Read(record) is { Bytes: null } upgraded ? Write(upgraded) : record;
 
     /// <summary>
     /// Deserializes a record. Throws <see cref="UnreadableStateException"/> if this node cannot, although other nodes may. Exceptions from
@@ -76,7 +76,7 @@ internal sealed class AggregateRecordCodec
     /// <param name="isStateWanted">False to skip the state, which is then null.</param>
     public AggregateRecord Read(byte[] bytes, bool isStateWanted = true)
     {
-        var (sequence, plans, state, isOfVersionBefore) = (0L, default(AggregateMetadata), ReadOnlyMemory<byte>.Empty, false);
+        var (sequence, metadata, state, isPreviousVersion) = (0L, default(AggregateMetadata), ReadOnlyMemory<byte>.Empty, false);
         ImmutableSortedSet<string>.Builder? timers = null;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
@@ -87,11 +87,11 @@ internal sealed class AggregateRecordCodec
                     sequence = reader.Count();
                     break;
                 case 2:
-                    plans = plans with { Born = reader.Count() };
+                    metadata = metadata with { CreatedAtIndex = reader.Count() };
                     break;
                 case 3:
                     // The count is negative after the reply to an effect that an import started.
-                    plans = plans with { Calls = ReadCalls(reader.Int64()) };
+                    metadata = metadata with { PendingEffects = ReadEffectCount(reader.Int64()) };
                     break;
                 case 4:
                     (timers ??= ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal)).Add(reader.String());
@@ -100,28 +100,28 @@ internal sealed class AggregateRecordCodec
                     state = reader.Bytes();
                     break;
                 case 6:
-                    isOfVersionBefore = reader.Bool();
+                    isPreviousVersion = reader.Bool();
                     break;
                 case 7:
-                    plans = plans with { Arrived = reader.Count() };
+                    metadata = metadata with { LastImported = reader.Count() };
                     break;
                 case 8:
-                    plans = plans with { IsArriving = reader.Bool() };
+                    metadata = metadata with { IsImporting = reader.Bool() };
                     break;
             }
         }
 
-        plans = plans with { Timers = timers?.ToImmutable() };
+        metadata = metadata with { Timers = timers?.ToImmutable() };
         if (!isStateWanted)
-            return new AggregateRecord(sequence, plans, null);
-        if (isOfVersionBefore && _statesBefore is null)
+            return new AggregateRecord(sequence, metadata, null);
+        if (isPreviousVersion && _previousStates is null)
             throw new UnreadableStateException(new(_definition.StateType, "it is of the previous version, and no Upgrade is declared"));
-        return isOfVersionBefore
-            ? new AggregateRecord(sequence, plans, _definition.Upgrade!.Take(Decode(_statesBefore!, state)))
-            : new AggregateRecord(sequence, plans, Decode(_states, state)) { Bytes = bytes };
+        return isPreviousVersion
+            ? new AggregateRecord(sequence, metadata, _definition.Upgrade!.Convert(Decode(_previousStates!, state)))
+            : new AggregateRecord(sequence, metadata, Decode(_states, state)) { Bytes = bytes };
     }
 
-    private static int ReadCalls(long calls) =>
+    private static int ReadEffectCount(long calls) =>
         calls is >= int.MinValue and <= int.MaxValue ? (int)calls : throw ProtoReader.Malformed($"{calls} open calls do not fit 32 bits");
 
     private static object? Decode(StateCodec codec, ReadOnlyMemory<byte> state)

@@ -11,24 +11,24 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 /// <remarks>
 /// All aggregates must fit in the node's memory. To hold more, the bytes would have to be stored elsewhere: they are written in
-/// <see cref="Rest"/>, read in <see cref="Find"/> and exposed by <see cref="View()"/>.
+/// <see cref="Passivate"/>, read in <see cref="Find"/> and exposed by <see cref="View()"/>.
 /// </remarks>
-internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, Action<string, Exception> notRested)
+internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, Action<string, Exception> onPassivationFailed)
 {
-    private const int BytesBeside = 100;
+    private const int OverheadBytes = 100;
 
     // Limits the serializations per size estimate, because the group is blocked meanwhile.
-    private const int MostWeighed = 32;
+    private const int MaxMeasured = 32;
 
     // By slice and id: an ActiveAggregate, or a serialized AggregateRecord.
     private readonly Dictionary<int, Dictionary<string, object>> _slices = [];
 
     // Invariant: the total length of the serialized records in _slices.
-    private long _restingBytes;
+    private long _passivatedBytes;
 
     // The LRU list of active aggregates, from the most recently used to the next to be passivated.
-    private Awake? _newest;
-    private Awake? _oldest;
+    private ActiveAggregate? _newest;
+    private ActiveAggregate? _oldest;
 
     public EndedImports EndedImports { get; } = new();
 
@@ -36,41 +36,41 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
     public int Count => _slices.Values.Sum(static slice => slice.Count);
 
     /// <summary>The number of active aggregates.</summary>
-    public int AwakeCount { get; private set; }
+    public int ActiveCount { get; private set; }
 
     /// <summary>Finds an aggregate and activates it if it is passivated; null if it does not exist.</summary>
     public AggregateRecord? Find(string id)
     {
-        if (!SliceOf(id).TryGetValue(id, out var known))
+        if (!SliceOf(id).TryGetValue(id, out var stored))
             return null;
-        if (known is Awake awake)
+        if (stored is ActiveAggregate active)
         {
-            Unlink(awake);
-            Link(awake);
-            return awake.Life;
+            Unlink(active);
+            Link(active);
+            return active.Record;
         }
 
-        var life = codec.Read((byte[])known);
-        Wake(id, life);
-        return life;
+        var record = codec.Read((byte[])stored);
+        Activate(id, record);
+        return record;
     }
 
     /// <summary>Stores an aggregate's new record. If the aggregate exists, <see cref="Find"/> was called for it just before.</summary>
-    public void Put(string id, AggregateRecord life)
+    public void Put(string id, AggregateRecord record)
     {
-        if (life.IsNothing)
+        if (record.IsEmpty)
             Remove(id);
-        else if (SliceOf(id).GetValueOrDefault(id) is Awake awake)
-            awake.Life = life;
+        else if (SliceOf(id).GetValueOrDefault(id) is ActiveAggregate active)
+            active.Record = record;
         else
-            Wake(id, life);
+            Activate(id, record);
     }
 
     /// <summary>Removes an aggregate.</summary>
     public void Remove(string id)
     {
-        if (SliceOf(id).Remove(id, out var known))
-            Forget(known);
+        if (SliceOf(id).Remove(id, out var stored))
+            Forget(stored);
     }
 
     /// <summary>Removes all aggregates of a slice.</summary>
@@ -79,22 +79,22 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
         EndedImports.Drop(slice);
         if (!_slices.Remove(slice, out var aggregates))
             return;
-        foreach (var known in aggregates.Values)
-            Forget(known);
+        foreach (var stored in aggregates.Values)
+            Forget(stored);
     }
 
     /// <summary>Adds a serialized aggregate.</summary>
-    public void Add(string id, byte[] life)
+    public void Add(string id, byte[] record)
     {
-        SliceOf(id).Add(id, life);
-        _restingBytes += life.Length;
+        SliceOf(id).Add(id, record);
+        _passivatedBytes += record.Length;
     }
 
     public void Clear()
     {
         _slices.Clear();
         EndedImports.Clear();
-        (_newest, _oldest, AwakeCount, _restingBytes) = (null, null, 0, 0);
+        (_newest, _oldest, ActiveCount, _passivatedBytes) = (null, null, 0, 0);
     }
 
     /// <summary>
@@ -111,8 +111,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
         var next = 0;
         foreach (var slice in found)
         {
-            foreach (var (id, known) in slice)
-                view[next++] = KeyValuePair.Create(id, known is Awake awake ? awake.Life : known);
+            foreach (var (id, stored) in slice)
+                view[next++] = KeyValuePair.Create(id, stored is ActiveAggregate active ? active.Record : stored);
         }
 
         return view;
@@ -122,16 +122,16 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
     /// Estimates the serialized size of all aggregates. A few of the changed active ones are measured. The others count with their last
     /// known size, or else the median of the measured ones. Exceptions from a state's serializer propagate.
     /// </summary>
-    public long Weigh()
+    public long EstimateBytes()
     {
-        var (bytes, unknown) = (_restingBytes + ((long)(Count + EndedImports.Count) * BytesBeside), 0L);
+        var (bytes, unknown) = (_passivatedBytes + ((long)(Count + EndedImports.Count) * OverheadBytes), 0L);
         var measured = new List<int>();
-        for (var awake = _oldest; awake is not null; awake = awake.Newer)
+        for (var active = _oldest; active is not null; active = active.Newer)
         {
-            if (awake.Life.Bytes is null && measured.Count < MostWeighed)
-                measured.Add(codec.Write(awake.Life).Length);
-            bytes += awake.Bytes = awake.Life.Bytes?.Length ?? awake.Bytes;
-            unknown += awake.Bytes == 0 ? 1 : 0;
+            if (active.Record.Bytes is null && measured.Count < MaxMeasured)
+                measured.Add(codec.Write(active.Record).Length);
+            bytes += active.Bytes = active.Record.Bytes?.Length ?? active.Bytes;
+            unknown += active.Bytes == 0 ? 1 : 0;
         }
 
         return bytes + (unknown * measured.Order().ElementAtOrDefault(measured.Count / 2));
@@ -139,76 +139,76 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int mostAwake, 
 
     private Dictionary<string, object> SliceOf(string id) => CollectionsMarshal.GetValueRefOrAddDefault(_slices, Slices.Of(id), out _) ??= new(StringComparer.Ordinal);
 
-    private void Forget(object known)
+    private void Forget(object stored)
     {
-        if (known is Awake awake)
-            Unlink(awake);
+        if (stored is ActiveAggregate active)
+            Unlink(active);
         else
-            _restingBytes -= ((byte[])known).Length;
+            _passivatedBytes -= ((byte[])stored).Length;
     }
 
-    private void Wake(string id, AggregateRecord life)
+    private void Activate(string id, AggregateRecord record)
     {
-        ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(SliceOf(id), id, out _);
-        var awake = new Awake(id, life) { Bytes = (known as byte[])?.Length ?? 0 };
-        _restingBytes -= awake.Bytes;
-        known = awake;
-        Link(awake);
-        if (AwakeCount > mostAwake)
-            Rest(_oldest!);
+        ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(SliceOf(id), id, out _);
+        var active = new ActiveAggregate(id, record) { Bytes = (stored as byte[])?.Length ?? 0 };
+        _passivatedBytes -= active.Bytes;
+        stored = active;
+        Link(active);
+        if (ActiveCount > maxActive)
+            Passivate(_oldest!);
     }
 
-    private void Rest(Awake awake)
+    private void Passivate(ActiveAggregate active)
     {
-        Unlink(awake);
+        Unlink(active);
         try
         {
-            var bytes = codec.Write(awake.Life);
-            SliceOf(awake.Id)[awake.Id] = bytes;
-            _restingBytes += bytes.Length;
+            var bytes = codec.Write(active.Record);
+            SliceOf(active.Id)[active.Id] = bytes;
+            _passivatedBytes += bytes.Length;
         }
         catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
         {
             // The objects are still valid, so the aggregate stays active. Passivation is retried after all other active aggregates.
-            Link(awake);
-            notRested(awake.Id, thrown);
+            Link(active);
+            onPassivationFailed(active.Id, thrown);
         }
     }
 
-    private void Link(Awake awake)
+    private void Link(ActiveAggregate active)
     {
-        (awake.Newer, awake.Older) = (null, _newest);
+        (active.Newer, active.Older) = (null, _newest);
         if (_newest is not null)
-            _newest.Newer = awake;
-        _newest = awake;
-        _oldest ??= awake;
-        AwakeCount++;
+            _newest.Newer = active;
+        _newest = active;
+        _oldest ??= active;
+        ActiveCount++;
     }
 
-    private void Unlink(Awake awake)
+    private void Unlink(ActiveAggregate active)
     {
-        if (awake.Newer is { } newer)
-            newer.Older = awake.Older;
+        if (active.Newer is { } newer)
+            newer.Older = active.Older;
         else
-            _newest = awake.Older;
-        if (awake.Older is { } older)
-            older.Newer = awake.Newer;
+            _newest = active.Older;
+        if (active.Older is { } older)
+            older.Newer = active.Newer;
         else
-            _oldest = awake.Newer;
-        AwakeCount--;
+            _oldest = active.Newer;
+        ActiveCount--;
     }
 
-    private sealed class Awake(string id, AggregateRecord life)
+    private sealed class ActiveAggregate(string id, AggregateRecord record)
     {
         public string Id => id;
 
-        public AggregateRecord Life { get; set; } = life;
+        public AggregateRecord Record { get; set; } = record;
 
         /// <summary>The last known serialized size; zero if it was never known.</summary>
         public int Bytes { get; set; }
 
-        public Awake? Newer { get; set; }
+        public ActiveAggregate? Newer { get; set; }
 
-        public Awake? Older { get; set; }
+        public ActiveAggregate? Older { get; set; }
     }
 }

@@ -11,15 +11,15 @@ namespace Akka.Smr.Aggregates.Shards;
 internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
 {
     private IActorRef _group = ActorRefs.Nobody;
-    private AggregateCall? _call;
+    private AggregateEffect? _effect;
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case EffectCall { Message: AggregateCall call } given when _call is null:
-                (_group, _call) = (Sender, call);
-                Context.Watch(Context.ActorOf(worker, "worker")).Tell(given with { Message = call.Message, Key = call.Key.Length > 0 ? call.Key : given.Key });
+            case EffectCall { Message: AggregateEffect effect } request when _effect is null:
+                (_group, _effect) = (Sender, effect);
+                Context.Watch(Context.ActorOf(worker, "worker")).Tell(request with { Message = effect.Message, Key = effect.Key.Length > 0 ? effect.Key : request.Key });
                 break;
             case Terminated:
                 Context.Stop(Self);
@@ -28,7 +28,7 @@ internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
                 _group.Tell(failure);
                 break;
             default:
-                _group.Tell(_call is null ? message : new AggregateAnswer(_call.Id, message, _call.Born));
+                _group.Tell(_effect is null ? message : new AggregateEffectResult(_effect.Id, message, _effect.CreatedAtIndex));
                 break;
         }
     }

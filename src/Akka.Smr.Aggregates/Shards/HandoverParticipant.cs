@@ -20,169 +20,169 @@ internal sealed class HandoverParticipant(StateMachineApi shard, ApplyContext ap
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
     private (TransferChunk Whole, UInt128 Mark)? _packed;
 
-    public SliceOwnership Holdings { get; private set; } = SliceOwnership.Untouched;
+    public SliceOwnership Ownership { get; private set; } = SliceOwnership.Untouched;
 
     private SessionTable Sessions => shard.Sessions;
 
-    public void Restore(SliceOwnership holdings) => (Holdings, _packed) = (holdings, null);
+    public void Restore(SliceOwnership ownership) => (Ownership, _packed) = (ownership, null);
 
     public bool Serves(int slice) => ShardOf(slice) == options.Number;
 
     /// <summary>Returns the shard that serves a slice, as far as is known here; zero for none.</summary>
-    public int ShardOf(int slice) => Holdings.Gone.TryGetValue(slice, out var taker) ? taker
-        : Slices.FirstShardOf(slice, options.FirstShards) == options.Number || Holdings.Come.ContainsKey(slice) ? options.Number
+    public int ShardOf(int slice) => Ownership.Gone.TryGetValue(slice, out var target) ? target
+        : Slices.InitialShardOf(slice, options.InitialShards) == options.Number || Ownership.Come.ContainsKey(slice) ? options.Number
         : 0;
 
-    public SlicePast PastOf(int slice) => Holdings.Come.TryGetValue(slice, out var past) ? past : SlicePast.None;
+    public SliceOffsets OffsetsOf(int slice) => Ownership.Come.TryGetValue(slice, out var offsets) ? offsets : SliceOffsets.None;
 
-    public HandoverProgress Give(AdvanceHandover order)
+    public HandoverProgress Advance(AdvanceHandover command)
     {
-        var (number, _, to, slices) = order.What;
-        if (Holdings.Leaving is { } open && open.Id == order.Heard?.Leg)
-            End(open, isTaken: order.Heard.Refusal is null);
+        var (number, _, to, slices) = command.What;
+        if (Ownership.Leaving is { } open && open.Id == command.Heard?.Leg)
+            FinishBatch(open, isAccepted: command.Heard.Refusal is null);
 
-        if (number > Holdings.Closed && Holdings.Leaving is null)
+        if (number > Ownership.Closed && Ownership.Leaving is null)
         {
-            if (order.Next is { } most && slices.Any(Serves))
-                Halt(new TransferBatchId(number, apply.Index), to, [.. slices.Where(Serves).Take(most)]);
+            if (command.Next is { } max && slices.Any(Serves))
+                Suspend(new TransferBatchId(number, apply.Index), to, [.. slices.Where(Serves).Take(max)]);
             else
-                Holdings = Holdings with { Closed = number };
+                Ownership = Ownership with { Closed = number };
         }
 
-        return Holdings.Leaving is { } leg && leg.Id.Handover == number
-            ? new HandoverProgress(leg.Id, [.. leg.Slices.Keys])
+        return Ownership.Leaving is { } batch && batch.Id.Handover == number
+            ? new HandoverProgress(batch.Id, [.. batch.Slices.Keys])
             : new HandoverProgress(null, [.. slices.Where(slice => ShardOf(slice) == to)]);
     }
 
-    public TransferChunk? Read(ReadCargo question)
+    public TransferChunk? Read(ReadTransferChunk query)
     {
-        if (Holdings.Leaving is not { } leg || leg.Id != question.Leg)
+        if (Ownership.Leaving is not { } batch || batch.Id != query.Leg)
             return null;
-        if (_packed?.Mark != question.Mark)
-            _packed = (Pack(leg, question.Mark), question.Mark);
+        if (_packed?.Mark != query.Mark)
+            _packed = (Pack(batch, query.Mark), query.Mark);
         var whole = _packed.Value.Whole;
-        var offset = Math.Min(question.Offset, whole.Length);
-        return whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(question.MostBytes, whole.Length - offset)) };
+        var offset = Math.Min(query.Offset, whole.Length);
+        return whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MostBytes, whole.Length - offset)) };
     }
 
-    public TransferAck Take(TransferChunk piece)
+    public TransferAck Receive(TransferChunk chunk)
     {
-        if (IsDecided(piece.Leg))
-            return new TransferAck(0, Holdings.Decided);
+        if (IsDecided(chunk.Leg))
+            return new TransferAck(0, Ownership.Decided);
 
         // The payload includes the batch, so a different batch has a different hash.
-        var pieces = Holdings.Arriving is [var first, ..] && first.Hash == piece.Hash ? Holdings.Arriving : [];
-        var had = pieces is [.., var last] ? last.Offset + last.Bytes.Length : 0;
-        if (piece.Offset != had)
-            return new TransferAck(had, null);
-        if (had + piece.Bytes.Length >= piece.Length)
-            return Decide(Unpack(pieces.Add(piece)));
-        Holdings = Holdings with { Arriving = pieces.Add(piece) };
-        return new TransferAck(had + piece.Bytes.Length, null);
+        var chunks = Ownership.Arriving is [var first, ..] && first.Hash == chunk.Hash ? Ownership.Arriving : [];
+        var received = chunks is [.., var last] ? last.Offset + last.Bytes.Length : 0;
+        if (chunk.Offset != received)
+            return new TransferAck(received, null);
+        if (received + chunk.Bytes.Length >= chunk.Length)
+            return Decide(Unpack(chunks.Add(chunk)));
+        Ownership = Ownership with { Arriving = chunks.Add(chunk) };
+        return new TransferAck(received + chunk.Bytes.Length, null);
     }
 
-    public TransferAck Refuse(RefuseLeg order) => IsDecided(order.Leg) ? new TransferAck(0, Holdings.Decided) : Decide(new TransferDecision(order.Leg, order.Why, 0));
+    public TransferAck Reject(RejectTransferBatch command) => IsDecided(command.Leg) ? new TransferAck(0, Ownership.Decided) : Decide(new TransferDecision(command.Leg, command.Why, 0));
 
-    private bool IsDecided(TransferBatchId leg) => Holdings.Decided is { } last && !last.Leg.IsBefore(leg);
+    private bool IsDecided(TransferBatchId batch) => Ownership.Decided is { } last && !last.Leg.IsBefore(batch);
 
-    private TransferAck Decide(TransferDecision verdict)
+    private TransferAck Decide(TransferDecision decision)
     {
-        Holdings = Holdings with { Arriving = [], Decided = verdict };
-        return new TransferAck(0, verdict);
+        Ownership = Ownership with { Arriving = [], Decided = decision };
+        return new TransferAck(0, decision);
     }
 
     /// <summary>
     /// Takes slices out of service. Replies to their pending effects are ignored from now on: the shard that serves them next retries the
     /// effects with the same idempotency keys.
     /// </summary>
-    private void Halt(TransferBatchId id, int to, int[] slices)
+    private void Suspend(TransferBatchId id, int to, int[] slices)
     {
         var now = apply.ClusterTime.Ticks;
-        var timers = shard.Timers.Where(timer => Goes(timer.Command)).ToList();
-        var calls = shard.Effects.Where(call => Goes(call.Message)).ToList();
+        var timers = shard.Timers.Where(timer => IsMoving(timer.Command)).ToList();
+        var effects = shard.Effects.Where(effect => IsMoving(effect.Message)).ToList();
         var prefix = IdempotencyKeys.PrefixOf(shard.Group);
-        var leg = new TransferBatch(
+        var batch = new TransferBatch(
             id,
             to,
-            slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(PastOf(slice))),
+            slices.ToImmutableSortedDictionary(static slice => slice, slice => UntilNow(OffsetsOf(slice))),
             [.. timers.Select(timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
-            [.. calls.Select(call => AggregateEnvelopeCodec.KeepKey(call.Message, IdempotencyKeys.Of(prefix, call.Id)))]);
+            [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, IdempotencyKeys.Of(prefix, effect.Id)))]);
         timers.ForEach(timer => shard.CancelTimer(timer.Key));
-        calls.ForEach(call => shard.RemoveEffect(call.Id));
-        Holdings = Holdings with { Leaving = leg, Come = Holdings.Come.RemoveRange(slices), Gone = GoneTo(0, leg) };
+        effects.ForEach(effect => shard.RemoveEffect(effect.Id));
+        Ownership = Ownership with { Leaving = batch, Come = Ownership.Come.RemoveRange(slices), Gone = GoneTo(0, batch) };
 
-        bool Goes(ReadOnlyMemory<byte> carrier) => AggregateEnvelopeCodec.SliceOf(carrier) is { } slice && slices.Contains(slice);
+        bool IsMoving(ReadOnlyMemory<byte> envelope) => AggregateEnvelopeCodec.SliceOf(envelope) is { } slice && slices.Contains(slice);
 
-        SlicePast UntilNow(SlicePast past) =>
-            new(past.Index + apply.Index, past.Ticks + now, [.. past.Trail, new FeedPlace(options.Number, shard.LastEvent)]);
+        SliceOffsets UntilNow(SliceOffsets offsets) =>
+            new(offsets.Index + apply.Index, offsets.Ticks + now, [.. offsets.Trail, new ShardFeedOffset(options.Number, shard.LastEvent)]);
     }
 
     /// <summary>Starts serving slices whose aggregates and sessions are stored here.</summary>
-    private void Serve(TransferBatch leg)
+    private void Serve(TransferBatch batch)
     {
-        foreach (var timer in leg.Timers)
+        foreach (var timer in batch.Timers)
             shard.ImportTimer(timer.Key, timer.Command, timer.LeftTicks, timer.IntervalTicks);
-        foreach (var call in leg.Calls)
-            shard.ImportEffect(call);
-        Holdings = Holdings with
+        foreach (var effect in batch.Calls)
+            shard.ImportEffect(effect);
+        Ownership = Ownership with
         {
-            Come = Holdings.Come.SetItems(leg.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),
-            Gone = Holdings.Gone.RemoveRange(leg.Slices.Keys),
+            Come = Ownership.Come.SetItems(batch.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),
+            Gone = Ownership.Gone.RemoveRange(batch.Slices.Keys),
         };
 
-        SlicePast FromNow(SlicePast past) =>
-            new(past.Index - apply.Index, past.Ticks - apply.ClusterTime.Ticks, [.. past.Trail.Where(place => place.Shard != options.Number && place.Offset > 0)]);
+        SliceOffsets FromNow(SliceOffsets offsets) =>
+            new(offsets.Index - apply.Index, offsets.Ticks - apply.ClusterTime.Ticks, [.. offsets.Trail.Where(position => position.Shard != options.Number && position.Offset > 0)]);
     }
 
-    private void End(TransferBatch leg, bool isTaken)
+    private void FinishBatch(TransferBatch batch, bool isAccepted)
     {
-        (Holdings, _packed) = (Holdings with { Leaving = null }, null);
-        if (!isTaken)
+        (Ownership, _packed) = (Ownership with { Leaving = null }, null);
+        if (!isAccepted)
         {
-            Serve(leg);
+            Serve(batch);
             return;
         }
 
-        Holdings = Holdings with { Gone = GoneTo(leg.To, leg) };
-        foreach (var slice in leg.Slices.Keys)
+        Ownership = Ownership with { Gone = GoneTo(batch.To, batch) };
+        foreach (var slice in batch.Slices.Keys)
             store.Drop(slice);
         var serves = Serves;
         Sessions.Drop(name => !SessionNames.MayBeOf(name, serves));
     }
 
-    private ImmutableSortedDictionary<int, int> GoneTo(int taker, TransferBatch leg) => Holdings.Gone.SetItems(leg.Slices.Keys.Select(slice => KeyValuePair.Create(slice, taker)));
+    private ImmutableSortedDictionary<int, int> GoneTo(int target, TransferBatch batch) => Ownership.Gone.SetItems(batch.Slices.Keys.Select(slice => KeyValuePair.Create(slice, target)));
 
-    private TransferChunk Pack(TransferBatch leg, UInt128 mark)
+    private TransferChunk Pack(TransferBatch batch, UInt128 mark)
     {
         var sessions = new ArrayBufferWriter<byte>();
-        var goes = leg.Slices.ContainsKey;
-        Sessions.Export(name => SessionNames.MayBeOf(name, goes), mark, sessions);
-        var aggregates = new ShardPart([.. ShardParts.Of(store.View(leg.Slices.Keys), codec).SelectMany(static part => part.Aggregates)])
+        var isMoving = batch.Slices.ContainsKey;
+        Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
+        var aggregates = new ShardPart([.. ShardParts.Of(store.View(batch.Slices.Keys), codec).SelectMany(static part => part.Aggregates)])
         {
-            EndedImports = store.EndedImports.View(leg.Slices.Keys),
+            EndedImports = store.EndedImports.View(batch.Slices.Keys),
         };
-        var bytes = new TransferPayload(apply.Version, leg, aggregates, sessions.WrittenMemory).Write();
-        return new TransferChunk(leg.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
+        var bytes = new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory).Write();
+        return new TransferChunk(batch.Id, TransferPayload.HashOf(bytes), bytes.Length, 0, bytes);
     }
 
     /// <summary>Applies a complete payload. Any defect in it is detected before the state changes.</summary>
-    private TransferDecision Unpack(ImmutableList<TransferChunk> pieces)
+    private TransferDecision Unpack(ImmutableList<TransferChunk> chunks)
     {
-        var (id, bytes) = (pieces[0].Leg, new byte[pieces.Sum(static piece => piece.Bytes.Length)]);
-        foreach (var piece in pieces)
-            piece.Bytes.CopyTo(bytes.AsMemory(piece.Offset));
-        if (TransferPayload.HashOf(bytes) != pieces[0].Hash)
+        var (id, bytes) = (chunks[0].Leg, new byte[chunks.Sum(static chunk => chunk.Bytes.Length)]);
+        foreach (var chunk in chunks)
+            chunk.Bytes.CopyTo(bytes.AsMemory(chunk.Offset));
+        if (TransferPayload.HashOf(bytes) != chunks[0].Hash)
             return new TransferDecision(id, "The aggregates were damaged on their way.", 0);
-        var cargo = TransferPayload.Read(bytes);
-        if (cargo.Version != apply.Version)
-            return new TransferDecision(id, $"The aggregates are of version {cargo.Version}, and shard {options.Number} runs version {apply.Version}: update all nodes first.", 0);
+        var payload = TransferPayload.Read(bytes);
+        if (payload.Version != apply.Version)
+            return new TransferDecision(id, $"The aggregates are of version {payload.Version}, and shard {options.Number} runs version {apply.Version}: update all nodes first.", 0);
 
-        var mark = Sessions.Import(cargo.Sessions.Span, apply.ClusterTime.Ticks);
-        foreach (var (aggregate, life) in cargo.Aggregates.Aggregates)
-            store.Add(aggregate, life.ToArray());
-        foreach (var ended in cargo.Aggregates.EndedImports)
+        var mark = Sessions.Import(payload.Sessions.Span, apply.ClusterTime.Ticks);
+        foreach (var (aggregate, record) in payload.Aggregates.Aggregates)
+            store.Add(aggregate, record.ToArray());
+        foreach (var ended in payload.Aggregates.EndedImports)
             store.EndedImports.Add(ended);
-        Serve(cargo.Leg);
+        Serve(payload.Batch);
         return new TransferDecision(id, null, mark);
     }
 }

@@ -9,30 +9,30 @@ namespace Akka.Smr.Aggregates.Shards;
 internal sealed partial class ShardActor
 {
     // The estimated size of a session's objects and name. With the default limits, a shard splits before its session table is full.
-    private const int BytesOfSession = 600;
+    private const int BytesPerSession = 600;
 
     private readonly HandoverParticipant _slices;
 
     // The offsets of the current aggregate's slice.
-    private SlicePast _past = SlicePast.None;
+    private SliceOffsets _offsets = SliceOffsets.None;
     private long _commands;
 
     /// <summary>
     /// The slice ownership as snapshot parts. Empty for a shard without handovers, so that its snapshot and digest match those of versions
     /// that do not support handovers.
     /// </summary>
-    private SliceOwnership[] Moved => ReferenceEquals(_slices.Holdings, SliceOwnership.Untouched) ? [] : [_slices.Holdings];
+    private SliceOwnership[] OwnershipParts => ReferenceEquals(_slices.Ownership, SliceOwnership.Untouched) ? [] : [_slices.Ownership];
 
     // Declared before the aggregate's handlers, because a proxy uses the first matching type and an aggregate may handle any object.
     private void DeclareHandovers()
     {
         _api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice) : null);
-        DeclareOwn<AdvanceHandover>(_slices.Give);
-        DeclareOwn<TransferChunk>(_slices.Take);
-        DeclareOwn<RefuseLeg>(_slices.Refuse);
-        DeclareOwn<GetSliceOwner>(question => new WrongShard(_slices.ShardOf(question.Slice)));
-        _api.Declare(new Handler<ReadCargo>(_slices.Read, isQuery: true));
-        _api.Declare(new Handler<GetShardStats>(_ => Weigh(), isQuery: true));
+        DeclareShardCommand<AdvanceHandover>(_slices.Advance);
+        DeclareShardCommand<TransferChunk>(_slices.Receive);
+        DeclareShardCommand<RejectTransferBatch>(_slices.Reject);
+        DeclareShardCommand<GetSliceOwner>(request => new WrongShard(_slices.ShardOf(request.Slice)));
+        _api.Declare(new Handler<ReadTransferChunk>(_slices.Read, isQuery: true));
+        _api.Declare(new Handler<GetShardStats>(_ => Measure(), isQuery: true));
     }
 
     private WrongShard? Redirect(int slice) => _slices.Serves(slice) ? null : new WrongShard(_slices.ShardOf(slice));
@@ -41,15 +41,15 @@ internal sealed partial class ShardActor
     private WrongShard? Enter(string id)
     {
         var slice = Slices.Of(id);
-        _past = _slices.PastOf(slice);
-        Apply.Shift = (_past.Index, _past.Ticks);
+        _offsets = _slices.OffsetsOf(slice);
+        Apply.Shift = (_offsets.Index, _offsets.Ticks);
         return Redirect(slice);
     }
 
-    private ShardStats Weigh()
+    private ShardStats Measure()
     {
         var sessions = _api.Sessions;
-        var bytes = _store.Weigh() + sessions.ReplyBytes + ((long)sessions.Count * BytesOfSession);
+        var bytes = _store.EstimateBytes() + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         return new ShardStats(Enumerable.Range(0, Slices.Count).Count(_slices.Serves), _store.Count, bytes, _commands, Apply.ClusterTime);
     }
 }

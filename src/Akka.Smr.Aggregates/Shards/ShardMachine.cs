@@ -18,7 +18,7 @@ internal static class ShardMachine
     /// <param name="options">The shard's options.</param>
     public static Props Props(Props aggregate, ShardOptions options)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(options.MostAwake);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.MaxActive);
         return Actor.Props.Create(() => new ShardActor(aggregate, options));
     }
 
@@ -31,11 +31,11 @@ internal static class ShardMachine
 
     /// <summary>Constructs the user's aggregate inside the actor that is being constructed.</summary>
     /// <exception cref="InvalidOperationException">The type is not an aggregate.</exception>
-    public static AggregateBase Make(Props aggregate)
+    public static AggregateBase CreateAggregate(Props aggregate)
     {
-        var made = aggregate.NewActor() as AggregateBase
+        var instance = aggregate.NewActor() as AggregateBase
             ?? throw new InvalidOperationException($"{aggregate.Type} is not an aggregate: derive it from Aggregate<TState>.");
-        made.Definition.Close();
-        return made;
+        instance.Definition.Close();
+        return instance;
     }
 }

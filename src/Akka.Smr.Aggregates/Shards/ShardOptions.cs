@@ -8,7 +8,7 @@ internal sealed record ShardOptions
     /// <summary>
     /// The maximum number of active aggregates, which may be zero. All others are kept serialized. Replicas may use different values.
     /// </summary>
-    public int MostAwake { get; init; } = 1000;
+    public int MaxActive { get; init; } = 1000;
 
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
@@ -16,11 +16,11 @@ internal sealed record ShardOptions
     /// <summary>
     /// The region's initial shard count. It determines the shard's initial slices; a shard that was added later has none.
     /// </summary>
-    public int FirstShards { get; init; } = 1;
+    public int InitialShards { get; init; } = 1;
 
     /// <summary>
     /// The <see cref="Definitions.DefinitionChecks"/> warnings already logged. The shards of a region on one node share it, so that each is
     /// logged once.
     /// </summary>
-    public ConcurrentDictionary<string, bool> WarnedOf { get; init; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, bool> LoggedWarnings { get; init; } = new(StringComparer.Ordinal);
 }

@@ -11,20 +11,20 @@ namespace Akka.Smr.Aggregates.Shards;
 internal static class ShardParts
 {
     // Limits the size of a part, because the group is blocked while one is created.
-    private const int MostAggregates = 64;
-    private const int MostBytes = 32 * 1024;
+    private const int MaxAggregates = 64;
+    private const int MaxBytes = 32 * 1024;
 
     /// <summary>Splits a view into parts lazily. The view is not read until the first part is requested.</summary>
     public static IEnumerable<ShardPart> Of(KeyValuePair<string, object>[] view, AggregateRecordCodec codec)
     {
         List<(string, ReadOnlyMemory<byte>)> part = [];
         var bytes = 0;
-        foreach (var (id, known) in view)
+        foreach (var (id, stored) in view)
         {
-            var life = known is AggregateRecord awake ? codec.Write(awake) : Upgraded(id, (byte[])known, codec);
-            part.Add((id, life));
-            bytes += life.Length;
-            if (part.Count < MostAggregates && bytes < MostBytes)
+            var record = stored is AggregateRecord active ? codec.Write(active) : Upgraded(id, (byte[])stored, codec);
+            part.Add((id, record));
+            bytes += record.Length;
+            if (part.Count < MaxAggregates && bytes < MaxBytes)
                 continue;
             yield return new ShardPart(part);
             (part, bytes) = ([], 0);
@@ -35,7 +35,7 @@ internal static class ShardParts
     }
 
     public static IEnumerable<ShardPart> Of(EndedImport[] tombstones) =>
-        tombstones.Chunk(MostAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
+        tombstones.Chunk(MaxAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
     /// <summary>
     /// Writes the data that is equal on every replica: all aggregates in id order, with their states if the user has declared a digest.
@@ -43,27 +43,27 @@ internal static class ShardParts
     public static void Digest(KeyValuePair<string, object>[] view, AggregateRecordCodec codec, AggregateDefinition definition, IBufferWriter<byte> destination)
     {
         Array.Sort(view, static (one, other) => string.CompareOrdinal(one.Key, other.Key));
-        foreach (var (id, known) in view)
+        foreach (var (id, stored) in view)
         {
-            var life = known as AggregateRecord ?? codec.Read((byte[])known, isStateWanted: definition.Digest is not null);
+            var record = stored as AggregateRecord ?? codec.Read((byte[])stored, isStateWanted: definition.Digest is not null);
             Write(destination, id);
-            Write(destination, life.Sequence);
-            Write(destination, life.Metadata.Born);
-            Write(destination, life.Metadata.Calls);
-            Write(destination, life.Metadata.Arrived);
-            Write(destination, life.Metadata.IsArriving ? 1 : 0);
-            Write(destination, life.Metadata.Timers?.Count ?? 0);
-            foreach (var timer in life.Metadata.Timers ?? [])
+            Write(destination, record.Sequence);
+            Write(destination, record.Metadata.CreatedAtIndex);
+            Write(destination, record.Metadata.PendingEffects);
+            Write(destination, record.Metadata.LastImported);
+            Write(destination, record.Metadata.IsImporting ? 1 : 0);
+            Write(destination, record.Metadata.Timers?.Count ?? 0);
+            foreach (var timer in record.Metadata.Timers ?? [])
                 Write(destination, timer);
-            definition.Digest?.Invoke(life.State, destination);
+            definition.Digest?.Invoke(record.State, destination);
         }
     }
 
-    private static byte[] Upgraded(string id, byte[] life, AggregateRecordCodec codec)
+    private static byte[] Upgraded(string id, byte[] record, AggregateRecordCodec codec)
     {
         try
         {
-            return codec.Upgrade(life);
+            return codec.Upgrade(record);
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
         {

@@ -27,13 +27,13 @@ public sealed class AggregateTest
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
         _id = id;
-        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MostAwake = 0 });
-        if (_shard.Machine.Pitfalls is [var first, ..])
+        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0 });
+        if (_shard.Machine.DefinitionWarnings is [var first, ..])
             throw new InvalidOperationException(first);
     }
 
     /// <summary>The aggregate's effects that have no reply yet, in order.</summary>
-    public IReadOnlyList<object> Calls => [.. _shard.OpenCalls().Select(static call => call.Message)];
+    public IReadOnlyList<object> Calls => [.. _shard.PendingEffects().Select(static call => call.Message)];
 
     /// <summary>Creates a test for a new aggregate.</summary>
     /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
@@ -60,7 +60,7 @@ public sealed class AggregateTest
     {
         ArgumentNullException.ThrowIfNull(events);
         object[] happened = [.. events];
-        _shard.Do(machine => machine.Give(_id, happened.Select(_shard.ThroughBytes)));
+        _shard.RunAsCommand(machine => machine.ApplyGiven(_id, happened.Select(_shard.RoundTrip)));
         Check();
         return this;
     }
@@ -81,7 +81,7 @@ public sealed class AggregateTest
 
     /// <summary>Advances virtual time and fires the due timers in order.</summary>
     /// <returns>The outcome of each command that a timer ran.</returns>
-    public IReadOnlyList<AggregateOutcome> Pass(TimeSpan time)
+    public IReadOnlyList<AggregateOutcome> AdvanceTime(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         var until = _shard.ClusterTime + time;
@@ -99,21 +99,21 @@ public sealed class AggregateTest
     public AggregateOutcome Answer(object answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
-        return Outcome(_shard.Answer(call => new AggregateAnswer(call.Id, answer, call.Born)));
+        return Outcome(_shard.Answer(call => new AggregateEffectResult(call.Id, answer, call.CreatedAtIndex)));
     }
 
     /// <summary>Returns the aggregate's state.</summary>
     public TState State<TState>() => (TState)_shard.Machine.StateOf(_id)!;
 
-    private AggregateOutcome Outcome((object? Reply, string? WhyNot) said)
+    private AggregateOutcome Outcome((object? Reply, string? WhyNot) result)
     {
         Check();
-        return new AggregateOutcome([.. _shard.TakeEvents().Select(static happened => happened.Event)], said.Reply, said.WhyNot);
+        return new AggregateOutcome([.. _shard.TakeEvents().Select(static happened => happened.Event)], result.Reply, result.WhyNot);
     }
 
     private void Check()
     {
-        if (_shard.Machine.NotRested is { } thrown)
+        if (_shard.Machine.PassivationFailure is { } thrown)
             throw new InvalidOperationException($"The state cannot be serialized and deserialized: {thrown.Message}", thrown);
     }
 }

@@ -16,7 +16,7 @@ namespace Akka.Smr.Aggregates.Testing;
 /// </summary>
 internal sealed class InMemoryShard
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan CreationTimeout = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem _system;
 
@@ -24,8 +24,8 @@ internal sealed class InMemoryShard
     {
         AggregateSerializer.Bind(system);
         _system = system;
-        var cradle = system.ActorOf(Props.Create(() => new Cradle(ShardMachine.Props(aggregate, options))));
-        Runner = cradle.Ask<object>("make", Patience).GetAwaiter().GetResult() switch
+        var factory = system.ActorOf(Props.Create(() => new MachineFactoryActor(ShardMachine.Props(aggregate, options))));
+        Runner = factory.Ask<object>("make", CreationTimeout).GetAwaiter().GetResult() switch
         {
             UnreplicatedMachine made => made,
             Exception thrown => throw new InvalidOperationException($"{aggregate.Type.Name} cannot be created: {thrown.Message}", thrown),
@@ -45,7 +45,7 @@ internal sealed class InMemoryShard
     public TimeSpan ClusterTime { get; set; }
 
     /// <summary>The wall clock time at the start.</summary>
-    public DateTimeOffset Begin { get; init; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    public DateTimeOffset StartTime { get; init; } = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Continues with another state machine version.</summary>
     public void Restore(int version) => Runner.Restore(version);
@@ -62,16 +62,16 @@ internal sealed class InMemoryShard
     public (object? Reply, string? WhyNot) Run(ReadOnlyMemory<byte> command) => Runner.RunCommand(NextEntry(command));
 
     public (object? Reply, string? WhyNot) Ask(object query) =>
-        Runner.RunQuery(Encode(query), new EntryId(new LogIndex(Index), new Term(1)), ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks);
+        Runner.RunQuery(Encode(query), new EntryId(new LogIndex(Index), new Term(1)), ClusterTime.Ticks, (StartTime + ClusterTime).UtcTicks);
 
     /// <summary>Runs an action on the state machine in the context of a command.</summary>
-    public void Do(Action<ShardActor> what)
+    public void RunAsCommand(Action<ShardActor> action)
     {
         var machine = Machine;
         machine.Apply.EnterCommand(NextEntry(default));
         try
         {
-            what(machine);
+            action(machine);
         }
         finally
         {
@@ -91,43 +91,43 @@ internal sealed class InMemoryShard
     }
 
     /// <summary>Returns the aggregates' pending effects, in order.</summary>
-    public IReadOnlyList<AggregateCall> OpenCalls() => [.. Runner.PendingEffects.Cast<AggregateCall>()];
+    public IReadOnlyList<AggregateEffect> PendingEffects() => [.. Runner.PendingEffects.Cast<AggregateEffect>()];
 
     /// <summary>Replies to the first pending effect.</summary>
-    public (object? Reply, string? WhyNot) Answer(Func<AggregateCall, object> answer)
+    public (object? Reply, string? WhyNot) Answer(Func<AggregateEffect, object> answer)
     {
         var call = Runner.TakeEffect() ?? throw new InvalidOperationException("There is no pending effect to answer.");
-        return Run(answer((AggregateCall)call));
+        return Run(answer((AggregateEffect)call));
     }
 
     /// <summary>Returns an event as a reader would receive it, after serialization and upcasting.</summary>
-    public object ThroughBytes(object happened) => EventCodec.Today(UserPayload.Decode(_system.Serialization, Encode(happened))!);
+    public object RoundTrip(object @event) => EventCodec.Upcast(UserPayload.Decode(_system.Serialization, Encode(@event))!);
 
     /// <summary>Returns the events published since the last call.</summary>
     public List<AggregateEvent> TakeEvents() => [.. Runner.TakeEvents().Cast<AggregateEvent>()];
 
     private Entry NextEntry(ReadOnlyMemory<byte> payload) =>
         new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Checked,
-            ClusterTime.Ticks, (Begin + ClusterTime).UtcTicks, payload);
+            ClusterTime.Ticks, (StartTime + ClusterTime).UtcTicks, payload);
 
     /// <summary>
     /// Constructs the state machine, because an actor can only be constructed inside another actor. It replies with the result and stops.
     /// </summary>
-    private sealed class Cradle(Props machine) : UntypedActor
+    private sealed class MachineFactoryActor(Props machine) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
-            var asker = Sender;
+            var replyTo = Sender;
             try
             {
-                asker.Tell(new UnreplicatedMachine(machine, Context.System.Serialization));
+                replyTo.Tell(new UnreplicatedMachine(machine, Context.System.Serialization));
             }
             catch (Exception thrown)
             {
                 // Props and reflection wrap the exceptions that constructors throw.
                 while (thrown is TypeLoadException or TargetInvocationException && thrown.InnerException is { } cause)
                     thrown = cause;
-                asker.Tell(thrown);
+                replyTo.Tell(thrown);
             }
 
             Context.Stop(Self);

@@ -15,12 +15,12 @@ internal sealed class AggregateStates(IEnumerable<INamedTypeSymbol> types)
         SymbolEqualityComparer.Default);
 
     /// <summary>Returns true if the operation creates such a collection, or is the comparer passed to one.</summary>
-    public bool Hold(IOperation value)
+    public bool IsStateCollection(IOperation value)
     {
         while (value.Parent is IConversionOperation && value.Type.Is("System.StringComparer"))
             value = value.Parent;
-        var made = value.Parent is IArgumentOperation { Parent: { } call, Parameter.Type.Name: "IComparer" or "IEqualityComparer" } ? call : value;
-        return made.Type is { } type && (_collections.Contains(type) || type.AllInterfaces.Any(_collections.Contains));
+        var created = value.Parent is IArgumentOperation { Parent: { } call, Parameter.Type.Name: "IComparer" or "IEqualityComparer" } ? call : value;
+        return created.Type is { } type && (_collections.Contains(type) || type.AllInterfaces.Any(_collections.Contains));
     }
 
     private static ITypeSymbol? StateOf(INamedTypeSymbol? type) =>

@@ -6,12 +6,12 @@ namespace Akka.Smr.Analyzers.CallGraph;
 
 /// <summary>A call site: a function calls another function of the project, or passes it on as a delegate.</summary>
 /// <param name="target">The called symbol.</param>
-/// <param name="at">The operation that makes the call.</param>
-internal sealed class Call(ISymbol target, IOperation at)
+/// <param name="site">The operation that makes the call.</param>
+internal sealed class Call(ISymbol target, IOperation site)
 {
     public ISymbol Target => target;
 
-    public IOperation At => at;
+    public IOperation Site => site;
 
     /// <summary>Returns the calls that an operation makes, excluding those of its children.</summary>
     public static IEnumerable<Call> In(IOperation operation)

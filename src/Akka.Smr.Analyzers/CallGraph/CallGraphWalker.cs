@@ -31,35 +31,35 @@ internal sealed class CallGraphWalker
     }
 
     /// <summary>Returns all diagnostics of a project, by file.</summary>
-    public static ILookup<SyntaxTree, Diagnostic> Through(Code code)
+    public static ILookup<SyntaxTree, Diagnostic> Analyze(Code code)
     {
         var walk = new CallGraphWalker(code);
         var constructors = walk._implementations.Types.Where(Report.IsReplicated).SelectMany(machine => machine.InstanceConstructors);
-        var made = walk.Visit(constructors.Select(constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.Spell()))));
-        foreach (var role in HandlersInOrder)
-            walk.Tell(walk.Visit(walk._handlers.Where(handler => handler.Role == role)));
-        walk.Tell(made);
+        var constructionSteps = walk.Visit(constructors.Select(constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.DisplayName()))));
+        foreach (var kind in HandlersInOrder)
+            walk.ReportFindings(walk.Visit(walk._handlers.Where(handler => handler.Kind == kind)));
+        walk.ReportFindings(constructionSteps);
         return walk._report.ByFile();
     }
 
-    private void Tell(List<Step> steps)
+    private void ReportFindings(List<Step> steps)
     {
         foreach (var step in steps)
         {
-            foreach (var mark in _functions[step.Symbol].Marks)
-                _report.Add(mark, step);
+            foreach (var finding in _functions[step.Symbol].Findings)
+                _report.Add(finding, step);
         }
     }
 
     private List<Step> Visit(IEnumerable<Step> first)
     {
         var visited = new List<Step>();
-        var rest = new Queue<Step>(first);
-        while (rest.Count > 0)
+        var pending = new Queue<Step>(first);
+        while (pending.Count > 0)
         {
-            var step = rest.Dequeue();
-            if (!_visited.TryGetValue(step.Role, out var known))
-                _visited.Add(step.Role, known = new HashSet<ISymbol>(SymbolEqualityComparer.Default));
+            var step = pending.Dequeue();
+            if (!_visited.TryGetValue(step.Kind, out var known))
+                _visited.Add(step.Kind, known = new HashSet<ISymbol>(SymbolEqualityComparer.Default));
             if (!known.Add(step.Symbol))
                 continue;
             if (!_functions.TryGetValue(step.Symbol, out var function))
@@ -68,7 +68,7 @@ internal sealed class CallGraphWalker
             foreach (var call in function.Calls)
             {
                 if (Next(step, call) is { } next)
-                    rest.Enqueue(next);
+                    pending.Enqueue(next);
             }
         }
 
@@ -83,17 +83,17 @@ internal sealed class CallGraphWalker
         // Hash codes are reported at the call site.
         if (target is null or { Name: "GetHashCode" })
             return null;
-        var lambda = call.At as IAnonymousFunctionOperation;
-        if (step.Role == HandlerKinds.Construction && call.At is IAnonymousFunctionOperation or IMethodReferenceOperation && Declaration.Around(call.At) is { } declaration)
+        var lambda = call.Site as IAnonymousFunctionOperation;
+        if (step.Kind == HandlerKinds.Construction && call.Site is IAnonymousFunctionOperation or IMethodReferenceOperation && Declaration.Enclosing(call.Site) is { } declaration)
         {
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
-            _handlers.Add(new Step(target, declaration.Role, new CallPath(null, declaration.Name)) { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
+            _handlers.Add(new Step(target, declaration.Kind, new CallPath(null, declaration.Name)) { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState });
             return null;
         }
 
         // A static field is initialized once per process, by whichever code first accesses it.
-        var role = target is IMethodSymbol ? step.Role : HandlerKinds.Construction;
-        return new Step(target, role, lambda is null ? step.Way.To(target.Spell()) : step.Way) { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.At) };
+        var kind = target is IMethodSymbol ? step.Kind : HandlerKinds.Construction;
+        return new Step(target, kind, lambda is null ? step.Path.To(target.DisplayName()) : step.Path) { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.Site) };
     }
 }

@@ -3,7 +3,7 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <summary>The chain of calls from a state machine's handler to a piece of code.</summary>
 internal sealed class CallPath(CallPath? before, string name)
 {
-    private const int MostSteps = 6;
+    private const int MaxSteps = 6;
 
     /// <summary>Returns this path extended by one call.</summary>
     public CallPath To(string called) => new(this, called);
@@ -16,9 +16,9 @@ internal sealed class CallPath(CallPath? before, string name)
         var steps = new List<string>();
         for (var step = this; step is not null; step = step.Before)
             steps.Insert(0, step.Name);
-        if (steps.Count > MostSteps)
+        if (steps.Count > MaxSteps)
         {
-            steps.RemoveRange(2, steps.Count - MostSteps);
+            steps.RemoveRange(2, steps.Count - MaxSteps);
             steps.Insert(2, "...");
         }
 

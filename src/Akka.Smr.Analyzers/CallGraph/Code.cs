@@ -38,7 +38,7 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
 
         // The provisional entry ensures that a recursive method is analyzed only once.
         _returnsUnordered.Add(method, false);
-        return _returnsUnordered[method] = BodiesOf(method).SelectMany(body => body.DescendantsAndSelf()).Any(operation => OrderMarks.IsReturned(operation, this));
+        return _returnsUnordered[method] = BodiesOf(method).SelectMany(body => body.DescendantsAndSelf()).Any(operation => OrderDetector.IsReturned(operation, this));
     }
 
     /// <summary>
@@ -47,15 +47,15 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
     /// </summary>
     public IEnumerable<IOperation> BodiesOf(ISymbol symbol)
     {
-        if (symbol is IMethodSymbol { PartialImplementationPart: { } written })
-            symbol = written;
-        foreach (var place in symbol.DeclaringSyntaxReferences)
+        if (symbol is IMethodSymbol { PartialImplementationPart: { } implementation })
+            symbol = implementation;
+        foreach (var reference in symbol.DeclaringSyntaxReferences)
         {
-            if (BodyOf(place.GetSyntax(cancellation)) is { } body)
+            if (BodyOf(reference.GetSyntax(cancellation)) is { } body)
                 yield return body;
         }
 
-        if (symbol is not IMethodSymbol { MethodKind: MethodKind.Constructor } constructor || CallsAnother(constructor))
+        if (symbol is not IMethodSymbol { MethodKind: MethodKind.Constructor } constructor || ChainsToThisConstructor(constructor))
             yield break;
         foreach (var member in constructor.ContainingType.GetMembers().Where(member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol))
         {
@@ -72,8 +72,8 @@ internal sealed class Code(Compilation compilation, bool hasCultures, Cancellati
         _ => declaration,
     };
 
-    private bool CallsAnother(IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences.Any(place =>
-        place.GetSyntax(cancellation) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.RawKind: (int)Microsoft.CodeAnalysis.CSharp.SyntaxKind.ThisKeyword });
+    private bool ChainsToThisConstructor(IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences.Any(reference =>
+        reference.GetSyntax(cancellation) is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.RawKind: (int)Microsoft.CodeAnalysis.CSharp.SyntaxKind.ThisKeyword });
 
     private IOperation? BodyOf(SyntaxNode declaration) => CodeIn(declaration) is { } code ? ModelOf(code.SyntaxTree).GetOperation(code, cancellation) : null;
 

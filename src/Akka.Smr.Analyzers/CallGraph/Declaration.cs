@@ -4,14 +4,14 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Akka.Smr.Analyzers.CallGraph;
 
 /// <summary>Describes a function that the constructor of a state machine declares as a handler.</summary>
-/// <param name="role">The kind of handler.</param>
+/// <param name="kind">The kind of handler.</param>
 /// <param name="name">The name used in diagnostic messages.</param>
 /// <param name="message">The message type, for a command or query handler.</param>
-internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? message)
+internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? message)
 {
-    private static readonly Declaration Kept = new(HandlerKinds.Command, "a handler", null);
+    private static readonly Declaration AssumedCommandHandler = new(HandlerKinds.Command, "a handler", null);
 
-    public HandlerKinds Role => role;
+    public HandlerKinds Kind => kind;
 
     public string Name => name;
 
@@ -24,7 +24,7 @@ internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? m
     /// Returns the declaration that encloses a lambda or method group, or null. A delegate that is stored in a local or a field, returned,
     /// or passed to the base class may be declared as a handler later, so it is treated as a command handler.
     /// </summary>
-    public static Declaration? Around(IOperation function)
+    public static Declaration? Enclosing(IOperation function)
     {
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
@@ -34,9 +34,9 @@ internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? m
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method } && method.ContainingType is { Name: "StateMachineActor" or "StateMachineBase" or "Aggregate" or "AggregateBase" })
                 return Of(method);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
-                return Kept;
+                return AssumedCommandHandler;
             if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation or IReturnOperation)
-                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at ? Kept : null;
+                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at ? AssumedCommandHandler : null;
         }
 
         return null;
@@ -44,7 +44,7 @@ internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? m
 
     private static Declaration Of(IMethodSymbol method)
     {
-        var role = method.Name switch
+        var kind = method.Name switch
         {
             "Query" => HandlerKinds.Query,
             "Snapshot" => HandlerKinds.Snapshot,
@@ -52,8 +52,8 @@ internal sealed class Declaration(HandlerKinds role, string name, ITypeSymbol? m
             "Upgrade" when method.ContainingType.Name == "Aggregate" => HandlerKinds.Upgrade,
             _ => HandlerKinds.Command,
         };
-        var message = role is HandlerKinds.Command or HandlerKinds.Query ? method.TypeArguments.FirstOrDefault() : null;
-        return new Declaration(role, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
+        var message = kind is HandlerKinds.Command or HandlerKinds.Query ? method.TypeArguments.FirstOrDefault() : null;
+        return new Declaration(kind, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
         {
             ReturnsState = method is { Name: "Event", ContainingType.Name: "Aggregate" },
         };

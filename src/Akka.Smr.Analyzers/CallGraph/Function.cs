@@ -11,14 +11,14 @@ internal sealed class Function
     private Function(ISymbol symbol, IEnumerable<IOperation> bodies, Code code)
     {
         Symbol = symbol;
-        var marks = ImmutableArray.CreateBuilder<Finding>();
+        var findings = ImmutableArray.CreateBuilder<Finding>();
         var calls = ImmutableArray.CreateBuilder<Call>();
-        var rest = new Stack<IOperation>(bodies);
-        while (rest.Count > 0)
+        var pending = new Stack<IOperation>(bodies);
+        while (pending.Count > 0)
         {
             code.Cancellation.ThrowIfCancellationRequested();
-            var operation = rest.Pop();
-            DetectorSet.Judge(operation, code, marks);
+            var operation = pending.Pop();
+            DetectorSet.Detect(operation, code, findings);
             calls.AddRange(Call.In(operation));
 
             // Nested functions are analyzed separately.
@@ -27,17 +27,17 @@ internal sealed class Function
             foreach (var child in operation.ChildOperations)
             {
                 if (child is not ILocalFunctionOperation)
-                    rest.Push(child);
+                    pending.Push(child);
             }
         }
 
-        Marks = marks.ToImmutable();
+        Findings = findings.ToImmutable();
         Calls = calls.ToImmutable();
     }
 
     public ISymbol Symbol { get; }
 
-    public ImmutableArray<Finding> Marks { get; }
+    public ImmutableArray<Finding> Findings { get; }
 
     public ImmutableArray<Call> Calls { get; }
 

@@ -8,7 +8,7 @@ internal sealed class Implementations(Code code)
 {
     private readonly Dictionary<ISymbol, ISymbol?> _known = new(SymbolEqualityComparer.Default);
     private List<INamedTypeSymbol>? _types;
-    private ILookup<ISymbol, INamedTypeSymbol>? _heirs;
+    private ILookup<ISymbol, INamedTypeSymbol>? _derivedTypes;
 
     /// <summary>All classes, records and structs of the project.</summary>
     public IReadOnlyList<INamedTypeSymbol> Types => _types ??= [.. TypesIn(code.Compilation.Assembly.GlobalNamespace)];
@@ -17,7 +17,7 @@ internal sealed class Implementations(Code code)
     /// The same types, indexed by each of their interfaces and base classes in the project, so that resolving a call need not scan all
     /// types.
     /// </summary>
-    private ILookup<ISymbol, INamedTypeSymbol> Heirs => _heirs ??= Types
+    private ILookup<ISymbol, INamedTypeSymbol> DerivedTypes => _derivedTypes ??= Types
         .SelectMany(type => AncestorsOf(type).Select(ancestor => (Ancestor: ancestor, Type: type)))
         .ToLookup(pair => pair.Ancestor, pair => pair.Type, SymbolEqualityComparer.Default);
 
@@ -37,8 +37,8 @@ internal sealed class Implementations(Code code)
     private static IEnumerable<ISymbol> AncestorsOf(INamedTypeSymbol type)
     {
         var ancestors = type.AllInterfaces.ToList();
-        for (var home = type.BaseType; home is not null; home = home.BaseType)
-            ancestors.Add(home);
+        for (var container = type.BaseType; container is not null; container = container.BaseType)
+            ancestors.Add(container);
         return ancestors.Where(ancestor => ancestor.IsInSource()).Select(ancestor => ancestor.OriginalDefinition);
     }
 
@@ -56,7 +56,7 @@ internal sealed class Implementations(Code code)
     private IMethodSymbol? Find(IMethodSymbol method)
     {
         IMethodSymbol? only = null;
-        foreach (var type in Heirs[method.ContainingType])
+        foreach (var type in DerivedTypes[method.ContainingType])
         {
             if (In(type, method) is not { IsAbstract: false } found || SymbolEqualityComparer.Default.Equals(found, only))
                 continue;
@@ -68,9 +68,9 @@ internal sealed class Implementations(Code code)
         return only?.OriginalDefinition;
     }
 
-    private IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol home)
+    private IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol container)
     {
-        foreach (var member in home.GetMembers())
+        foreach (var member in container.GetMembers())
         {
             code.Cancellation.ThrowIfCancellationRequested();
             if (member is INamedTypeSymbol { TypeKind: TypeKind.Class or TypeKind.Struct } type)

@@ -14,10 +14,10 @@ internal sealed class Report(AggregateStates states)
 {
     public const string Machine = "Akka.Smr.StateMachines.StateMachineBase";
     private const string Aggregate = "Akka.Smr.Aggregates.AggregateBase";
-    private const string NoComparer = "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
-    private const int MostCharacters = 40;
+    private const string NoComparerAdvice = "an aggregate's state loses its comparers when it is serialized, so keep a list that the handler sorts with StringComparer.Ordinal";
+    private const int MaxNameLength = 40;
 
-    private readonly HashSet<(SyntaxNode, Rule)> _places = [];
+    private readonly HashSet<(SyntaxNode, Rule)> _reported = [];
     private readonly List<Diagnostic> _diagnostics = [];
 
     /// <summary>Returns true if replicas run this type: it is a state machine, or an aggregate, which a state machine hosts.</summary>
@@ -25,50 +25,50 @@ internal sealed class Report(AggregateStates states)
 
     public ILookup<SyntaxTree, Diagnostic> ByFile() => _diagnostics.ToLookup(diagnostic => diagnostic.Location.SourceTree!);
 
-    public void Add(Finding mark, Step step)
+    public void Add(Finding finding, Step step)
     {
-        if (!Matters(mark, step) || !_places.Add((mark.Value.Syntax, mark.Rule)))
+        if (!IsRelevant(finding, step) || !_reported.Add((finding.Value.Syntax, finding.Rule)))
             return;
-        var losesComparer = mark.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine) && states.Hold(mark.Value);
-        var advice = losesComparer ? NoComparer : mark.Rule.AdviceFor(step.Role);
-        var properties = mark.Fix is { } fix && !losesComparer && CanHave(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
-        _diagnostics.Add(Diagnostic.Create(mark.Rule.Descriptor, PlaceOf(mark.Value), properties, NameOf(mark.Value), advice, step.Way));
+        var losesComparer = finding.Rule == Catalogue.Comparison && !step.Symbol.ContainingType.IsOrDerivesFrom(Machine) && states.IsStateCollection(finding.Value);
+        var advice = losesComparer ? NoComparerAdvice : finding.Rule.AdviceFor(step.Kind);
+        var properties = finding.Fix is { } fix && !losesComparer && IsFixApplicable(fix, step) ? fix.ToProperties() : ImmutableDictionary<string, string?>.Empty;
+        _diagnostics.Add(Diagnostic.Create(finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path));
     }
 
-    private static bool Matters(Finding mark, Step step)
+    private static bool IsRelevant(Finding finding, Step step)
     {
-        if (!mark.Rule.MattersIn(step.Role) || (mark.Only & step.Role) == 0 || (mark.IsOfReply && !step.IsHandler) || (mark.IsOfBytes && step.ReturnsState))
+        if (!finding.Rule.AppliesTo(step.Kind) || (finding.OnlyIn & step.Kind) == 0 || (finding.AppliesToReplyOnly && !step.IsHandler) || (finding.AppliesToDigestOnly && step.ReturnsState))
             return false;
-        if (mark.IsDeed)
+        if (finding.SkipsFlowCheck)
             return true;
-        var ends = ValueFlow.Of(mark.Value);
-        return step.Role == HandlerKinds.Construction ? (ends & (ValueSinks.Stored | ValueSinks.Returned)) != 0 : ends != ValueSinks.Told;
+        var sinks = ValueFlow.Of(finding.Value);
+        return step.Kind == HandlerKinds.Construction ? (sinks & (ValueSinks.Stored | ValueSinks.Returned)) != 0 : sinks != ValueSinks.Logged;
     }
 
     /// <summary>
     /// <c>Apply</c> is a member of the state machine and is valid only in its handlers. In a query it provides no random numbers or GUIDs.
     /// </summary>
-    private static bool CanHave(Fix fix, Step step)
+    private static bool IsFixApplicable(Fix fix, Step step)
     {
         if (!fix.Text.StartsWith("Apply.", StringComparison.Ordinal))
             return true;
-        if (step.Role != HandlerKinds.Command && (step.Role != HandlerKinds.Query || fix.Text is "Apply.Random" or "Apply.NewGuid()"))
+        if (step.Kind != HandlerKinds.Command && (step.Kind != HandlerKinds.Query || fix.Text is "Apply.Random" or "Apply.NewGuid()"))
             return false;
-        var home = step.Symbol;
-        for (; home is not null and not INamedTypeSymbol; home = home.ContainingSymbol)
+        var container = step.Symbol;
+        for (; container is not null and not INamedTypeSymbol; container = container.ContainingSymbol)
         {
-            if (home.IsStatic)
+            if (container.IsStatic)
                 return false;
         }
 
-        return IsReplicated(home as INamedTypeSymbol);
+        return IsReplicated(container as INamedTypeSymbol);
     }
 
     /// <summary>
     /// For a call, returns the location of the method name, including the type name for a static call. Otherwise returns the whole
     /// expression.
     /// </summary>
-    private static Location PlaceOf(IOperation operation) => operation.Syntax switch
+    private static Location LocationOf(IOperation operation) => operation.Syntax switch
     {
         AwaitExpressionSyntax wait => wait.AwaitKeyword.GetLocation(),
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax member } when (operation as IInvocationOperation)?.TargetMethod is not { IsStatic: true, IsExtensionMethod: false } =>
@@ -89,7 +89,7 @@ internal sealed class Report(AggregateStates states)
         };
         if (operation is IAwaitOperation)
             return "await";
-        var name = member?.Spell() ?? operation.Syntax.ToString().Split('\n')[0].Trim();
-        return name.Length <= MostCharacters || member is not null ? name : name.Substring(0, MostCharacters) + "...";
+        var name = member?.DisplayName() ?? operation.Syntax.ToString().Split('\n')[0].Trim();
+        return name.Length <= MaxNameLength || member is not null ? name : name.Substring(0, MaxNameLength) + "...";
     }
 }

@@ -5,15 +5,15 @@ namespace Akka.Smr.Analyzers.CallGraph;
 
 /// <summary>A function that a state machine runs, together with the context in which it runs.</summary>
 /// <param name="symbol">The function.</param>
-/// <param name="role">The kind of handler that reaches the function.</param>
-/// <param name="way">The call path from the handler to the function.</param>
-internal sealed class Step(ISymbol symbol, HandlerKinds role, CallPath way)
+/// <param name="kind">The kind of handler that reaches the function.</param>
+/// <param name="path">The call path from the handler to the function.</param>
+internal sealed class Step(ISymbol symbol, HandlerKinds kind, CallPath path)
 {
     public ISymbol Symbol => symbol;
 
-    public HandlerKinds Role => role;
+    public HandlerKinds Kind => kind;
 
-    public CallPath Way => way;
+    public CallPath Path => path;
 
     /// <summary>The function's code, if it is a lambda.</summary>
     public IAnonymousFunctionOperation? Lambda { get; init; }

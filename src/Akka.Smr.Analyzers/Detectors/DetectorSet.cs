@@ -8,16 +8,16 @@ namespace Akka.Smr.Analyzers.Detectors;
 internal static class DetectorSet
 {
     /// <summary>Adds the findings for an operation, excluding those of its children.</summary>
-    public static void Judge(IOperation operation, Code code, ImmutableArray<Finding>.Builder marks)
+    public static void Detect(IOperation operation, Code code, ImmutableArray<Finding>.Builder findings)
     {
-        if ((ApiMarks.Of(operation) ?? RandomDetector.Of(operation) ?? StaticMarks.Of(operation) ?? HashCodeMarks.Of(operation) ?? TimeZoneMarks.Of(operation)) is { } mark)
-            marks.Add(mark);
-        if (TurnMarks.Of(operation) is { } turn)
-            marks.Add(turn);
-        if (OrderMarks.Of(operation, code) is { } order)
-            marks.Add(order);
-        marks.AddRange(DigestedMarks.Of(operation, code));
-        if (code.HasCultures && (TextMarks.Of(operation) ?? ComparisonMarks.Of(operation)) is { } text)
-            marks.Add(text);
+        if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation) ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
+            findings.Add(finding);
+        if (CommandContextDetector.Of(operation) is { } commandContext)
+            findings.Add(commandContext);
+        if (OrderDetector.Of(operation, code) is { } order)
+            findings.Add(order);
+        findings.AddRange(DigestedCollectionDetector.Of(operation, code));
+        if (code.HasCultures && (FormattingDetector.Of(operation) ?? StringComparisonDetector.Of(operation)) is { } text)
+            findings.Add(text);
     }
 }

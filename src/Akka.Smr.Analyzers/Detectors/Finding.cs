@@ -17,16 +17,16 @@ internal sealed class Finding(Rule rule, IOperation value, Fix? fix = null)
     public Fix? Fix => fix;
 
     /// <summary>True if the finding applies only where a handler itself returns the reply, and not in the methods that it calls.</summary>
-    public bool IsOfReply { get; init; }
+    public bool AppliesToReplyOnly { get; init; }
 
     /// <summary>True if the finding applies only when the returned value enters the digest unchanged.</summary>
-    public bool IsOfBytes { get; init; }
+    public bool AppliesToDigestOnly { get; init; }
 
     /// <summary>Restricts the finding to a subset of the handler kinds to which its rule applies.</summary>
-    public HandlerKinds Only { get; init; } = HandlerKinds.All;
+    public HandlerKinds OnlyIn { get; init; } = HandlerKinds.All;
 
     /// <summary>
     /// True if the finding applies wherever its value flows: the operation has a side effect, or the detector has already checked the flow.
     /// </summary>
-    public bool IsDeed { get; init; }
+    public bool SkipsFlowCheck { get; init; }
 }

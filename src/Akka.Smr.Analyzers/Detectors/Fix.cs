@@ -25,8 +25,8 @@ public sealed class Fix(FixKind kind, string text, int at = -1)
     public static Fix? From(ImmutableDictionary<string, string?> properties) =>
         properties.TryGetValue(KindKey, out var kind) && Enum.TryParse<FixKind>(kind, out var known)
         && properties.TryGetValue(TextKey, out var text) && text is not null
-        && properties.TryGetValue(AtKey, out var at) && int.TryParse(at, out var place)
-            ? new Fix(known, text, place)
+        && properties.TryGetValue(AtKey, out var at) && int.TryParse(at, out var position)
+            ? new Fix(known, text, position)
             : null;
 
     /// <summary>Converts the fix to diagnostic properties.</summary>

@@ -16,15 +16,15 @@ internal static class LoopFlow
     /// <param name="ofList">Returns the sinks of a local list that the loop fills.</param>
     public static ValueSinks Of(IForEachLoopOperation loop, Func<ILocalSymbol, ValueSinks> ofList)
     {
-        var ends = ValueSinks.None;
+        var sinks = ValueSinks.None;
         foreach (var step in loop.Body.DescendantsAndSelf())
         {
-            ends |= step switch
+            sinks |= step switch
             {
                 IReturnOperation { Kind: OperationKind.YieldReturn } => ValueSinks.Returned,
-                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsOf(loop, part)) && !IsLookUp(loop, step) => ValueSinks.Used,
+                IReturnOperation { ReturnedValue: { } value } when value.DescendantsAndSelf().Any(part => IsLoopLocal(loop, part)) && !IsLookup(loop, step) => ValueSinks.Used,
                 IInvocationOperation { Instance: { } list } call when Additions.Contains(call.TargetMethod.Name) && Unordered.IsList(list.Type) => OfReceiver(loop, call, list, ofList),
-                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } told } when DigestSinks.By(told) => ValueSinks.Used,
+                IInvocationOperation { TargetMethod: { Name: not "Persist" and not "Reply" } digested } when DigestSinks.Contains(digested) => ValueSinks.Used,
                 ICompoundAssignmentOperation { Type.SpecialType: SpecialType.System_String, Target: { } text } => OfTarget(loop, text, ofList),
                 IMemberReferenceOperation { Member: { Name: "Random" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
                 IInvocationOperation { TargetMethod: { Name: "NewGuid" } draw } when draw.ContainingType.Name == "ApplyContext" => ValueSinks.Used,
@@ -32,7 +32,7 @@ internal static class LoopFlow
             };
         }
 
-        return ends;
+        return sinks;
     }
 
     /// <summary>Returns true if the operation is an equality test.</summary>
@@ -52,12 +52,12 @@ internal static class LoopFlow
 
     private static ValueSinks OfTarget(IForEachLoopOperation loop, IOperation target, Func<ILocalSymbol, ValueSinks> ofList)
     {
-        if (target.DescendantsAndSelf().Any(part => IsOf(loop, part)))
+        if (target.DescendantsAndSelf().Any(part => IsLoopLocal(loop, part)))
             return ValueSinks.None;
         return target switch
         {
             ILocalReferenceOperation { Local: { } local } => local.Type.SpecialType == SpecialType.System_String
-                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(ValueSinks.None, (ends, use) => ends | (ValueFlow.Of(use) == ValueSinks.Told ? ValueSinks.None : ValueSinks.Used))
+                ? ValueFlow.UsesOf(local, loop).Where(use => use.Parent is not IAssignmentOperation).Aggregate(ValueSinks.None, (sinks, use) => sinks | (ValueFlow.Of(use) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used))
                 : ofList(local),
             IMemberReferenceOperation => ValueSinks.Used,
             _ => ValueSinks.None,
@@ -67,14 +67,14 @@ internal static class LoopFlow
     /// <summary>
     /// Returns true if the operation refers to a local that is declared inside the loop, and so belongs to one iteration.
     /// </summary>
-    private static bool IsOf(IForEachLoopOperation loop, IOperation part) =>
+    private static bool IsLoopLocal(IForEachLoopOperation loop, IOperation part) =>
         part is ILocalReferenceOperation { Local: { } local }
         && local.DeclaringSyntaxReferences.Any(place => place.SyntaxTree == loop.Syntax.SyntaxTree && loop.Syntax.Span.Contains(place.Span));
 
     /// <summary>
     /// Returns true if the loop exits on an equality test. Usually at most one element matches, so the order does not matter.
     /// </summary>
-    private static bool IsLookUp(IForEachLoopOperation loop, IOperation step)
+    private static bool IsLookup(IForEachLoopOperation loop, IOperation step)
     {
         for (var at = step.Parent; at is not null && at != loop; at = at.Parent)
         {

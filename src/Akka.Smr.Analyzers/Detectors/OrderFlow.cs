@@ -38,8 +38,8 @@ internal static class OrderFlow
                     continue;
 
                 case IArgumentOperation { Parent: { } call } argument:
-                    if (Through(argument, call, isEnumerated, seen) is { } end)
-                        return end;
+                    if (OfArgument(argument, call, isEnumerated, seen) is { } sink)
+                        return sink;
                     isEnumerated = true;
                     parent = call;
                     continue;
@@ -47,7 +47,7 @@ internal static class OrderFlow
                 // Of a list's instance methods, only those that return another sequence or a string propagate the order.
                 case IInvocationOperation call when call.Instance == at:
                     if (call.TargetMethod.Name == "ToString")
-                        return SeenUnlessTold(call);
+                        return UsedUnlessLogged(call);
                     if (!Unordered.IsList(call.Type) || call.TargetMethod.Name is "Add" or "Remove" or "SetItem")
                         return ValueSinks.None;
                     continue;
@@ -77,25 +77,25 @@ internal static class OrderFlow
     /// <summary>
     /// Returns the sinks of the order when the sequence is passed to a call, or null if the call's result still has that order.
     /// </summary>
-    private static ValueSinks? Through(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
+    private static ValueSinks? OfArgument(IArgumentOperation argument, IOperation call, bool isEnumerated, HashSet<ISymbol> seen)
     {
         switch (call)
         {
             // DigestedCollectionDetector handles the collection itself.
-            case IInvocationOperation digested when DigestSinks.By(digested.TargetMethod):
+            case IInvocationOperation digested when DigestSinks.Contains(digested.TargetMethod):
                 return Unordered.Is(argument.Value.WithoutConversions().Type) ? ValueSinks.None : ValueSinks.Used;
 
             case IInvocationOperation { TargetMethod: { } method } invocation:
-                var home = method.ContainingType;
-                if (home.Is("System.Linq.Enumerable") || home.Is("System.Collections.Immutable.ImmutableExtensions") || (home.IsIn("System.Collections") && home.IsStatic))
+                var containingType = method.ContainingType;
+                if (containingType.Is("System.Linq.Enumerable") || containingType.Is("System.Collections.Immutable.ImmutableExtensions") || (containingType.IsIn("System.Collections") && containingType.IsStatic))
                 {
-                    if (Unordered.IsFree(method.Name) || Unordered.Is(method.ReturnType))
+                    if (Unordered.IsOrderIndependent(method.Name) || Unordered.Is(method.ReturnType))
                         return ValueSinks.None;
-                    return Unordered.IsPick(method.Name) ? (LooksOneUp(invocation) ? ValueSinks.None : SeenUnlessTold(invocation)) : null;
+                    return Unordered.IsPositional(method.Name) ? (IsLookup(invocation) ? ValueSinks.None : UsedUnlessLogged(invocation)) : null;
                 }
 
-                if (home.SpecialType == SpecialType.System_String)
-                    return SeenUnlessTold(invocation);
+                if (containingType.SpecialType == SpecialType.System_String)
+                    return UsedUnlessLogged(invocation);
 
                 // Methods that add the whole sequence to a list.
                 if (invocation.Instance is not { } list || !Unordered.IsList(list.Type) || method.Name is not ("AddRange" or "InsertRange" or "AppendJoin"))
@@ -108,7 +108,7 @@ internal static class OrderFlow
                 return Unordered.IsList(creation.Type) ? null : ValueSinks.None;
 
             case IObjectCreationOperation creation:
-                return isEnumerated && creation.Constructor is { } made && !HarmlessSinks.By(made) ? ValueSinks.Used : ValueSinks.None;
+                return isEnumerated && creation.Constructor is { } constructor && !HarmlessSinks.Contains(constructor) ? ValueSinks.Used : ValueSinks.None;
 
             default:
                 return ValueSinks.None;
@@ -123,7 +123,7 @@ internal static class OrderFlow
         var uses = ValueFlow.UsesOf(list, inside).ToList();
         if (uses.Any(IsSorted))
             return ValueSinks.None;
-        return uses.Aggregate(ValueSinks.None, (ends, use) => ends | (IsPicked(use) ? SeenUnlessTold(use.Parent!) : Of(use, seen)));
+        return uses.Aggregate(ValueSinks.None, (sinks, use) => sinks | (IsIndexedByConstant(use) ? UsedUnlessLogged(use.Parent!) : Of(use, seen)));
     }
 
     private static bool IsSorted(IOperation use) => use.Parent switch
@@ -134,7 +134,7 @@ internal static class OrderFlow
     };
 
     /// <summary>Returns true if the use reads the element at a constant index.</summary>
-    private static bool IsPicked(IOperation use) => use.Parent switch
+    private static bool IsIndexedByConstant(IOperation use) => use.Parent switch
     {
         IPropertyReferenceOperation { Property.IsIndexer: true, Arguments: var at } => at.All(index => index.Value.ConstantValue.HasValue),
         IArrayElementReferenceOperation { Indices: var at } => at.All(index => index.ConstantValue.HasValue),
@@ -144,16 +144,16 @@ internal static class OrderFlow
     /// <summary>
     /// Returns true if the call selects the first or last element that passes an equality test. Usually at most one element matches.
     /// </summary>
-    private static bool LooksOneUp(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
+    private static bool IsLookup(IInvocationOperation call) => call.TargetMethod.Name is "First" or "FirstOrDefault" or "Last" or "LastOrDefault"
         && call.Arguments.Skip(1).Any(argument => argument.Descendants().Any(LoopFlow.IsEquality));
 
-    private static ValueSinks SeenUnlessTold(IOperation value) => ValueFlow.Of(value) == ValueSinks.Told ? ValueSinks.None : ValueSinks.Used;
+    private static ValueSinks UsedUnlessLogged(IOperation value) => ValueFlow.Of(value) == ValueSinks.Logged ? ValueSinks.None : ValueSinks.Used;
 
     /// <summary>Returns the LINQ call to which a lambda returns its sequence, or null.</summary>
-    private static IOperation? LinqCallAround(IOperation back)
+    private static IOperation? LinqCallAround(IOperation returnOperation)
     {
-        while (back is not null and not IAnonymousFunctionOperation and not ILocalFunctionOperation)
-            back = back.Parent!;
-        return back?.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation { TargetMethod: { Name: "SelectMany" } } call } } ? call : null;
+        while (returnOperation is not null and not IAnonymousFunctionOperation and not ILocalFunctionOperation)
+            returnOperation = returnOperation.Parent!;
+        return returnOperation?.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation { TargetMethod: { Name: "SelectMany" } } call } } ? call : null;
     }
 }

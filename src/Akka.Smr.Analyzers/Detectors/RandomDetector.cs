@@ -22,15 +22,15 @@ internal static class RandomDetector
             IPropertyReferenceOperation or IFieldReferenceOperation => operation.Parent is not IAssignmentOperation assignment || assignment.Target != operation,
             _ => false,
         };
-        return isSource && !IsOnlyKept(operation) ? new Finding(Catalogue.Chance, operation, FixOf(operation)) : null;
+        return isSource && !IsOnlyStored(operation) ? new Finding(Catalogue.RandomNumbers, operation, FixOf(operation)) : null;
     }
 
     /// <summary>Storing a generator in a field is harmless. It is reported where numbers are drawn from it.</summary>
-    private static bool IsOnlyKept(IOperation source) => source.Parent switch
+    private static bool IsOnlyStored(IOperation source) => source.Parent switch
     {
         IFieldInitializerOperation or IPropertyInitializerOperation => true,
         ISimpleAssignmentOperation { Target: IMemberReferenceOperation } => true,
-        ICoalesceOperation or IConversionOperation => IsOnlyKept(source.Parent),
+        ICoalesceOperation or IConversionOperation => IsOnlyStored(source.Parent),
         _ => false,
     };
 

@@ -6,20 +6,20 @@ namespace Akka.Smr.Analyzers.Detectors;
 internal static class SerializedMembers
 {
     /// <summary>Bounds the search, because a generic type can contain ever larger instantiations of itself.</summary>
-    private const int MostTypes = 200;
+    private const int MaxTypes = 200;
 
     /// <summary>Returns the type itself and, recursively, the types of its parts.</summary>
     public static IEnumerable<ITypeSymbol> TypesIn(ITypeSymbol whole)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default) { whole };
-        for (var rest = new Queue<ITypeSymbol>([whole]); rest.Count > 0;)
+        for (var pending = new Queue<ITypeSymbol>([whole]); pending.Count > 0;)
         {
-            var type = rest.Dequeue();
+            var type = pending.Dequeue();
             yield return type;
             foreach (var part in PartsOf(type))
             {
-                if (seen.Count < MostTypes && seen.Add(part))
-                    rest.Enqueue(part);
+                if (seen.Count < MaxTypes && seen.Add(part))
+                    pending.Enqueue(part);
             }
         }
     }
@@ -41,13 +41,13 @@ internal static class SerializedMembers
         { IsStatic: true } or { DeclaredAccessibility: not Accessibility.Public } => null,
         _ when member.GetAttributes().Any(attribute => attribute.AttributeClass.Is("Newtonsoft.Json.JsonIgnoreAttribute")) => null,
         IFieldSymbol field => field.Type,
-        IPropertySymbol { IsIndexer: false } property when IsKept(property) => property.Type,
+        IPropertySymbol { IsIndexer: false } property when IsSerialized(property) => property.Type,
         _ => null,
     };
 
     /// <summary>A computed property cannot be deserialized, so it is not serialized.</summary>
-    private static bool IsKept(IPropertySymbol property) =>
+    private static bool IsSerialized(IPropertySymbol property) =>
         property.SetMethod is not null
         || property.ContainingType.GetMembers().Any(member => member is IFieldSymbol field && SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property))
-        || property.ContainingType.InstanceConstructors.SelectMany(made => made.Parameters).Any(part => part.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
+        || property.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Any(part => part.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase));
 }

@@ -28,16 +28,16 @@ internal static class Types
     }
 
     /// <summary>Returns true if a method has a parameter of this type.</summary>
-    public static bool Takes(this IMethodSymbol method, string fullName) => method.Parameters.Any(parameter => parameter.Type.Is(fullName));
+    public static bool HasParameter(this IMethodSymbol method, string fullName) => method.Parameters.Any(parameter => parameter.Type.Is(fullName));
 
     /// <summary>Returns true if the symbol is declared in source code.</summary>
     public static bool IsInSource(this ISymbol symbol) => symbol.DeclaringSyntaxReferences.Length > 0;
 
     /// <summary>Formats a member as it appears in a call, for example <c>Guid.NewGuid()</c>.</summary>
-    public static string Spell(this ISymbol member) => member switch
+    public static string DisplayName(this ISymbol member) => member switch
     {
         IMethodSymbol { MethodKind: MethodKind.Constructor } constructor => $"new {constructor.ContainingType.Name}()",
-        IMethodSymbol { MethodKind: MethodKind.PropertyGet or MethodKind.PropertySet, AssociatedSymbol: { } property } => property.Spell(),
+        IMethodSymbol { MethodKind: MethodKind.PropertyGet or MethodKind.PropertySet, AssociatedSymbol: { } property } => property.DisplayName(),
         IMethodSymbol { MethodKind: MethodKind.LocalFunction } local => local.Name + "()",
         IMethodSymbol { IsExtensionMethod: true, ReducedFrom: null } extension => $"{extension.Parameters[0].Type.Name}.{extension.Name}()",
         IMethodSymbol method => $"{method.ContainingType?.Name}.{method.Name}()",

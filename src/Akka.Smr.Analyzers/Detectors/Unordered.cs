@@ -28,32 +28,32 @@ internal static class Unordered
         "System.Text.StringBuilder",
     ];
 
-    private static readonly HashSet<string> Free = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> OrderIndependentMethods = new(StringComparer.Ordinal)
     {
         "All", "Any", "Average", "Contains", "Count", "Except", "ExceptBy", "Intersect", "IntersectBy", "LongCount", "Max", "MaxBy", "Min", "MinBy", "Order", "OrderBy",
         "OrderByDescending", "OrderDescending", "Single", "SingleOrDefault", "Sum", "ToDictionary", "ToFrozenDictionary", "ToFrozenSet", "ToHashSet",
         "ToImmutableDictionary", "ToImmutableHashSet", "ToImmutableSortedDictionary", "ToImmutableSortedSet", "ToLookup", "TryGetNonEnumeratedCount",
     };
 
-    private static readonly HashSet<string> Picks = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> PositionalMethods = new(StringComparer.Ordinal)
     {
         "Aggregate", "Chunk", "ElementAt", "ElementAtOrDefault", "First", "FirstOrDefault", "Index", "Last", "LastOrDefault", "SequenceEqual", "Skip", "SkipLast",
         "SkipWhile", "Take", "TakeLast", "TakeWhile", "Zip",
     };
 
     /// <summary>Returns true if a collection of this type has no defined order.</summary>
-    public static bool Is(ITypeSymbol? type) => type is INamedTypeSymbol && (Kinds.Any(type.Is) || IsSideOf(type));
+    public static bool Is(ITypeSymbol? type) => type is INamedTypeSymbol && (Kinds.Any(type.Is) || IsDictionaryView(type));
 
     /// <summary>Returns true if a collection of this type preserves insertion order.</summary>
     public static bool IsList(ITypeSymbol? type) =>
-        type is IArrayTypeSymbol || Lists.Any(type.Is) || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } home } && Lists.Any(home.Is));
+        type is IArrayTypeSymbol || Lists.Any(type.Is) || (type is INamedTypeSymbol { Name: "Builder", ContainingType: { } containingType } && Lists.Any(containingType.Is));
 
     /// <summary>Returns true if the result of this LINQ method does not depend on the input order.</summary>
-    public static bool IsFree(string linq) => Free.Contains(linq);
+    public static bool IsOrderIndependent(string linq) => OrderIndependentMethods.Contains(linq);
 
     /// <summary>Returns true if this LINQ method selects elements by their position.</summary>
-    public static bool IsPick(string linq) => Picks.Contains(linq);
+    public static bool IsPositional(string linq) => PositionalMethods.Contains(linq);
 
     /// <summary>Returns true for the key or value collection of a dictionary.</summary>
-    private static bool IsSideOf(ITypeSymbol type) => type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
+    private static bool IsDictionaryView(ITypeSymbol type) => type is { Name: "KeyCollection" or "ValueCollection", ContainingType: { } dictionary } && dictionary.Name == "Dictionary";
 }

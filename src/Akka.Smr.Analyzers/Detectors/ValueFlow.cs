@@ -11,16 +11,16 @@ internal static class ValueFlow
 
     /// <summary>All uses of a local in its method.</summary>
     public static IEnumerable<IOperation> UsesOf(ILocalSymbol local, IOperation inside) =>
-        MethodAround(inside).Descendants().Where(use => use is ILocalReferenceOperation reference && SymbolEqualityComparer.Default.Equals(reference.Local, local));
+        EnclosingMethod(inside).Descendants().Where(use => use is ILocalReferenceOperation reference && SymbolEqualityComparer.Default.Equals(reference.Local, local));
 
     /// <summary>Returns the initializer of a local, or null.</summary>
-    public static IOperation? InitializerOf(ILocalSymbol local, IOperation inside) => MethodAround(inside).Descendants()
+    public static IOperation? InitializerOf(ILocalSymbol local, IOperation inside) => EnclosingMethod(inside).Descendants()
         .OfType<IVariableDeclaratorOperation>()
         .FirstOrDefault(declarator => SymbolEqualityComparer.Default.Equals(declarator.Symbol, local))?.GetVariableInitializer()?.Value;
 
     private static ValueSinks Of(IOperation value, HashSet<ISymbol> seen)
     {
-        var ends = ValueSinks.None;
+        var sinks = ValueSinks.None;
         for (var at = value; at.Parent is { } parent; at = parent)
         {
             switch (parent)
@@ -39,66 +39,66 @@ internal static class ValueFlow
                     var call = argument.Parent;
                     var method = (call as IInvocationOperation)?.TargetMethod ?? (call as IObjectCreationOperation)?.Constructor;
                     if (call is null || method is null || argument.Parameter is { RefKind: not RefKind.None and not RefKind.In })
-                        return ends | ValueSinks.Used;
-                    if (HarmlessSinks.By(method))
-                        return ends | ValueSinks.Told;
+                        return sinks | ValueSinks.Used;
+                    if (HarmlessSinks.Contains(method))
+                        return sinks | ValueSinks.Logged;
                     if (call is IInvocationOperation { Instance: { Type: { IsValueType: false, SpecialType: not SpecialType.System_String } } })
-                        ends |= ValueSinks.Stored;
+                        sinks |= ValueSinks.Stored;
                     if (method.MethodKind != MethodKind.Constructor && (method.ReturnsVoid || method.DeclaringSyntaxReferences.Length > 0))
-                        return ends | ValueSinks.Used;
+                        return sinks | ValueSinks.Used;
                     parent = call;
 
                     // The arguments of `: base(...)` are the initial state.
                     if (call is IInvocationOperation && method.MethodKind == MethodKind.Constructor)
-                        return ends | ValueSinks.Stored;
+                        return sinks | ValueSinks.Stored;
                     continue;
 
                 case IInvocationOperation { TargetMethod.ReturnsVoid: false }:
                     continue;
 
                 case IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declarator }:
-                    return ends | OfLocal(declarator.Symbol, declarator, seen);
+                    return sinks | OfLocal(declarator.Symbol, declarator, seen);
 
                 case ISimpleAssignmentOperation assignment when at == assignment.Value:
                     if (assignment.Target is ILocalReferenceOperation target)
-                        return ends | OfLocal(target.Local, target, seen);
-                    return ends | (assignment.Target is IDiscardOperation ? ValueSinks.None : ValueSinks.Stored);
+                        return sinks | OfLocal(target.Local, target, seen);
+                    return sinks | (assignment.Target is IDiscardOperation ? ValueSinks.None : ValueSinks.Stored);
 
                 case ICompoundAssignmentOperation compound when at == compound.Value:
-                    return ends | (compound.Target is ILocalReferenceOperation sum ? OfLocal(sum.Local, sum, seen) : ValueSinks.Stored);
+                    return sinks | (compound.Target is ILocalReferenceOperation sum ? OfLocal(sum.Local, sum, seen) : ValueSinks.Stored);
 
                 case IFieldInitializerOperation or IPropertyInitializerOperation:
-                    return ends | ValueSinks.Stored;
+                    return sinks | ValueSinks.Stored;
 
                 case IReturnOperation:
-                    return ends | ValueSinks.Returned;
+                    return sinks | ValueSinks.Returned;
 
                 case IExpressionStatementOperation:
-                    return ends;
+                    return sinks;
 
                 default:
-                    return ends | ValueSinks.Used;
+                    return sinks | ValueSinks.Used;
             }
         }
 
-        return ends;
+        return sinks;
     }
 
     private static ValueSinks OfLocal(ILocalSymbol local, IOperation inside, HashSet<ISymbol> seen)
     {
         if (!seen.Add(local))
             return ValueSinks.None;
-        var ends = ValueSinks.None;
+        var sinks = ValueSinks.None;
         foreach (var use in UsesOf(local, inside))
         {
             if (use.Parent is not IAssignmentOperation assignment || assignment.Target != use)
-                ends |= Of(use, seen);
+                sinks |= Of(use, seen);
         }
 
-        return ends;
+        return sinks;
     }
 
-    private static IOperation MethodAround(IOperation operation)
+    private static IOperation EnclosingMethod(IOperation operation)
     {
         while (operation.Parent is { } parent)
             operation = parent;

@@ -7,7 +7,7 @@ internal enum ValueSinks
     None = 0,
 
     /// <summary>A log or the text of a refusal, which may differ between replicas.</summary>
-    Told = 1,
+    Logged = 1,
 
     /// <summary>A field or a collection.</summary>
     Stored = 2,

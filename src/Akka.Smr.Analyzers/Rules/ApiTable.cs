@@ -17,19 +17,19 @@ internal static class ApiTable
 
     private static readonly Dictionary<string, Api> Namespaces = new(StringComparer.Ordinal)
     {
-        ["System.IO.MemoryMappedFiles"] = new(Catalogue.Outside, null),
-        ["System.IO.Pipes"] = new(Catalogue.Outside, null),
-        ["System.Net.NetworkInformation"] = new(Catalogue.Outside, null),
-        ["System.Net.Sockets"] = new(Catalogue.Outside, null),
-        ["System.Net.WebSockets"] = new(Catalogue.Outside, null),
+        ["System.IO.MemoryMappedFiles"] = new(Catalogue.ExternalIo, null),
+        ["System.IO.Pipes"] = new(Catalogue.ExternalIo, null),
+        ["System.Net.NetworkInformation"] = new(Catalogue.ExternalIo, null),
+        ["System.Net.Sockets"] = new(Catalogue.ExternalIo, null),
+        ["System.Net.WebSockets"] = new(Catalogue.ExternalIo, null),
     };
 
     static ApiTable()
     {
-        AddTimeAndChance();
-        AddWorkBeside();
-        AddOutside();
-        AddNode();
+        AddTimeAndRandomness();
+        AddConcurrency();
+        AddExternalIo();
+        AddNodeDependent();
     }
 
     /// <summary>Returns the entry for a member or for the member that it overrides, or null.</summary>
@@ -42,8 +42,8 @@ internal static class ApiTable
         }
 
         // The enums and exceptions in these namespaces are harmless.
-        return member is IMethodSymbol && member.ContainingType is { TypeKind: TypeKind.Class } home && home.ContainingNamespace is { } space
-            && Namespaces.TryGetValue(space.ToDisplayString(), out var any) && !home.IsOrDerivesFrom("System.Exception")
+        return member is IMethodSymbol && member.ContainingType is { TypeKind: TypeKind.Class } containingType && containingType.ContainingNamespace is { } space
+            && Namespaces.TryGetValue(space.ToDisplayString(), out var any) && !containingType.IsOrDerivesFrom("System.Exception")
             ? any
             : null;
     }
@@ -63,7 +63,7 @@ internal static class ApiTable
         return false;
     }
 
-    private static void AddTimeAndChance()
+    private static void AddTimeAndRandomness()
     {
         Add(Catalogue.Clock, "System.DateTime", "UtcNow Now", UtcDateTime);
         Add(Catalogue.Clock, "System.DateTime", "Today", UtcDateTime + ".Date");
@@ -77,9 +77,9 @@ internal static class ApiTable
         Add(Catalogue.Clock, "Akka.Util.MonotonicClock", All);
         Add(Catalogue.Clock, "NodaTime.IClock", All);
 
-        Add(Catalogue.Chance, "System.Security.Cryptography.RandomNumberGenerator", All);
-        Add(Catalogue.Chance, "System.IO.Path", "GetRandomFileName");
-        Add(Catalogue.Chance, "Akka.Util.ThreadLocalRandom", "Current", "Apply.Random");
+        Add(Catalogue.RandomNumbers, "System.Security.Cryptography.RandomNumberGenerator", All);
+        Add(Catalogue.RandomNumbers, "System.IO.Path", "GetRandomFileName");
+        Add(Catalogue.RandomNumbers, "Akka.Util.ThreadLocalRandom", "Current", "Apply.Random");
         Add(Catalogue.NewGuid, "System.Guid", "NewGuid CreateVersion7", "Apply.NewGuid()");
 
         Add(Catalogue.TimeZone, "System.DateTime", "ToLocalTime ToUniversalTime FromFileTime");
@@ -89,23 +89,23 @@ internal static class ApiTable
         Add(Catalogue.TimeZone, "System.TimeZone", "CurrentTimeZone");
     }
 
-    private static void AddWorkBeside()
+    private static void AddConcurrency()
     {
         foreach (var type in new[] { "Task", "Task`1", "TaskFactory", "TaskFactory`1", "ValueTask", "ValueTask`1", "Parallel" })
-            Add(Catalogue.Beside, "System.Threading.Tasks." + type, All);
+            Add(Catalogue.Concurrency, "System.Threading.Tasks." + type, All);
         foreach (var type in new[] { "Thread", "ThreadPool", "Timer", "PeriodicTimer" })
-            Add(Catalogue.Beside, "System.Threading." + type, All);
-        Add(Catalogue.Beside, "System.Threading.WaitHandle", "WaitOne WaitAll WaitAny");
-        Add(Catalogue.Beside, "System.Threading.ManualResetEventSlim", "Wait");
-        Add(Catalogue.Beside, "System.Threading.SemaphoreSlim", "Wait WaitAsync");
-        Add(Catalogue.Beside, "System.Threading.CountdownEvent", "Wait");
-        Add(Catalogue.Beside, "System.Threading.SpinWait", All);
-        Add(Catalogue.Beside, "System.Threading.Monitor", "Wait");
-        Add(Catalogue.Beside, "System.Timers.Timer", All);
-        Add(Catalogue.Beside, "System.TimeProvider", "CreateTimer");
-        Add(Catalogue.Beside, "System.Linq.ParallelEnumerable", "AsParallel");
+            Add(Catalogue.Concurrency, "System.Threading." + type, All);
+        Add(Catalogue.Concurrency, "System.Threading.WaitHandle", "WaitOne WaitAll WaitAny");
+        Add(Catalogue.Concurrency, "System.Threading.ManualResetEventSlim", "Wait");
+        Add(Catalogue.Concurrency, "System.Threading.SemaphoreSlim", "Wait WaitAsync");
+        Add(Catalogue.Concurrency, "System.Threading.CountdownEvent", "Wait");
+        Add(Catalogue.Concurrency, "System.Threading.SpinWait", All);
+        Add(Catalogue.Concurrency, "System.Threading.Monitor", "Wait");
+        Add(Catalogue.Concurrency, "System.Timers.Timer", All);
+        Add(Catalogue.Concurrency, "System.TimeProvider", "CreateTimer");
+        Add(Catalogue.Concurrency, "System.Linq.ParallelEnumerable", "AsParallel");
         foreach (var type in new[] { "ITellScheduler", "IActionScheduler", "IRunnableScheduler", "ITimerScheduler", "SchedulerExtensions" })
-            Add(Catalogue.Beside, "Akka.Actor." + type, All);
+            Add(Catalogue.Concurrency, "Akka.Actor." + type, All);
 
         Add(Catalogue.Actors, "Akka.Actor.ICanTell", All);
         Add(Catalogue.Actors, "Akka.Actor.ActorRefImplicitSenderExtensions", All);
@@ -120,30 +120,30 @@ internal static class ApiTable
         Add(Catalogue.Actors, "Akka.Smr.SmrClient", All);
     }
 
-    private static void AddOutside()
+    private static void AddExternalIo()
     {
         foreach (var type in new[] { "File", "Directory", "FileSystemInfo", "FileStream", "FileSystemWatcher", "DriveInfo", "RandomAccess" })
-            Add(Catalogue.Outside, "System.IO." + type, All);
-        Add(Catalogue.Outside, "System.IO.Path", "GetTempFileName GetTempPath Exists");
-        Add(Catalogue.Outside, "System.IO.Compression.ZipFile", All);
-        Add(Catalogue.Outside, "System.Net.Http.HttpMessageInvoker", All);
-        Add(Catalogue.Outside, "System.Net.Http.Json.HttpClientJsonExtensions", All);
-        Add(Catalogue.Outside, "System.Net.Dns", All);
-        Add(Catalogue.Outside, "System.Net.WebClient", All);
-        Add(Catalogue.Outside, "System.Net.WebRequest", All);
-        Add(Catalogue.Outside, "System.Net.Mail.SmtpClient", All);
-        Add(Catalogue.Outside, "Grpc.Core.ClientBase", All);
+            Add(Catalogue.ExternalIo, "System.IO." + type, All);
+        Add(Catalogue.ExternalIo, "System.IO.Path", "GetTempFileName GetTempPath Exists");
+        Add(Catalogue.ExternalIo, "System.IO.Compression.ZipFile", All);
+        Add(Catalogue.ExternalIo, "System.Net.Http.HttpMessageInvoker", All);
+        Add(Catalogue.ExternalIo, "System.Net.Http.Json.HttpClientJsonExtensions", All);
+        Add(Catalogue.ExternalIo, "System.Net.Dns", All);
+        Add(Catalogue.ExternalIo, "System.Net.WebClient", All);
+        Add(Catalogue.ExternalIo, "System.Net.WebRequest", All);
+        Add(Catalogue.ExternalIo, "System.Net.Mail.SmtpClient", All);
+        Add(Catalogue.ExternalIo, "Grpc.Core.ClientBase", All);
         foreach (var type in new[] { "Common.DbConnection", "Common.DbCommand", "Common.DbDataReader", "IDbConnection", "IDbCommand", "IDataReader" })
-            Add(Catalogue.Outside, "System.Data." + type, All);
-        Add(Catalogue.Outside, "Microsoft.EntityFrameworkCore.DbContext", All);
-        Add(Catalogue.Outside, "Microsoft.EntityFrameworkCore.DbSet`1", All);
-        Add(Catalogue.Outside, "Dapper.SqlMapper", All);
-        Add(Catalogue.Outside, "StackExchange.Redis.IDatabase", All);
-        Add(Catalogue.Outside, "System.Diagnostics.Process", "Start Kill WaitForExit StandardOutput");
-        Add(Catalogue.Outside, "System.Console", "Read ReadLine ReadKey In OpenStandardInput");
+            Add(Catalogue.ExternalIo, "System.Data." + type, All);
+        Add(Catalogue.ExternalIo, "Microsoft.EntityFrameworkCore.DbContext", All);
+        Add(Catalogue.ExternalIo, "Microsoft.EntityFrameworkCore.DbSet`1", All);
+        Add(Catalogue.ExternalIo, "Dapper.SqlMapper", All);
+        Add(Catalogue.ExternalIo, "StackExchange.Redis.IDatabase", All);
+        Add(Catalogue.ExternalIo, "System.Diagnostics.Process", "Start Kill WaitForExit StandardOutput");
+        Add(Catalogue.ExternalIo, "System.Console", "Read ReadLine ReadKey In OpenStandardInput");
     }
 
-    private static void AddNode()
+    private static void AddNodeDependent()
     {
         Add(
             Catalogue.Environment, "System.Environment",
@@ -165,7 +165,7 @@ internal static class ApiTable
         Add(Catalogue.HashCode, "System.StringComparer", "GetHashCode");
         Add(Catalogue.HashCode, "System.Runtime.CompilerServices.RuntimeHelpers", "GetHashCode");
 
-        Add(Catalogue.Text, "System.Globalization.CultureInfo", "CurrentCulture CurrentUICulture InstalledUICulture", "System.Globalization.CultureInfo.InvariantCulture");
+        Add(Catalogue.Formatting, "System.Globalization.CultureInfo", "CurrentCulture CurrentUICulture InstalledUICulture", "System.Globalization.CultureInfo.InvariantCulture");
         Add(Catalogue.Comparison, "System.StringComparer", "CurrentCulture", "System.StringComparer.Ordinal");
         Add(Catalogue.Comparison, "System.StringComparer", "CurrentCultureIgnoreCase", "System.StringComparer.OrdinalIgnoreCase");
         Add(Catalogue.Comparison, "System.StringComparison", "CurrentCulture", "System.StringComparison.Ordinal");

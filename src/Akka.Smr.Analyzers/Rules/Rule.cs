@@ -8,25 +8,25 @@ namespace Akka.Smr.Analyzers.Rules;
 /// The diagnostic. Its message has three arguments: the reported code, the advice, and the call path from the handler.
 /// </param>
 /// <param name="advice">The alternative that a handler should use.</param>
-/// <param name="roles">The handler kinds to which the rule applies.</param>
-internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, HandlerKinds roles)
+/// <param name="kinds">The handler kinds to which the rule applies.</param>
+internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, HandlerKinds kinds)
 {
-    public const string InUpgrade = "compute the new state from the old state only, and do the rest in a command";
-    private const string Begin = "start with a fixed value, and set it in a command";
+    public const string UpgradeAdvice = "compute the new state from the old state only, and do the rest in a command";
+    private const string ConstructionAdvice = "start with a fixed value, and set it in a command";
 
     public DiagnosticDescriptor Descriptor => descriptor;
 
     /// <summary>Returns true if the rule applies to this kind of handler.</summary>
-    public bool MattersIn(HandlerKinds role) => (roles & role) != 0;
+    public bool AppliesTo(HandlerKinds kind) => (kinds & kind) != 0;
 
     /// <summary>
     /// Returns the advice for a kind of handler. Replicated time, random numbers and effects are not available during construction or in an
     /// upgrade.
     /// </summary>
-    public string AdviceFor(HandlerKinds role) => role switch
+    public string AdviceFor(HandlerKinds kind) => kind switch
     {
-        HandlerKinds.Construction when this != Catalogue.Comparison => Begin,
-        HandlerKinds.Upgrade when advice.Contains("Apply.") || advice.Contains("Effects.") => InUpgrade,
+        HandlerKinds.Construction when this != Catalogue.Comparison => ConstructionAdvice,
+        HandlerKinds.Upgrade when advice.Contains("Apply.") || advice.Contains("Effects.") => UpgradeAdvice,
         _ => advice,
     };
 }

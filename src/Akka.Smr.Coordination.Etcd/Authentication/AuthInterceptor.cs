@@ -18,22 +18,22 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
 
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
-        Pass(context, () => continuation(request, context));
+        Intercept(context, () => continuation(request, context));
 
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Pass(context, () => continuation(requestStream, context));
+        Intercept(context, () => continuation(requestStream, context));
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Pass(context, () => Finish(continuation(request, responseStream, context)));
+        Intercept(context, () => Finish(continuation(request, responseStream, context)));
 
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Pass(context, () => Finish(continuation(requestStream, responseStream, context)));
+        Intercept(context, () => Finish(continuation(requestStream, responseStream, context)));
 
     // "token" has precedence, because an application that hosts the API may use "authorization" for its own scheme.
     private static string? TokenOf(Metadata headers) =>
@@ -49,11 +49,11 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         return true;
     }
 
-    private async Task<T> Pass<T>(ServerCallContext context, Func<Task<T>> work)
+    private async Task<T> Intercept<T>(ServerCallContext context, Func<Task<T>> work)
     {
         try
         {
-            await Admit(context).ConfigureAwait(false);
+            await Authorize(context).ConfigureAwait(false);
             return await work().ConfigureAwait(false);
         }
         catch (Exception failure)
@@ -62,12 +62,12 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         }
     }
 
-    private async Task Admit(ServerCallContext context)
+    private async Task Authorize(ServerCallContext context)
     {
         var metadata = context.GetHttpContext().GetEndpoint()?.Metadata;
-        var isDecided = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
+        var hasPolicy = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
             ?? metadata.GetMetadata<AuthorizationPolicy>() ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is not null;
-        if (!isDecided)
+        if (!hasPolicy)
         {
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
@@ -75,7 +75,7 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         }
 
         if (context.Method != Authenticate)
-            front.Users?.Admit(TokenOf(context.RequestHeaders));
+            front.Users?.ValidateToken(TokenOf(context.RequestHeaders));
         if (NeedsLeader(context) && !await front.Members.HasLeader(context.CancellationToken).ConfigureAwait(false))
             throw new RpcException(EtcdError.NoLeader);
     }

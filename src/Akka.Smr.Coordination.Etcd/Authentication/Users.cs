@@ -16,7 +16,7 @@ namespace Akka.Smr.Coordination.Etcd.Authentication;
 internal sealed class Users : IDisposable
 {
     // The PBKDF2 iteration count. It makes password guessing expensive, including offline guessing from a captured token.
-    private const int Rounds = 100_000;
+    private const int Pbkdf2Iterations = 100_000;
 
     private readonly Dictionary<string, byte[]> _keys;
     private readonly TimeSpan _timeToLive;
@@ -27,7 +27,7 @@ internal sealed class Users : IDisposable
     private DateTimeOffset _nextSweep;
 
     // Limits password checks to one core.
-    private readonly SemaphoreSlim _guessing = new(1);
+    private readonly SemaphoreSlim _passwordCheck = new(1);
 
     private Users(EtcdSettings settings, Func<DateTimeOffset> now)
     {
@@ -43,7 +43,7 @@ internal sealed class Users : IDisposable
     {
         if (name.Length == 0)
             throw new RpcException(EtcdError.UserEmpty);
-        await _guessing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _passwordCheck.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             // Derive the key first, so that an unknown user takes as long as a known one.
@@ -54,43 +54,43 @@ internal sealed class Users : IDisposable
         }
         finally
         {
-            _guessing.Release();
+            _passwordCheck.Release();
         }
     }
 
     /// <summary>Throws <see cref="RpcException"/> unless the token is valid for a user and has not expired.</summary>
-    public void Admit(string? token)
+    public void ValidateToken(string? token)
     {
         if (string.IsNullOrEmpty(token))
             throw new RpcException(EtcdError.UserEmpty);
         var parts = token.Split('.');
-        if (parts.Length != 3 || !Base64Url.IsValid(parts[0]) || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var end)
-            || end > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
+        if (parts.Length != 3 || !Base64Url.IsValid(parts[0]) || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var expiry)
+            || expiry > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
             throw new RpcException(EtcdError.InvalidToken);
         var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
         if (!_keys.TryGetValue(name, out var key)
-            || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(end), key))))
+            || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(expiry), key))))
             throw new RpcException(EtcdError.InvalidToken);
-        if (!TryRenew(token, end))
+        if (!TryRenew(token, expiry))
             throw new RpcException(EtcdError.InvalidToken);
     }
 
-    public void Dispose() => _guessing.Dispose();
+    public void Dispose() => _passwordCheck.Dispose();
 
-    private bool TryRenew(string token, long signedEnd)
+    private bool TryRenew(string token, long signedExpiry)
     {
         var now = _now();
         lock (_renewed)
         {
-            if (signedEnd < now.ToUnixTimeSeconds() && _renewed.GetValueOrDefault(token) < now)
+            if (signedExpiry < now.ToUnixTimeSeconds() && _renewed.GetValueOrDefault(token) < now)
                 return false;
             _renewed[token] = now + _timeToLive;
             if (now < _nextSweep)
                 return true;
             _nextSweep = now + _timeToLive;
-            foreach (var (other, end) in _renewed)
+            foreach (var (other, expiry) in _renewed)
             {
-                if (end < now)
+                if (expiry < now)
                     _renewed.Remove(other);
             }
 
@@ -98,12 +98,12 @@ internal sealed class Users : IDisposable
         }
     }
 
-    private static string TokenOf(string name, DateTimeOffset end, byte[] key)
+    private static string TokenOf(string name, DateTimeOffset expiry, byte[] key)
     {
-        var claim = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{end.ToUnixTimeSeconds()}");
+        var claim = string.Create(CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{expiry.ToUnixTimeSeconds()}");
         return $"{claim}.{Base64Url.EncodeToString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(claim)))}";
     }
 
     private static byte[] KeyOf(string name, string password) =>
-        Rfc2898DeriveBytes.Pbkdf2(password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Rounds, HashAlgorithmName.SHA256, 32);
+        Rfc2898DeriveBytes.Pbkdf2(password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Pbkdf2Iterations, HashAlgorithmName.SHA256, 32);
 }

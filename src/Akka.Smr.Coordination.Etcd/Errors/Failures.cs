@@ -10,7 +10,7 @@ internal static class Failures
     /// <summary>Returns the gRPC status for a failure.</summary>
     public static Status StatusOf(Exception failure) => failure switch
     {
-        RpcException said => said.Status,
+        RpcException rpc => rpc.Status,
         RevisionCompactedException => EtcdError.Compacted,
         StoreRefusedException refused => StatusOf(refused),
         SmrRejectedException rejected => StatusOf(rejected),

@@ -15,12 +15,12 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     /// <summary>
     /// The interval at which the cached status is refreshed. Every response carries the term, which is not read each time.
     /// </summary>
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The number of consecutive checks without a leader after which a stream that requires one ends. It is enough to survive an election.
     /// </summary>
-    private const int LeaderlessLooks = 3;
+    private const int MaxLeaderlessChecks = 3;
 
     private GroupStatus? _last;
     private long _readAt;
@@ -43,11 +43,11 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     }
 
     /// <summary>Adds the cluster id, member id and term to a response header. The revision is unchanged.</summary>
-    public async ValueTask<ResponseHeader> Complete(ResponseHeader? header)
+    public async ValueTask<ResponseHeader> CompleteHeader(ResponseHeader? header)
     {
         if (Volatile.Read(ref _last) is null)
             await Refresh().ConfigureAwait(false);
-        else if (Environment.TickCount64 - Volatile.Read(ref _readAt) > Fresh.TotalMilliseconds && Interlocked.Exchange(ref _isReading, 1) == 0)
+        else if (Environment.TickCount64 - Volatile.Read(ref _readAt) > RefreshInterval.TotalMilliseconds && Interlocked.Exchange(ref _isReading, 1) == 0)
             _ = Refresh();
         header ??= new ResponseHeader();
         header.ClusterId = ClusterId;
@@ -62,11 +62,11 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     /// <summary>
     /// Throws once this node has known no leader for a few seconds, so that a client that requires a leader switches to another node.
     /// </summary>
-    public async Task LoseLeader(CancellationToken cancellationToken)
+    public async Task FailWhenLeaderless(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Fresh);
+        using var timer = new PeriodicTimer(RefreshInterval);
         var leaderless = 0;
-        while (leaderless < LeaderlessLooks)
+        while (leaderless < MaxLeaderlessChecks)
         {
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
             leaderless = await HasLeader(cancellationToken).ConfigureAwait(false) ? 0 : leaderless + 1;

@@ -13,7 +13,7 @@ namespace Akka.Smr.Coordination.Etcd.Server;
 /// </summary>
 internal sealed class Certificates
 {
-    private const string ForClients = "1.3.6.1.5.5.7.3.2";
+    private const string ClientAuthenticationOid = "1.3.6.1.5.5.7.3.2";
 
     private readonly TlsSettings _settings;
     private readonly Lock _reading = new();
@@ -56,20 +56,20 @@ internal sealed class Certificates
     private SslServerAuthenticationOptions Read()
     {
         var authorities = new X509Certificate2Collection();
-        if (_settings.AsksClients)
+        if (_settings.RequiresClientCertificate)
             Load("client-authorities", () => authorities.ImportFromPemFile(_settings.ClientAuthorities));
         var chain = new X509Certificate2Collection();
         X509Certificate2? own = null;
-        Load("certificate", () => own = ReadOwn(chain));
+        Load("certificate", () => own = ReadServerCertificate(chain));
         return new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own!, chain, offline: true),
-            ClientCertificateRequired = _settings.AsksClients,
-            RemoteCertificateValidationCallback = (_, shown, _, _) => !_settings.AsksClients || IsOfAuthority(shown, authorities),
+            ClientCertificateRequired = _settings.RequiresClientCertificate,
+            RemoteCertificateValidationCallback = (_, presented, _, _) => !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, authorities),
         };
     }
 
-    private X509Certificate2 ReadOwn(X509Certificate2Collection chain)
+    private X509Certificate2 ReadServerCertificate(X509Certificate2Collection chain)
     {
         if (_settings.Key.Length == 0)
             return X509CertificateLoader.LoadPkcs12FromFile(_settings.Certificate, _settings.Password);
@@ -94,15 +94,15 @@ internal sealed class Certificates
         }
     }
 
-    private static bool IsOfAuthority(X509Certificate? shown, X509Certificate2Collection authorities)
+    private static bool IsIssuedByAuthority(X509Certificate? presented, X509Certificate2Collection authorities)
     {
-        if (shown is not X509Certificate2 certificate)
+        if (presented is not X509Certificate2 certificate)
             return false;
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ForClients));
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientAuthenticationOid));
         return chain.Build(certificate);
     }
 }

@@ -5,18 +5,18 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's Cluster service, which lists the members of the group.</summary>
-internal sealed partial class ClusterService(EtcdServiceContext front) : Protos.Cluster.ClusterBase
+internal sealed partial class ClusterService(EtcdServiceContext etcd) : Protos.Cluster.ClusterBase
 {
     public override async Task<MemberListResponse> MemberList(MemberListRequest request, ServerCallContext context)
     {
-        var status = await front.Members.Read(context.CancellationToken).ConfigureAwait(false);
-        var answer = new MemberListResponse { Header = await front.Members.Complete(null).ConfigureAwait(false) };
-        var urls = await Task.WhenAll(status.Members.Select(member => front.Members.ClientUrlOf(member, context.CancellationToken))).ConfigureAwait(false);
+        var status = await etcd.Members.Read(context.CancellationToken).ConfigureAwait(false);
+        var answer = new MemberListResponse { Header = await etcd.Members.CompleteHeader(null).ConfigureAwait(false) };
+        var urls = await Task.WhenAll(status.Members.Select(member => etcd.Members.ClientUrlOf(member, context.CancellationToken))).ConfigureAwait(false);
         foreach (var (member, url) in status.Members.Zip(urls))
         {
             answer.Members.Add(new Member
             {
-                Id = front.Members.IdOfMember(member.Name),
+                Id = etcd.Members.IdOfMember(member.Name),
                 Name = member.Name,
                 PeerUrls = { member.Address },
                 ClientUrls = { url is null ? [] : [UrlFor(context, url)] },

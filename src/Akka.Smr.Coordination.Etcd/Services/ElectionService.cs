@@ -10,7 +10,7 @@ using Participant = Akka.Smr.Coordination.WaitQueues.Participant;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's Election service, for clients that do not implement elections themselves.</summary>
-internal sealed class ElectionService(EtcdServiceContext front) : Election.ElectionBase
+internal sealed class ElectionService(EtcdServiceContext etcd) : Election.ElectionBase
 {
     private static readonly Status NotLeader = new(StatusCode.Unknown, "election: not leader");
     private static readonly Status NoLeader = new(StatusCode.Unknown, "election: no leader");
@@ -18,35 +18,35 @@ internal sealed class ElectionService(EtcdServiceContext front) : Election.Elect
 
     public override async Task<CampaignResponse> Campaign(CampaignRequest request, ServerCallContext context)
     {
-        var place = await QueueWaiter.Wait(front, new LeaseQueue(front.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
+        var entry = await QueueWaiter.Wait(etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
             ?? throw new RpcException(NotLeader);
         return new CampaignResponse
         {
-            Header = await front.HeaderNow(context.CancellationToken).ConfigureAwait(false),
-            Leader = new LeaderKey { Name = request.Name, Key = place.Key, Rev = place.Revision, Lease = place.Lease },
+            Header = await etcd.HeaderNow(context.CancellationToken).ConfigureAwait(false),
+            Leader = new LeaderKey { Name = request.Name, Key = entry.Key, Rev = entry.Revision, Lease = entry.Lease },
         };
     }
 
     public override async Task<ProclaimResponse> Proclaim(ProclaimRequest request, ServerCallContext context)
     {
-        var (line, place) = PlaceOf(request.Leader);
-        var proclaimed = await line.Do(place, QueueWaiter.PutOf(place, request.Value), context.CancellationToken).ConfigureAwait(false);
+        var (queue, entry) = EntryOf(request.Leader);
+        var proclaimed = await queue.ExecuteIfQueued(entry, QueueWaiter.PutOf(entry, request.Value), context.CancellationToken).ConfigureAwait(false);
         return proclaimed.Succeeded
-            ? new ProclaimResponse { Header = await front.Members.Complete(proclaimed.Header).ConfigureAwait(false) }
+            ? new ProclaimResponse { Header = await etcd.Members.CompleteHeader(proclaimed.Header).ConfigureAwait(false) }
             : throw new RpcException(NotLeader);
     }
 
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
     {
-        var first = await new LeaseQueue(front.Store, request.Name).First(context.CancellationToken).ConfigureAwait(false);
-        return first.Kvs.Count > 0 ? await Told(first.Header, first.Kvs[0]).ConfigureAwait(false) : throw new RpcException(NoLeader);
+        var first = await new LeaseQueue(etcd.Store, request.Name).First(context.CancellationToken).ConfigureAwait(false);
+        return first.Kvs.Count > 0 ? await CreateResponse(first.Header, first.Kvs[0]).ConfigureAwait(false) : throw new RpcException(NoLeader);
     }
 
     public override async Task Observe(LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, front.Stopping);
-        var line = new LeaseQueue(front.Store, request.Name);
-        var toldRevision = 0L;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, etcd.Stopping);
+        var queue = new LeaseQueue(etcd.Store, request.Name);
+        var sentRevision = 0L;
         while (true)
         {
             try
@@ -61,16 +61,16 @@ internal sealed class ElectionService(EtcdServiceContext front) : Election.Elect
 
         async Task FollowLeader()
         {
-            var first = await line.First(ended.Token).ConfigureAwait(false);
+            var first = await queue.First(ended.Token).ConfigureAwait(false);
             if (first.Kvs is not [var leader])
             {
-                await line.WaitForAnybody(first.Header.Revision, ended.Token).ConfigureAwait(false);
+                await queue.WaitForJoin(first.Header.Revision, ended.Token).ConfigureAwait(false);
                 return;
             }
 
-            if (leader.ModRevision != toldRevision)
+            if (leader.ModRevision != sentRevision)
                 await Send(first.Header, leader).ConfigureAwait(false);
-            var changes = line.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token);
+            var changes = queue.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token);
             await foreach (var change in changes.ConfigureAwait(false))
             {
                 if (change.Type == Change.Types.EventType.Delete || !Participant.Is(change.Kv))
@@ -81,21 +81,21 @@ internal sealed class ElectionService(EtcdServiceContext front) : Election.Elect
 
         async Task Send(ResponseHeader header, KeyValue leader)
         {
-            toldRevision = leader.ModRevision;
-            await responseStream.WriteAsync(await Told(header, leader).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
+            sentRevision = leader.ModRevision;
+            await responseStream.WriteAsync(await CreateResponse(header, leader).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
         }
     }
 
     public override async Task<ResignResponse> Resign(ResignRequest request, ServerCallContext context)
     {
-        var (line, place) = PlaceOf(request.Leader);
-        var resigned = await line.Leave(place, context.CancellationToken).ConfigureAwait(false);
-        return new ResignResponse { Header = await front.Members.Complete(resigned.Header).ConfigureAwait(false) };
+        var (queue, entry) = EntryOf(request.Leader);
+        var resigned = await queue.Leave(entry, context.CancellationToken).ConfigureAwait(false);
+        return new ResignResponse { Header = await etcd.Members.CompleteHeader(resigned.Header).ConfigureAwait(false) };
     }
 
-    private async Task<LeaderResponse> Told(ResponseHeader header, KeyValue leader) =>
-        new() { Header = await front.Members.Complete(header).ConfigureAwait(false), Kv = leader };
+    private async Task<LeaderResponse> CreateResponse(ResponseHeader header, KeyValue leader) =>
+        new() { Header = await etcd.Members.CompleteHeader(header).ConfigureAwait(false), Kv = leader };
 
-    private (LeaseQueue Queue, Place Entry) PlaceOf(LeaderKey? leader) =>
-        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(front.Store, leader.Name), new Place(leader.Key, leader.Rev, leader.Lease));
+    private (LeaseQueue Queue, LeaseQueueEntry Entry) EntryOf(LeaderKey? leader) =>
+        leader is null ? throw new RpcException(NoKey) : (new LeaseQueue(etcd.Store, leader.Name), new LeaseQueueEntry(leader.Key, leader.Rev, leader.Lease));
 }

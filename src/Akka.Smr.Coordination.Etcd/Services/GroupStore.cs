@@ -19,8 +19,8 @@ internal sealed class GroupStore(Coordination coordination)
         where T : class, IMessage => coordination.Store.Execute<T>(command, cancellationToken);
 
     /// <summary>Runs a linearizable query, or a local one if stale results are allowed.</summary>
-    public Task<T> Query<T>(IMessage query, bool mayBeOld, CancellationToken cancellationToken)
-        where T : class, IMessage => coordination.Store.Query<T>(query, ConsistencyOf(mayBeOld), cancellationToken);
+    public Task<T> Query<T>(IMessage query, bool allowStale, CancellationToken cancellationToken)
+        where T : class, IMessage => coordination.Store.Query<T>(query, ConsistencyOf(allowStale), cancellationToken);
 
     /// <summary>Reads any number of keys.</summary>
     public Task<RangeResponse> Range(RangeRequest request, CancellationToken cancellationToken) =>
@@ -63,13 +63,13 @@ internal sealed class GroupStore(Coordination coordination)
     /// </summary>
     public async IAsyncEnumerable<Changes> Follow(Watch watch, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var begun = new List<Change>();
+        var pending = new List<Change>();
         await foreach (var page in coordination.Changes.Read(watch, after, cancellationToken).ConfigureAwait(false))
         {
-            begun.AddRange(page.Events);
-            var told = begun.TakeWhile(change => change.Kv.ModRevision <= page.UpToRevision).ToList();
-            begun.RemoveRange(0, told.Count);
-            yield return new Changes { Events = { told }, UpToRevision = page.UpToRevision };
+            pending.AddRange(page.Events);
+            var complete = pending.TakeWhile(change => change.Kv.ModRevision <= page.UpToRevision).ToList();
+            pending.RemoveRange(0, complete.Count);
+            yield return new Changes { Events = { complete }, UpToRevision = page.UpToRevision };
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class GroupStore(Coordination coordination)
     private Task<T> Read<T>(IMessage query, bool isSerializable, CancellationToken cancellationToken)
         where T : class, IMessage => isSerializable
         ? coordination.Store.QueryMonotonic<T>(query, cancellationToken)
-        : Query<T>(query, mayBeOld: false, cancellationToken);
+        : Query<T>(query, allowStale: false, cancellationToken);
 
-    private static ReadConsistency ConsistencyOf(bool mayBeOld) => mayBeOld ? ReadConsistency.Local : ReadConsistency.Linearizable;
+    private static ReadConsistency ConsistencyOf(bool allowStale) => allowStale ? ReadConsistency.Local : ReadConsistency.Linearizable;
 }

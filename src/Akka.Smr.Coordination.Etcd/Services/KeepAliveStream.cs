@@ -10,17 +10,17 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// One client's keep-alive stream. Requests that arrive while a command is in flight are batched into the next command, so a client with
 /// thousands of leases adds only a few log entries.
 /// </summary>
-internal sealed class KeepAliveStream(EtcdServiceContext front, IServerStreamWriter<LeaseKeepAliveResponse> client)
+internal sealed class KeepAliveStream(EtcdServiceContext etcd, IServerStreamWriter<LeaseKeepAliveResponse> client)
 {
     /// <summary>The maximum batch size. Further requests stay in the connection, which applies backpressure to the client.</summary>
-    private const int MostAtOnce = 1024;
+    private const int MaxBatchSize = 1024;
 
-    private readonly Channel<long> _waiting = Channel.CreateBounded<long>(new BoundedChannelOptions(MostAtOnce) { SingleReader = true, SingleWriter = true });
+    private readonly Channel<long> _waiting = Channel.CreateBounded<long>(new BoundedChannelOptions(MaxBatchSize) { SingleReader = true, SingleWriter = true });
 
     /// <summary>Runs until the client completes its stream, or an exception occurs.</summary>
     public async Task Run(IAsyncStreamReader<LeaseKeepAliveRequest> requests, CancellationToken cancellationToken)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
         var reading = Read(requests, ended.Token);
         try
         {
@@ -55,11 +55,11 @@ internal sealed class KeepAliveStream(EtcdServiceContext front, IServerStreamWri
         while (await _waiting.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
         {
             ids.Clear();
-            while (ids.Count < MostAtOnce && _waiting.Reader.TryRead(out var id))
+            while (ids.Count < MaxBatchSize && _waiting.Reader.TryRead(out var id))
                 ids.Add(id);
 
-            var alive = await front.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken).ConfigureAwait(false);
-            var header = await front.Members.Complete(alive.Header).ConfigureAwait(false);
+            var alive = await etcd.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken).ConfigureAwait(false);
+            var header = await etcd.Members.CompleteHeader(alive.Header).ConfigureAwait(false);
             var timesToLive = alive.Sessions_.ToDictionary(static session => session.Id, static session => session.TimeToLiveMs / 1000);
             foreach (var id in ids)
             {

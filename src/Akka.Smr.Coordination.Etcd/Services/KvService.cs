@@ -7,13 +7,13 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's KV service. It validates requests, passes them to the store and completes the response headers.</summary>
 [BindServiceMethod(typeof(KvBinder), nameof(KvBinder.Bind))]
-internal sealed class KvService(EtcdServiceContext front) : KV.KVBase
+internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
 {
     public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await front.Store.Range(request, context.CancellationToken).ConfigureAwait(false);
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        var answer = await etcd.Store.Range(request, context.CancellationToken).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
@@ -21,33 +21,33 @@ internal sealed class KvService(EtcdServiceContext front) : KV.KVBase
     {
         Requests.Check(request);
         var answer = await Execute<PutResponse>(request, context).ConfigureAwait(false);
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
     public override async Task<DeleteRangeResponse> DeleteRange(DeleteRangeRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await front.Store.Delete(request, context.CancellationToken).ConfigureAwait(false);
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        var answer = await etcd.Store.Delete(request, context.CancellationToken).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
     public override async Task<TxnResponse> Txn(TxnRequest request, ServerCallContext context)
     {
-        Requests.Check(request, front.Settings.MaxOperations);
-        var answer = await front.Store.Transact(request, Requests.MayBeOld(request), context.CancellationToken).ConfigureAwait(false);
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        Requests.Check(request, etcd.Settings.MaxOperations);
+        var answer = await etcd.Store.Transact(request, Requests.IsSerializable(request), context.CancellationToken).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
     public override async Task<CompactionResponse> Compact(CompactionRequest request, ServerCallContext context)
     {
         var answer = await Execute<CompactionResponse>(request, context).ConfigureAwait(false);
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
     private Task<T> Execute<T>(IMessage command, ServerCallContext context)
-        where T : class, IMessage => front.Store.Execute<T>(command, context.CancellationToken);
+        where T : class, IMessage => etcd.Store.Execute<T>(command, context.CancellationToken);
 }

@@ -7,20 +7,20 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's Lock service, for clients that do not implement locks themselves.</summary>
-internal sealed class LockService(EtcdServiceContext front) : Protos.Lock.LockBase
+internal sealed class LockService(EtcdServiceContext etcd) : Protos.Lock.LockBase
 {
     public override async Task<LockResponse> Lock(LockRequest request, ServerCallContext context)
     {
-        var place = await QueueWaiter.Wait(front, new LeaseQueue(front.Store, request.Name), request.Lease, ByteString.Empty, context.CancellationToken).ConfigureAwait(false)
+        var entry = await QueueWaiter.Wait(etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, ByteString.Empty, context.CancellationToken).ConfigureAwait(false)
             ?? throw new RpcException(new Status(StatusCode.Unknown, "mutex: session is expired"));
-        return new LockResponse { Header = await front.HeaderNow(context.CancellationToken).ConfigureAwait(false), Key = place.Key };
+        return new LockResponse { Header = await etcd.HeaderNow(context.CancellationToken).ConfigureAwait(false), Key = entry.Key };
     }
 
     public override async Task<UnlockResponse> Unlock(UnlockRequest request, ServerCallContext context)
     {
         var deletion = new DeleteRangeRequest { Key = request.Key };
         Requests.Check(deletion);
-        var deleted = await front.Store.Execute<DeleteRangeResponse>(deletion, context.CancellationToken).ConfigureAwait(false);
-        return new UnlockResponse { Header = await front.Members.Complete(deleted.Header).ConfigureAwait(false) };
+        var deleted = await etcd.Store.Execute<DeleteRangeResponse>(deletion, context.CancellationToken).ConfigureAwait(false);
+        return new UnlockResponse { Header = await etcd.Members.CompleteHeader(deleted.Header).ConfigureAwait(false) };
     }
 }

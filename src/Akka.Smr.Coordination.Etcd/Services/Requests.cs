@@ -37,24 +37,24 @@ internal static class Requests
     public static void Check(TxnRequest request, int maxOperations, int nesting = 0)
     {
         Require(nesting <= MaxNesting, TooDeep);
-        var most = Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
-        Require(most <= maxOperations, EtcdError.TooManyOperations);
+        var largest = Math.Max(request.Compare.Count, Math.Max(request.Success.Count, request.Failure.Count));
+        Require(largest <= maxOperations, EtcdError.TooManyOperations);
         Require(request.Compare.All(static condition => !condition.Key.IsEmpty), EtcdError.EmptyKey);
         foreach (var operation in request.Success.Concat(request.Failure))
-            Check(operation, maxOperations - most, nesting);
+            Check(operation, maxOperations - largest, nesting);
     }
 
     /// <summary>
     /// Returns true if the transaction consists only of serializable reads. One without operations only compares, and must see the current
     /// state.
     /// </summary>
-    public static bool MayBeOld(TxnRequest request)
+    public static bool IsSerializable(TxnRequest request)
     {
         var operations = request.Success.Concat(request.Failure).ToList();
         return operations.Count > 0 && operations.All(static operation => operation.RequestCase switch
         {
             RequestOp.RequestOneofCase.RequestRange => operation.RequestRange.Serializable,
-            RequestOp.RequestOneofCase.RequestTxn => MayBeOld(operation.RequestTxn),
+            RequestOp.RequestOneofCase.RequestTxn => IsSerializable(operation.RequestTxn),
             _ => false,
         });
     }
@@ -81,9 +81,9 @@ internal static class Requests
         }
     }
 
-    private static void Require(bool isRight, Status otherwise)
+    private static void Require(bool condition, Status otherwise)
     {
-        if (!isRight)
+        if (!condition)
             throw new RpcException(otherwise);
     }
 }

@@ -6,11 +6,11 @@ using Grpc.Core;
 namespace Akka.Smr.Coordination.Etcd.Services;
 
 /// <summary>etcd's Watch service.</summary>
-internal sealed class WatchService(EtcdServiceContext front) : Watch.WatchBase
+internal sealed class WatchService(EtcdServiceContext etcd) : Watch.WatchBase
 {
     public override async Task Watch(IAsyncStreamReader<WatchRequest> requestStream, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
-        using var stream = new WatchStream(front, responseStream);
+        using var stream = new WatchStream(etcd, responseStream);
         await stream.Run(requestStream, AuthInterceptor.NeedsLeader(context), context.CancellationToken).ConfigureAwait(false);
     }
 }

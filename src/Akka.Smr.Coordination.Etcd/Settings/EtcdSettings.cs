@@ -61,16 +61,16 @@ internal sealed record EtcdSettings
 
     private void Check()
     {
-        var complaints = new ValidationErrors(Path);
-        complaints.Between("port", Port, 0, ushort.MaxValue);
-        complaints.Between("token-time-to-live", TokenTimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
-        complaints.Between("max-request-bytes", MaxRequestBytes, 1024, 512 * 1024 * 1024);
-        complaints.Between("max-operations", MaxOperations, 1, 100_000);
-        complaints.Between("max-watches", MaxWatches, 1, 1_000_000);
-        complaints.Between("progress-interval", ProgressInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(1));
+        var errors = new ValidationErrors(Path);
+        errors.Between("port", Port, 0, ushort.MaxValue);
+        errors.Between("token-time-to-live", TokenTimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
+        errors.Between("max-request-bytes", MaxRequestBytes, 1024, 512 * 1024 * 1024);
+        errors.Between("max-operations", MaxOperations, 1, 100_000);
+        errors.Between("max-watches", MaxWatches, 1, 1_000_000);
+        errors.Between("progress-interval", ProgressInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(1));
         foreach (var (name, _) in Users.Where(static user => string.IsNullOrEmpty(user.Value)))
-            complaints.Require(false, $"users.{name}", "", "a user needs a password");
-        Tls.Check(complaints);
-        complaints.Throw();
+            errors.Require(false, $"users.{name}", "", "a user needs a password");
+        Tls.Check(errors);
+        errors.Throw();
     }
 }

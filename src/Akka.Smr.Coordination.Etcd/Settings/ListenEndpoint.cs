@@ -18,7 +18,7 @@ internal static class ListenEndpoint
             throw Refuse(settings, "it must be an IP address of this node, or localhost.");
         if (!IPAddress.IsLoopback(address) && !settings.Tls.IsOn)
             throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
-        if (!IPAddress.IsLoopback(address) && !settings.Tls.AsksClients && settings.Users.Count == 0)
+        if (!IPAddress.IsLoopback(address) && !settings.Tls.RequiresClientCertificate && settings.Users.Count == 0)
             throw Refuse(settings, $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must be set to authenticate clients.");
         return address;
     }

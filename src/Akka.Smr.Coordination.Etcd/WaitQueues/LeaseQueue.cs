@@ -38,7 +38,7 @@ internal sealed class LeaseQueue
 
     /// <summary>Joins the queue, or keeps the existing position if the lease is already queued.</summary>
     /// <returns>The entry, and whether it already existed with a different value.</returns>
-    public async Task<(Place Place, bool HasOtherValue)> Join(long lease, ByteString value, CancellationToken cancellationToken)
+    public async Task<(LeaseQueueEntry Place, bool HasOtherValue)> Join(long lease, ByteString value, CancellationToken cancellationToken)
     {
         var key = ByteString.CopyFrom([.. Prefix.Span, .. Encoding.ASCII.GetBytes(lease.ToString("x", CultureInfo.InvariantCulture))]);
         var joining = new TxnRequest
@@ -49,7 +49,7 @@ internal sealed class LeaseQueue
         };
         var joined = await _store.Execute<TxnResponse>(joining, cancellationToken).ConfigureAwait(false);
         if (joined.Succeeded)
-            return (new Place(key, joined.Header.Revision, lease), false);
+            return (new LeaseQueueEntry(key, joined.Header.Revision, lease), false);
         var before = joined.Responses[0].ResponseRange.Kvs[0];
         if (!Participant.Is(before))
         {
@@ -59,26 +59,26 @@ internal sealed class LeaseQueue
                 $"The key \"{key.ToStringUtf8()}\" exists and is not attached to lease {lease}. Delete the key, or use another lease."));
         }
 
-        return (new Place(key, before.CreateRevision, lease), before.Value != value);
+        return (new LeaseQueueEntry(key, before.CreateRevision, lease), before.Value != value);
     }
 
     /// <summary>Waits until all predecessors have left.</summary>
     /// <returns>False if the entry itself is gone by then, because its lease has ended.</returns>
-    public async Task<bool> WaitForTurn(Place place, CancellationToken cancellationToken)
+    public async Task<bool> WaitUntilFirst(LeaseQueueEntry entry, CancellationToken cancellationToken)
     {
-        var isFirst = await _queue.WaitForPredecessors(string.Empty, place.Revision, null, IsQueued, cancellationToken)
+        var isFirst = await _queue.WaitForPredecessors(string.Empty, entry.Revision, null, IsQueued, cancellationToken)
             .ConfigureAwait(false);
         return isFirst && await IsQueued().ConfigureAwait(false);
 
         async Task<bool> IsQueued() =>
-            (await _store.Range(new RangeRequest { Key = place.Key }, cancellationToken).ConfigureAwait(false)).Kvs.Any(place.IsAt);
+            (await _store.Range(new RangeRequest { Key = entry.Key }, cancellationToken).ConfigureAwait(false)).Kvs.Any(entry.Matches);
     }
 
     /// <summary>Reads the oldest participant. The response has no key if the queue is empty.</summary>
     public Task<RangeResponse> First(CancellationToken cancellationToken) => _queue.First(cancellationToken);
 
     /// <summary>Waits until a key is put in the queue's range after a revision.</summary>
-    public async Task WaitForAnybody(long after, CancellationToken cancellationToken)
+    public async Task WaitForJoin(long after, CancellationToken cancellationToken)
     {
         await foreach (var change in Follow(Prefix, End, after, cancellationToken).ConfigureAwait(false))
         {
@@ -100,16 +100,16 @@ internal sealed class LeaseQueue
     }
 
     /// <summary>Runs an operation if the entry still exists. If the response has not succeeded, nothing was done.</summary>
-    public Task<TxnResponse> Do(Place place, RequestOp what, CancellationToken cancellationToken) =>
+    public Task<TxnResponse> ExecuteIfQueued(LeaseQueueEntry entry, RequestOp operation, CancellationToken cancellationToken) =>
         _store.Execute<TxnResponse>(
             new TxnRequest
             {
-                Compare = { new Compare { Key = place.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = place.Revision } },
-                Success = { what },
+                Compare = { new Compare { Key = entry.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = entry.Revision } },
+                Success = { operation },
             },
             cancellationToken);
 
     /// <summary>Deletes the entry. It is not an error if it is already gone.</summary>
-    public Task<TxnResponse> Leave(Place place, CancellationToken cancellationToken) =>
-        Do(place, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = place.Key } }, cancellationToken);
+    public Task<TxnResponse> Leave(LeaseQueueEntry entry, CancellationToken cancellationToken) =>
+        ExecuteIfQueued(entry, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = entry.Key } }, cancellationToken);
 }

@@ -14,28 +14,28 @@ internal static class QueueWaiter
 
     /// <summary>Waits until a lease is first in the queue.</summary>
     /// <returns>The lease's entry; null if the lease ended during the wait.</returns>
-    public static async Task<Place?> Wait(EtcdServiceContext front, LeaseQueue line, long lease, ByteString value, CancellationToken cancellationToken)
+    public static async Task<LeaseQueueEntry?> Wait(EtcdServiceContext etcd, LeaseQueue queue, long lease, ByteString value, CancellationToken cancellationToken)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
         if (lease == 0)
-            lease = (await front.Store.Execute<SessionList>(new OpenSession { TimeToLiveMs = TimeToLiveMs }, ended.Token).ConfigureAwait(false)).Sessions_[0].Id;
+            lease = (await etcd.Store.Execute<SessionList>(new OpenSession { TimeToLiveMs = TimeToLiveMs }, ended.Token).ConfigureAwait(false)).Sessions_[0].Id;
 
-        var (place, hasOtherValue) = await line.Join(lease, value, ended.Token).ConfigureAwait(false);
+        var (entry, hasOtherValue) = await queue.Join(lease, value, ended.Token).ConfigureAwait(false);
         try
         {
             if (hasOtherValue)
-                await line.Do(place, PutOf(place, value), ended.Token).ConfigureAwait(false);
-            return await line.WaitForTurn(place, ended.Token).ConfigureAwait(false) ? place : null;
+                await queue.ExecuteIfQueued(entry, PutOf(entry, value), ended.Token).ConfigureAwait(false);
+            return await queue.WaitUntilFirst(entry, ended.Token).ConfigureAwait(false) ? entry : null;
         }
         catch
         {
             // Otherwise a client that has disconnected would block the others until its lease ends.
-            await line.Leave(place, CancellationToken.None).ConfigureAwait(false);
+            await queue.Leave(entry, CancellationToken.None).ConfigureAwait(false);
             throw;
         }
     }
 
     /// <summary>Creates the operation that changes the value of an entry.</summary>
-    public static RequestOp PutOf(Place place, ByteString value) =>
-        new() { RequestPut = new PutRequest { Key = place.Key, Value = value, Lease = place.Lease, IgnoreLease = place.Lease == 0 } };
+    public static RequestOp PutOf(LeaseQueueEntry entry, ByteString value) =>
+        new() { RequestPut = new PutRequest { Key = entry.Key, Value = value, Lease = entry.Lease, IgnoreLease = entry.Lease == 0 } };
 }

@@ -12,34 +12,34 @@ internal sealed class RunningWatch : IDisposable
 {
     private static readonly ByteString FirstKey = ByteString.CopyFrom(0);
 
-    private readonly EtcdServiceContext _front;
+    private readonly EtcdServiceContext _etcd;
     private readonly WatchStream _stream;
     private readonly WatchCreateRequest _request;
     private readonly CancellationTokenSource _ended;
     private readonly StoreWatch _watch;
     private readonly long _after;
-    private long _toldUpTo;
+    private long _sentUpTo;
     private bool _isQuiet;
 
-    /// <param name="front">The shared service context.</param>
+    /// <param name="etcd">The shared service context.</param>
     /// <param name="stream">The stream that owns the watch.</param>
     /// <param name="id">The watch id within the stream.</param>
     /// <param name="request">The request that created the watch.</param>
     /// <param name="revision">The store's current revision.</param>
     /// <param name="cancellationToken">Cancelled when the stream ends.</param>
-    public RunningWatch(EtcdServiceContext front, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
+    public RunningWatch(EtcdServiceContext etcd, WatchStream stream, long id, WatchCreateRequest request, long revision, CancellationToken cancellationToken)
     {
-        (_front, _stream, Id, _request) = (front, stream, id, request);
+        (_etcd, _stream, Id, _request) = (etcd, stream, id, request);
         _after = request.StartRevision > 0 ? request.StartRevision - 1 : revision;
         _watch = new StoreWatch([SpanOf(request)], request.PrevKv) { StartsAtPresent = _after >= revision };
-        _toldUpTo = Math.Min(_after, revision);
+        _sentUpTo = Math.Min(_after, revision);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     }
 
     public long Id { get; }
 
     /// <summary>The revision up to which all matching changes have been sent to the client.</summary>
-    public long ToldUpTo => Volatile.Read(ref _toldUpTo);
+    public long SentUpTo => Volatile.Read(ref _sentUpTo);
 
     /// <summary>Completes when the watch has stopped sending.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
@@ -64,24 +64,24 @@ internal sealed class RunningWatch : IDisposable
     /// <summary>
     /// Returns true if a progress notification is due: the client requested them, and nothing was sent since the last call.
     /// </summary>
-    public bool IsToSayProgress() => _request.ProgressNotify && Interlocked.Exchange(ref _isQuiet, true);
+    public bool IsProgressDue() => _request.ProgressNotify && Interlocked.Exchange(ref _isQuiet, true);
 
     /// <summary>Advances the watch's position over revisions without matching changes, which it does not receive otherwise.</summary>
-    public async Task LookAhead(CancellationToken cancellationToken)
+    public async Task RefreshProgress(CancellationToken cancellationToken)
     {
         // The last event may be older than the history. The hub has followed the store since then.
         Advance(_watch.IdleUpTo);
-        var after = Math.Max(_after, ToldUpTo);
-        var question = new ReadChanges { AfterRevision = after, Spans = { _watch.Spans }, MaxBytes = 1, Established = true };
-        var next = await _front.Store.Query<Changes>(question, mayBeOld: true, cancellationToken).ConfigureAwait(false);
+        var after = Math.Max(_after, SentUpTo);
+        var query = new ReadChanges { AfterRevision = after, Spans = { _watch.Spans }, MaxBytes = 1, Established = true };
+        var next = await _etcd.Store.Query<Changes>(query, allowStale: true, cancellationToken).ConfigureAwait(false);
         if (next is { Events.Count: 0, CompactRevision: 0 })
             Advance(Math.Min(next.UpToRevision, next.Header.Revision));
     }
 
     private void Advance(long revision)
     {
-        for (var before = ToldUpTo; revision > before; before = ToldUpTo)
-            Interlocked.CompareExchange(ref _toldUpTo, revision, before);
+        for (var before = SentUpTo; revision > before; before = SentUpTo)
+            Interlocked.CompareExchange(ref _sentUpTo, revision, before);
     }
 
     private async Task Run(CancellationToken cancellationToken)
@@ -89,15 +89,15 @@ internal sealed class RunningWatch : IDisposable
         Exception? failure = null;
         try
         {
-            await foreach (var page in _front.Store.Follow(_watch, _after, cancellationToken).ConfigureAwait(false))
+            await foreach (var page in _etcd.Store.Follow(_watch, _after, cancellationToken).ConfigureAwait(false))
             {
-                await Tell(page, cancellationToken).ConfigureAwait(false);
+                await Send(page, cancellationToken).ConfigureAwait(false);
                 Advance(page.UpToRevision);
             }
         }
         catch (RevisionCompactedException compacted)
         {
-            failure = await TellThatCompacted(compacted.FirstRevision, cancellationToken).ConfigureAwait(false);
+            failure = await SendCompacted(compacted.FirstRevision, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -108,29 +108,29 @@ internal sealed class RunningWatch : IDisposable
             failure = broken;
         }
 
-        _stream.Leave(this, failure);
+        _stream.OnWatchEnded(this, failure);
     }
 
-    private async Task Tell(Changes page, CancellationToken cancellationToken)
+    private async Task Send(Changes page, CancellationToken cancellationToken)
     {
         var answer = new WatchResponse { Header = new ResponseHeader { Revision = page.UpToRevision }, WatchId = Id };
         answer.Events.Add(page.Events.Where(IsWanted));
         if (answer.Events.Count == 0)
             return;
         Volatile.Write(ref _isQuiet, false);
-        foreach (var part in _request.Fragment ? Fragments.Of(answer, _front.Settings.MaxRequestBytes) : [answer])
-            await _stream.Tell(part, cancellationToken).ConfigureAwait(false);
+        foreach (var part in _request.Fragment ? Fragments.Of(answer, _etcd.Settings.MaxRequestBytes) : [answer])
+            await _stream.Send(part, cancellationToken).ConfigureAwait(false);
     }
 
     private bool IsWanted(Change change) =>
         !_request.Filters.Contains(change.Type == Change.Types.EventType.Put ? WatchCreateRequest.Types.FilterType.Noput : WatchCreateRequest.Types.FilterType.Nodelete);
 
-    private async Task<Exception?> TellThatCompacted(long firstRevision, CancellationToken cancellationToken)
+    private async Task<Exception?> SendCompacted(long firstRevision, CancellationToken cancellationToken)
     {
         try
         {
             var answer = new WatchResponse { Header = new ResponseHeader { Revision = firstRevision }, WatchId = Id, Canceled = true, CompactRevision = firstRevision };
-            await _stream.Tell(answer, cancellationToken).ConfigureAwait(false);
+            await _stream.Send(answer, cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (Exception broken)

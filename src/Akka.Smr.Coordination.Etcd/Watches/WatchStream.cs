@@ -11,7 +11,7 @@ namespace Akka.Smr.Coordination.Etcd.Watches;
 /// One client's watch stream. Each watch reads its next page only after the client has accepted the previous one, and requests are read one
 /// at a time. So a slow client costs at most one page per watch.
 /// </summary>
-internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<WatchResponse> client) : IDisposable
+internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<WatchResponse> client) : IDisposable
 {
     /// <summary>The watch id that means "no watch" or "all watches".</summary>
     private const long NoWatch = -1;
@@ -26,8 +26,8 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
     /// </summary>
     public async Task Run(IAsyncStreamReader<WatchRequest> requests, bool needsLeader, CancellationToken cancellationToken)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, front.Stopping);
-        Task[] work = [Receive(requests, ended.Token), SayProgress(ended.Token), needsLeader ? front.Members.LoseLeader(ended.Token) : _broken.Task, _broken.Task];
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
+        Task[] work = [Receive(requests, ended.Token), SendPeriodicProgress(ended.Token), needsLeader ? etcd.Members.FailWhenLeaderless(ended.Token) : _broken.Task, _broken.Task];
         try
         {
             await (await Task.WhenAny(work).ConfigureAwait(false)).ConfigureAwait(false);
@@ -41,9 +41,9 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
     }
 
     /// <summary>Sends a response once the client has accepted the previous one.</summary>
-    public async Task Tell(WatchResponse answer, CancellationToken cancellationToken)
+    public async Task Send(WatchResponse answer, CancellationToken cancellationToken)
     {
-        answer.Header = await front.Members.Complete(answer.Header).ConfigureAwait(false);
+        answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         await _writing.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -57,7 +57,7 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
     }
 
     /// <summary>Removes a watch that has ended on its own and has notified the client. If the watch failed, the stream fails too.</summary>
-    public void Leave(RunningWatch watch, Exception? failure)
+    public void OnWatchEnded(RunningWatch watch, Exception? failure)
     {
         if (_watches.TryRemove(watch.Id, out _))
             watch.Dispose();
@@ -76,7 +76,7 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
             {
                 WatchRequest.RequestOneofCase.Create => Create(request.Create, cancellationToken),
                 WatchRequest.RequestOneofCase.Cancel => Cancel(request.Cancel.WatchId, cancellationToken),
-                WatchRequest.RequestOneofCase.Progress => SayProgressOfAll(cancellationToken),
+                WatchRequest.RequestOneofCase.Progress => SendStreamProgress(cancellationToken),
                 _ => Task.CompletedTask,
             }).ConfigureAwait(false);
         }
@@ -86,17 +86,17 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
 
     private async Task Create(WatchCreateRequest request, CancellationToken cancellationToken)
     {
-        var revision = await front.Store.Revision(cancellationToken).ConfigureAwait(false);
+        var revision = await etcd.Store.Revision(cancellationToken).ConfigureAwait(false);
         var header = new ResponseHeader { Revision = revision };
         if (Refusal(request) is { } reason)
         {
             var refused = new WatchResponse { Header = header, WatchId = NoWatch, Created = true, Canceled = true, CancelReason = reason };
-            await Tell(refused, cancellationToken).ConfigureAwait(false);
+            await Send(refused, cancellationToken).ConfigureAwait(false);
             return;
         }
 
-        var watch = new RunningWatch(front, this, request.WatchId != 0 ? request.WatchId : NextId(), request, revision, cancellationToken);
-        await Tell(new WatchResponse { Header = header, WatchId = watch.Id, Created = true }, cancellationToken).ConfigureAwait(false);
+        var watch = new RunningWatch(etcd, this, request.WatchId != 0 ? request.WatchId : NextId(), request, revision, cancellationToken);
+        await Send(new WatchResponse { Header = header, WatchId = watch.Id, Created = true }, cancellationToken).ConfigureAwait(false);
         _watches[watch.Id] = watch;
         watch.Start();
     }
@@ -105,7 +105,7 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
         request.StartRevision < 0 ? EtcdError.Compacted.Detail
         : KeyBounds.Of(RunningWatch.SpanOf(request)).IsEmpty ? "mvcc: watcher range is empty"
         : request.WatchId != 0 && _watches.ContainsKey(request.WatchId) ? "mvcc: duplicate watch ID provided on the WatchStream"
-        : _watches.Count >= front.Settings.MaxWatches ? EtcdError.TooManyRequests.Detail
+        : _watches.Count >= etcd.Settings.MaxWatches ? EtcdError.TooManyRequests.Detail
         : null;
 
     private long NextId()
@@ -122,31 +122,31 @@ internal sealed class WatchStream(EtcdServiceContext front, IServerStreamWriter<
             return;
         using var _ = watch;
         await watch.Stop().ConfigureAwait(false);
-        await Tell(new WatchResponse { Header = new ResponseHeader { Revision = watch.ToldUpTo }, WatchId = id, Canceled = true }, cancellationToken).ConfigureAwait(false);
+        await Send(new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = id, Canceled = true }, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Answers a progress request with the lowest position of all watches: the revision up to which the client has missed nothing.
     /// </summary>
-    private async Task SayProgressOfAll(CancellationToken cancellationToken)
+    private async Task SendStreamProgress(CancellationToken cancellationToken)
     {
         var watches = _watches.Values.ToList();
         if (watches.Count == 0)
             return;
-        await Task.WhenAll(watches.Select(watch => watch.LookAhead(cancellationToken))).ConfigureAwait(false);
-        var header = new ResponseHeader { Revision = watches.Min(static watch => watch.ToldUpTo) };
-        await Tell(new WatchResponse { Header = header, WatchId = NoWatch }, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(watches.Select(watch => watch.RefreshProgress(cancellationToken))).ConfigureAwait(false);
+        var header = new ResponseHeader { Revision = watches.Min(static watch => watch.SentUpTo) };
+        await Send(new WatchResponse { Header = header, WatchId = NoWatch }, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task SayProgress(CancellationToken cancellationToken)
+    private async Task SendPeriodicProgress(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(front.Settings.ProgressInterval);
+        using var timer = new PeriodicTimer(etcd.Settings.ProgressInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
         {
-            foreach (var watch in _watches.Values.Where(static watch => watch.IsToSayProgress()))
+            foreach (var watch in _watches.Values.Where(static watch => watch.IsProgressDue()))
             {
-                await watch.LookAhead(cancellationToken).ConfigureAwait(false);
-                await Tell(new WatchResponse { Header = new ResponseHeader { Revision = watch.ToldUpTo }, WatchId = watch.Id }, cancellationToken).ConfigureAwait(false);
+                await watch.RefreshProgress(cancellationToken).ConfigureAwait(false);
+                await Send(new WatchResponse { Header = new ResponseHeader { Revision = watch.SentUpTo }, WatchId = watch.Id }, cancellationToken).ConfigureAwait(false);
             }
         }
     }

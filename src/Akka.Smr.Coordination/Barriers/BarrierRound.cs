@@ -5,16 +5,16 @@ namespace Akka.Smr.Coordination.Barriers;
 /// <summary>One party's participation in a round of a barrier.</summary>
 public sealed class BarrierRound : IAsyncDisposable
 {
-    private readonly WaitQueueEntry _place;
+    private readonly WaitQueueEntry _queueEntry;
     private readonly Func<CancellationToken, Task> _waitForOthers;
 
-    internal BarrierRound(WaitQueueEntry place, Func<CancellationToken, Task> waitForOthers) => (_place, _waitForOthers) = (place, waitForOthers);
+    internal BarrierRound(WaitQueueEntry queueEntry, Func<CancellationToken, Task> waitForOthers) => (_queueEntry, _waitForOthers) = (queueEntry, waitForOthers);
 
     /// <summary>
     /// Cancelled when the party leaves. If this node's session expires, it is cancelled before the other parties continue without this one,
     /// provided that this process is running.
     /// </summary>
-    public CancellationToken Lost => _place.Lost;
+    public CancellationToken Lost => _queueEntry.Lost;
 
     /// <summary>
     /// Leaves the barrier and waits until all parties of the same round have left or their sessions have expired. The wait survives node
@@ -25,10 +25,10 @@ public sealed class BarrierRound : IAsyncDisposable
     /// </param>
     public async Task Leave(CancellationToken cancellationToken = default)
     {
-        await _place.DisposeAsync().ConfigureAwait(false);
+        await _queueEntry.DisposeAsync().ConfigureAwait(false);
         await _waitForOthers(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Leaves the barrier without waiting for the other parties.</summary>
-    public ValueTask DisposeAsync() => _place.DisposeAsync();
+    public ValueTask DisposeAsync() => _queueEntry.DisposeAsync();
 }

@@ -20,18 +20,18 @@ public sealed class ClusterBarrier
     public const int MostParties = 256;
 
     private readonly Coordination _coordination;
-    private readonly CapacityCheck _agreement;
-    private readonly SessionQueue _line;
+    private readonly CapacityCheck _capacityCheck;
+    private readonly SessionQueue _queue;
     private readonly KeyRange _all;
     private readonly string _parties;
 
     // The key that stores the highest token admitted so far. It can outlive its round, because later parties have higher tokens.
     private readonly string _open;
 
-    internal ClusterBarrier(Coordination coordination, string name, int parties, SessionQueue line)
+    internal ClusterBarrier(Coordination coordination, string name, int parties, SessionQueue queue)
     {
-        (_coordination, Name, Parties, _line) = (coordination, name, parties, line);
-        _agreement = new CapacityCheck($"The barrier {name}", parties);
+        (_coordination, Name, Parties, _queue) = (coordination, name, parties, queue);
+        _capacityCheck = new CapacityCheck($"The barrier {name}", parties);
         _all = KeyRange.Prefix($"{name}.barrier/");
         (_parties, _open) = ($"{name}.barrier/in/", $"{name}.barrier/open");
     }
@@ -52,49 +52,49 @@ public sealed class ClusterBarrier
     public async Task<BarrierRound> Enter(CancellationToken cancellationToken = default)
     {
         var last = 0L;
-        var intent = new AcquireOptions
+        var acquireOptions = new AcquireOptions
         {
-            Value = _agreement.Value,
-            Rivals = null,
-            Purpose = async (place, ended) => (last = await WaitForAll(place, ended).ConfigureAwait(false)) > 0,
+            Value = _capacityCheck.Value,
+            BlockingKind = null,
+            AcquireResource = async (queueEntry, ended) => (last = await WaitForAll(queueEntry, ended).ConfigureAwait(false)) > 0,
         };
-        var place = await _line.Enter(intent, cancellationToken).ConfigureAwait(false);
-        return new BarrierRound(place, left => WaitUntilEmpty(last, left));
+        var queueEntry = await _queue.Enter(acquireOptions, cancellationToken).ConfigureAwait(false);
+        return new BarrierRound(queueEntry, left => WaitUntilEmpty(last, left));
     }
 
     /// <returns>The highest token admitted in this party's round, or 0 if its queue entry was lost.</returns>
-    private async Task<long> WaitForAll(WaitQueueEntry place, CancellationToken cancellationToken)
+    private async Task<long> WaitForAll(WaitQueueEntry queueEntry, CancellationToken cancellationToken)
     {
         for (; ; )
         {
             // Reads two rounds: the parties that have not left yet, and the next round.
-            var view = await Read(2 * Parties, [KeyOperation.Get(place.Key)], cancellationToken).ConfigureAwait(false);
-            var here = view.Read[0].Entries;
+            var view = await Read(2 * Parties, [KeyOperation.Get(queueEntry.Key)], cancellationToken).ConfigureAwait(false);
+            var present = view.Read[0].Entries;
             var open = view.Read[1].Entries is [var entry] ? entry : null;
-            var last = open is null ? 0 : long.TryParse(open.Text, CultureInfo.InvariantCulture, out var upTo) ? upTo : throw Foreign(open);
-            if (!view.Read[2].Entries.Any(place.IsAt))
+            var last = open is null ? 0 : long.TryParse(open.Text, CultureInfo.InvariantCulture, out var upTo) ? upTo : throw ForeignKeyError(open);
+            if (!view.Read[2].Entries.Any(queueEntry.Matches))
                 return 0;
-            if (place.Token <= last)
+            if (queueEntry.Token <= last)
                 return last;
-            if (here.FirstOrDefault(party => party.CreateRevision < place.Token && !Participant.Is(party)) is { } foreign)
-                throw Foreign(foreign);
-            if (here[0].CreateRevision < place.Token)
-                _agreement.Verify(here[0]);
+            if (present.FirstOrDefault(party => party.CreateRevision < queueEntry.Token && !Participant.Is(party)) is { } foreign)
+                throw ForeignKeyError(foreign);
+            if (present[0].CreateRevision < queueEntry.Token)
+                _capacityCheck.Verify(present[0]);
 
             // The last party of a round admits the whole round.
-            if (here.Count >= Parties && here[0].CreateRevision > last && place.IsAt(here[Parties - 1]))
-                await Open(place, here.Take(Parties), open?.ModRevision ?? 0, cancellationToken).ConfigureAwait(false);
-            await _coordination.PatientKeys.NextChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
+            if (present.Count >= Parties && present[0].CreateRevision > last && queueEntry.Matches(present[Parties - 1]))
+                await Open(queueEntry, present.Take(Parties), open?.ModRevision ?? 0, cancellationToken).ConfigureAwait(false);
+            await _coordination.RetryingKeys.WaitForChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>
     /// Admits the round if all of its parties are still present. Otherwise a key has changed, and all parties read the state again.
     /// </summary>
-    private Task<TransactionResult> Open(WaitQueueEntry place, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.PatientKeys.Insist(
-        () => place.Transact(
+    private Task<TransactionResult> Open(WaitQueueEntry queueEntry, IEnumerable<KeyEntry> round, long openedAt, CancellationToken cancellationToken) => _coordination.RetryingKeys.Retry(
+        () => queueEntry.Transact(
             [KeyCondition.ModifiedAt(_open, openedAt), .. round.Select(entry => KeyCondition.CreatedAt(entry.Key, entry.CreateRevision))],
-            [KeyOperation.Put(_open, place.Token.ToString(CultureInfo.InvariantCulture))],
+            [KeyOperation.Put(_open, queueEntry.Token.ToString(CultureInfo.InvariantCulture))],
             [],
             cancellationToken),
         cancellationToken);
@@ -104,12 +104,12 @@ public sealed class ClusterBarrier
         while (await Read(1, [], cancellationToken).ConfigureAwait(false) is var view && view.Read[0].Entries is [var first] && first.CreateRevision <= last)
         {
             if (!Participant.Is(first))
-                throw Foreign(first);
-            await _coordination.PatientKeys.NextChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
+                throw ForeignKeyError(first);
+            await _coordination.RetryingKeys.WaitForChange(_all, view.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private InvalidOperationException Foreign(KeyEntry entry) => new(
+    private InvalidOperationException ForeignKeyError(KeyEntry entry) => new(
         $"The barrier {Name} cannot be used: the key \"{entry.Key}\" is under its prefix \"{_all.Key}\" but was not written by it. " +
         "Delete the key, or give the barrier another name.");
 
@@ -119,7 +119,7 @@ public sealed class ClusterBarrier
         var (key, end) = KeyBytes.Of(KeyRange.Prefix(_parties));
         var first = new RangeRequest { Key = key, RangeEnd = end, Limit = limit };
         (first.SortTarget, first.SortOrder) = (RangeRequest.Types.SortTarget.Create, RangeRequest.Types.SortOrder.Ascend);
-        return _coordination.PatientKeys.Insist(
+        return _coordination.RetryingKeys.Retry(
             () => _coordination.Keys.Transact([], [KeyOperation.Read(first), KeyOperation.Get(_open), .. others], cancellationToken: cancellationToken), cancellationToken);
     }
 }

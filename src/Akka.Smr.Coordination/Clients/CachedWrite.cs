@@ -8,7 +8,7 @@ namespace Akka.Smr.Coordination.Clients;
 internal static class CachedWrite
 {
     // A cache that keeps its session alive but does not return the keys for this long is faulty. Cache sessions expire much sooner.
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     // The store remembers a pending write for five seconds.
     private static readonly TimeSpan RecallAgainAfter = TimeSpan.FromSeconds(3);
@@ -20,10 +20,10 @@ internal static class CachedWrite
     /// <param name="write">Executes the command. Fails while the keys are cached.</param>
     /// <param name="refusal">The store's original refusal.</param>
     /// <param name="promise">The promise that the caller awaits.</param>
-    public static async Task Do<T>(StoreClient store, NodeTime time, IMessage command, Func<Task<T>> write, Exception refusal, Promise<T> promise)
+    public static async Task Run<T>(StoreClient store, NodeTime time, IMessage command, Func<Task<T>> write, Exception refusal, Promise<T> promise)
     {
         var spans = WrittenBy(command).ToList();
-        var giveUpAt = time.Now + Longest;
+        var giveUpAt = time.Now + MaxWait;
         try
         {
             while (time.Now < giveUpAt && !promise.Task.IsCompleted)
@@ -31,7 +31,7 @@ internal static class CachedWrite
                 await Recall(store, time, spans, giveUpAt).ConfigureAwait(false);
                 try
                 {
-                    promise.Keep(await write().ConfigureAwait(false));
+                    promise.TrySetResult(await write().ConfigureAwait(false));
                     return;
                 }
                 catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Cached)
@@ -40,11 +40,11 @@ internal static class CachedWrite
                 }
             }
 
-            promise.Break(refusal);
+            promise.SetException(refusal);
         }
         catch (Exception failure)
         {
-            promise.Break(failure);
+            promise.SetException(failure);
         }
     }
 
@@ -68,7 +68,7 @@ internal static class CachedWrite
             var index = 0L;
             while (holders.Sessions.Count > 0 && time.Now - recalledAt < RecallAgainAfter)
             {
-                await store.WaitForNews(index, CancellationToken.None).ConfigureAwait(false);
+                await store.WaitForIndexAfter(index, CancellationToken.None).ConfigureAwait(false);
                 (holders, index) = await store.Query<CacheHolders>(new GetCacheHolders { Spans = { spans } }, StoreClient.Fresh).ConfigureAwait(false);
             }
 

@@ -20,13 +20,13 @@ internal sealed class Promise<T>
     public Task<T> Task => _source.Task;
 
     /// <summary>Completes the task. Returns false if it has already completed, for example because the caller cancelled.</summary>
-    public bool Keep(T value)
+    public bool TrySetResult(T value)
     {
         Release();
         return _source.TrySetResult(value);
     }
 
-    public void Break(Exception reason)
+    public void SetException(Exception reason)
     {
         Release();
         _source.TrySetException(reason);

@@ -19,7 +19,7 @@ internal static class RangePages
     {
         while (true)
         {
-            var page = new RangeRequest(request) { MaxBytes = store.AnswerBytes };
+            var page = new RangeRequest(request) { MaxBytes = store.MaxReplyBytes };
             var all = await queryFirst(page).ConfigureAwait(false);
             if (!IsCut(request, all))
                 return all;

@@ -44,7 +44,7 @@ internal static class SessionPages
 
     private static Task<Protos.Sessions> Query(StoreClient store, GetSessions query, CancellationToken cancellationToken)
     {
-        query.MaxBytes = store.AnswerBytes;
+        query.MaxBytes = store.MaxReplyBytes;
         return store.Query<Protos.Sessions>(query, cancellationToken: cancellationToken);
     }
 }

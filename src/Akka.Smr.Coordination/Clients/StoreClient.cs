@@ -31,24 +31,24 @@ internal sealed class StoreClient
     private readonly SeenIndex _seen = new();
 
     // Commands are not sent until this task completes; see Revision.
-    private Task _before = Task.CompletedTask;
+    private Task _pendingRevisionReads = Task.CompletedTask;
 
     /// <param name="group">The group.</param>
     /// <param name="time">The node's clock.</param>
-    /// <param name="answerBytes">See <see cref="AnswerBytes"/>.</param>
+    /// <param name="answerBytes">See <see cref="MaxReplyBytes"/>.</param>
     public StoreClient(SmrClient group, NodeTime time, int answerBytes)
     {
-        (_proxy, _time, AnswerBytes) = (group.Proxy, time, answerBytes);
+        (_proxy, _time, MaxReplyBytes) = (group.Proxy, time, answerBytes);
         var ended = new CancellationTokenSource();
         _termination = ended.Token;
         _ = group.System.WhenTerminated.ContinueWith(_ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
-    public int AnswerBytes { get; }
+    public int MaxReplyBytes { get; }
 
     /// <summary>The maximum size of a key plus its value, in bytes.</summary>
-    public required int EntryBytes { get; init; }
+    public required int MaxEntryBytes { get; init; }
 
     /// <summary>The limit on the entries that one transaction returns, in bytes.</summary>
     public required int TransactionReplyBytes { get; init; }
@@ -107,29 +107,29 @@ internal sealed class StoreClient
         where T : class, IMessage => Ask<T, (T, long)>(
             new SmrBoundedQuery(query, bound), MessageKind.Query, static (answer, index) => (answer, index), cancellationToken);
 
-    /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="Answered"/>.</summary>
-    public void Query<T>(IMessage query, ReadBound bound, IActorRef asker, object question)
+    /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
+    public void Query<T>(IMessage query, ReadBound bound, IActorRef replyTo, object correlation)
         where T : class, IMessage =>
-        _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
+        _proxy.Tell(new ClientRequest(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
 
     /// <summary>
     /// Long-polls until the nearest replica has applied an entry after the given index, or the poll times out. Fails with
     /// <see cref="SmrRejectedException"/> if no replica can answer.
     /// </summary>
-    public Task WaitForNews(long index, CancellationToken cancellationToken)
+    public Task WaitForIndexAfter(long index, CancellationToken cancellationToken)
     {
         var promise = Promise<bool>(cancellationToken);
-        _proxy.Tell(new IndexRequest(index, new AskingTask<IndexKnown, bool>(promise, static (_, _) => true)), ActorRefs.NoSender);
+        _proxy.Tell(new IndexRequest(index, new StoreTaskCompletion<IndexKnown, bool>(promise, static (_, _) => true)), ActorRefs.NoSender);
         return promise.Task;
     }
 
-    /// <summary>Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="Answered"/>.</summary>
-    public void WaitForNews(long index, IActorRef asker, object question) =>
-        _proxy.Tell(new IndexRequest(index, new AskingActor<IndexKnown>(asker, question)), ActorRefs.NoSender);
+    /// <summary>Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
+    public void WaitForIndexAfter(long index, IActorRef replyTo, object correlation) =>
+        _proxy.Tell(new IndexRequest(index, new StoreActorCompletion<IndexKnown>(replyTo, correlation)), ActorRefs.NoSender);
 
-    /// <summary>Executes a command exactly once. The actor receives exactly one <see cref="Answered"/>, unless its node stops.</summary>
-    public void Execute<T>(IMessage command, IActorRef asker, object question)
-        where T : class, IMessage => _proxy.Tell(new ClientRequest(command, MessageKind.Command, new AskingActor<T>(asker, question)), ActorRefs.NoSender);
+    /// <summary>Executes a command exactly once. The actor receives exactly one <see cref="StoreRequestCompleted"/>, unless its node stops.</summary>
+    public void Execute<T>(IMessage command, IActorRef replyTo, object correlation)
+        where T : class, IMessage => _proxy.Tell(new ClientRequest(command, MessageKind.Command, new StoreActorCompletion<T>(replyTo, correlation)), ActorRefs.NoSender);
 
     /// <summary>
     /// Reads the store's current revision. Commands that are submitted on this node after the call are held until the revision is known, so
@@ -142,45 +142,45 @@ internal sealed class StoreClient
         Task before;
         do
         {
-            before = Volatile.Read(ref _before);
+            before = Volatile.Read(ref _pendingRevisionReads);
         }
-        while (Interlocked.CompareExchange(ref _before, before.IsCompleted ? revision : Task.WhenAll(before, revision), before) != before);
+        while (Interlocked.CompareExchange(ref _pendingRevisionReads, before.IsCompleted ? revision : Task.WhenAll(before, revision), before) != before);
         return revision;
     }
 
     /// <summary>Creates a promise that completes at the latest when the actor system terminates.</summary>
     public Promise<T> Promise<T>(CancellationToken cancellationToken) => new(_time.Promise<T>(), cancellationToken, _termination);
 
-    private Task<TResult> Ask<TAnswer, TResult>(object message, MessageKind intent, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
+    private Task<TResult> Ask<TAnswer, TResult>(object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
         where TAnswer : class
     {
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<TResult>(cancellationToken);
-        var isCommand = intent == MessageKind.Command;
-        if (isCommand && EntrySize.Largest((IMessage)message) is var size && size > EntryBytes)
+        var isCommand = kind == MessageKind.Command;
+        if (isCommand && EntrySize.Largest((IMessage)message) is var size && size > MaxEntryBytes)
         {
             return Task.FromException<TResult>(new SmrRejectedException(
-                SmrRejection.TooLarge, $"Cannot write a key and value of {size} bytes: at most {EntryBytes} bytes can be read back. Use a smaller value or raise max-command-bytes."));
+                SmrRejection.TooLarge, $"Cannot write a key and value of {size} bytes: at most {MaxEntryBytes} bytes can be read back. Use a smaller value or raise max-command-bytes."));
         }
 
         var promise = Promise<TResult>(cancellationToken);
-        var asking = new AskingTask<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null, Seen = _seen };
-        var request = new ClientRequest(message, intent, asking);
-        var before = Volatile.Read(ref _before);
+        var completion = new StoreTaskCompletion<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null, Seen = _seen };
+        var request = new ClientRequest(message, kind, completion);
+        var before = Volatile.Read(ref _pendingRevisionReads);
         if (!isCommand || before.IsCompleted)
             _proxy.Tell(request, ActorRefs.NoSender);
         else
             _ = before.ContinueWith(_ => _proxy.Tell(request, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return promise.Task;
 
-        void Recall(Exception refusal) => _ = CachedWrite.Do(this, _time, (IMessage)message, Again, refusal, promise);
+        void Recall(Exception refusal) => _ = CachedWrite.Run(this, _time, (IMessage)message, Retry, refusal, promise);
 
-        Task<TResult> Again()
+        Task<TResult> Retry()
         {
-            var again = Promise<TResult>(CancellationToken.None);
-            var caller = new AskingTask<TAnswer, TResult>(again, read) { Seen = _seen };
-            _proxy.Tell(new ClientRequest(message, intent, caller), ActorRefs.NoSender);
-            return again.Task;
+            var retry = Promise<TResult>(CancellationToken.None);
+            var caller = new StoreTaskCompletion<TAnswer, TResult>(retry, read) { Seen = _seen };
+            _proxy.Tell(new ClientRequest(message, kind, caller), ActorRefs.NoSender);
+            return retry.Task;
         }
     }
 }

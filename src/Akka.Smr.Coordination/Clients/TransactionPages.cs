@@ -58,13 +58,13 @@ internal static class TransactionPages
     {
         var limited = new TxnRequest(request)
         {
-            Limits = new ReplyLimits { InlineBytes = store.EntryBytes, TotalBytes = store.TransactionReplyBytes },
+            Limits = new ReplyLimits { InlineBytes = store.MaxEntryBytes, TotalBytes = store.TransactionReplyBytes },
         };
 
         // Version 1 of the state machine ignores the limits, but honours max_bytes.
         var spans = Spans(limited).ToList();
         foreach (var span in spans)
-            span.MaxBytes = Math.Max(1, store.AnswerBytes / spans.Count);
+            span.MaxBytes = Math.Max(1, store.MaxReplyBytes / spans.Count);
         return limited;
     }
 

@@ -11,9 +11,9 @@ namespace Akka.Smr.Coordination.Elections;
 public sealed class Election
 {
     private readonly Coordination _coordination;
-    private readonly SessionQueue _line;
+    private readonly SessionQueue _queue;
 
-    internal Election(Coordination coordination, string name, SessionQueue line) => (_coordination, Name, _line) = (coordination, name, line);
+    internal Election(Coordination coordination, string name, SessionQueue queue) => (_coordination, Name, _queue) = (coordination, name, queue);
 
     /// <summary>The name of the election.</summary>
     public string Name { get; }
@@ -28,13 +28,13 @@ public sealed class Election
     public async Task<Leadership> Campaign(string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return new Leadership(Name, await _line.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
+        return new Leadership(Name, await _queue.Enter(new AcquireOptions { Value = Encoding.UTF8.GetBytes(value) }, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Returns the current leader, or null if there is none.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<ElectedLeader?> Leader(CancellationToken cancellationToken = default) =>
-        Of(await _line.First(cancellationToken).ConfigureAwait(false));
+        Of(await _queue.First(cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Yields the current leader, and then each change of the leader or its value; null means that there is no leader. The stream survives
@@ -45,7 +45,7 @@ public sealed class Election
     {
         ElectedLeader? last = null;
         var isFirst = true;
-        await foreach (var list in _coordination.PatientKeys.Follow(KeyRange.Prefix(Name + "/"), _line.First, cancellationToken).ConfigureAwait(false))
+        await foreach (var list in _coordination.RetryingKeys.Follow(KeyRange.Prefix(Name + "/"), _queue.First, cancellationToken).ConfigureAwait(false))
         {
             var leader = Of(list);
             if (leader == last && !isFirst)

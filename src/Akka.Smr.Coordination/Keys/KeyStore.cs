@@ -121,10 +121,10 @@ public sealed class KeyStore
         options ??= new WatchOptions();
         ArgumentOutOfRangeException.ThrowIfNegative(options.FromRevision, nameof(options));
         var (key, end) = KeyBytes.Of(keys);
-        var after = options.FromRevision > 0 ? Task.FromResult(options.FromRevision - 1) : _changes.Present(cancellationToken);
+        var after = options.FromRevision > 0 ? Task.FromResult(options.FromRevision - 1) : _changes.CurrentRevision(cancellationToken);
         var span = new KeySpan { Key = key, RangeEnd = end };
         var watch = new Watch([span], options.WithPrevious) { StartsAtPresent = options.FromRevision == 0 };
-        return Tell(watch, after, cancellationToken);
+        return StreamChanges(watch, after, cancellationToken);
     }
 
     /// <summary>Returns an in-memory cache of keys that is never stale. Calls with the same range return the same cache.</summary>
@@ -155,15 +155,15 @@ public sealed class KeyStore
         ArgumentOutOfRangeException.ThrowIfNegative(options.Revision, nameof(options));
         ArgumentOutOfRangeException.ThrowIfNegative(options.Limit, nameof(options));
         var (key, end) = KeyBytes.Of(keys);
-        var question = new RangeRequest { Key = key, RangeEnd = end, Revision = options.Revision, Limit = options.Limit, KeysOnly = options.KeysOnly };
+        var request = new RangeRequest { Key = key, RangeEnd = end, Revision = options.Revision, Limit = options.Limit, KeysOnly = options.KeysOnly };
         var consistency = options.Consistency ?? ReadConsistency.Linearizable;
-        return end.IsEmpty && options.Revision == 0 ? _store.Query(question, read, consistency, cancellationToken) : ReadMany();
+        return end.IsEmpty && options.Revision == 0 ? _store.Query(request, read, consistency, cancellationToken) : ReadMany();
 
         async Task<T> ReadMany()
         {
             try
             {
-                return read(await _store.Range(question, consistency, cancellationToken).ConfigureAwait(false));
+                return read(await _store.Range(request, consistency, cancellationToken).ConfigureAwait(false));
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
             {
@@ -173,17 +173,17 @@ public sealed class KeyStore
         }
     }
 
-    private async IAsyncEnumerable<KeyChange> Tell(Watch watch, Task<long> after, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<KeyChange> StreamChanges(Watch watch, Task<long> after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var page in _changes.Read(watch, await after.ConfigureAwait(false), cancellationToken).ConfigureAwait(false))
         {
             // A revision is delivered whole or not at all.
             var incomplete = watch.WithPrevious ? page.Events.FirstOrDefault(Watches.Watch.LacksPrevious)?.Kv : null;
-            foreach (var happened in page.Events)
+            foreach (var change in page.Events)
             {
-                if (happened.Kv.ModRevision == incomplete?.ModRevision)
+                if (change.Kv.ModRevision == incomplete?.ModRevision)
                     throw RevisionCompactedException.OfPreviousValue(incomplete.Key.ToStringUtf8(), incomplete.ModRevision);
-                yield return KeyChange.Of(happened);
+                yield return KeyChange.Of(change);
             }
         }
     }

@@ -3,16 +3,16 @@ namespace Akka.Smr.Coordination.Leases;
 /// <summary>An asynchronous mutex that is granted in FIFO order.</summary>
 internal sealed class AsyncLock
 {
-    private readonly Lock _change = new();
+    private readonly Lock _lock = new();
     private readonly Queue<TaskCompletionSource> _waiting = [];
     private bool _isTaken;
 
     /// <summary>Waits for the lock. A caller that acquires it must release it.</summary>
-    /// <param name="patience">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
-    public async Task Take(CancellationToken patience)
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    public async Task Acquire(CancellationToken cancellationToken)
     {
-        TaskCompletionSource mine;
-        lock (_change)
+        TaskCompletionSource waiter;
+        lock (_lock)
         {
             if (!_isTaken)
             {
@@ -20,18 +20,18 @@ internal sealed class AsyncLock
                 return;
             }
 
-            mine = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _waiting.Enqueue(mine);
+            waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Enqueue(waiter);
         }
 
-        using (patience.UnsafeRegister(static (waiting, token) => ((TaskCompletionSource)waiting!).TrySetCanceled(token), mine))
-            await mine.Task.ConfigureAwait(false);
+        using (cancellationToken.UnsafeRegister(static (waiting, token) => ((TaskCompletionSource)waiting!).TrySetCanceled(token), waiter))
+            await waiter.Task.ConfigureAwait(false);
     }
 
     /// <summary>Releases the lock to the next waiter that has not cancelled.</summary>
-    public void Pass()
+    public void Release()
     {
-        lock (_change)
+        lock (_lock)
         {
             while (_waiting.TryDequeue(out var next))
             {

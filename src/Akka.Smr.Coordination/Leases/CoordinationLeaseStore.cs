@@ -17,33 +17,33 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
     private readonly Lock _loading = new();
     private Task<Coordination>? _service;
 
-    public async Task<LeaseOwner?> Read(string lease, CancellationToken patience)
+    public async Task<LeaseOwner?> Read(string lease, CancellationToken cancellationToken)
     {
-        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
-        var entry = await service.Keys.Get(Prefix + lease, new ReadOptions { Consistency = ReadConsistency.Linearizable }, patience).ConfigureAwait(false);
+        var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var entry = await service.Keys.Get(Prefix + lease, new ReadOptions { Consistency = ReadConsistency.Linearizable }, cancellationToken).ConfigureAwait(false);
         return entry is null ? null : new LeaseOwner(entry.Text, entry.ModRevision);
     }
 
-    public async Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken patience)
+    public async Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken cancellationToken)
     {
-        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
-        return new Life(await service.OpenSession(new SessionOptions { TimeToLive = timeToLive, LockDelay = timeToStop }, patience).ConfigureAwait(false));
+        var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
+        return new LeaseSession(await service.OpenSession(new SessionOptions { TimeToLive = timeToLive, LockDelay = timeToStop }, cancellationToken).ConfigureAwait(false));
     }
 
-    public async Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken patience)
+    public async Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken)
     {
-        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
         var key = Prefix + lease;
         var claimed = await service.Keys.Transact(
-            [KeyCondition.ModifiedAt(key, readAt)], [KeyOperation.Put(key, owner, ((Life)session).Session)], cancellationToken: patience).ConfigureAwait(false);
+            [KeyCondition.ModifiedAt(key, readAt)], [KeyOperation.Put(key, owner, ((LeaseSession)session).Session)], cancellationToken: cancellationToken).ConfigureAwait(false);
         return claimed.Succeeded ? claimed.Revision : null;
     }
 
-    public async Task Overtaken(string lease, long token, CancellationToken patience)
+    public async Task WaitUntilClaimLost(string lease, long token, CancellationToken cancellationToken)
     {
-        var service = await Service().WaitAsync(patience).ConfigureAwait(false);
+        var service = await Service().WaitAsync(cancellationToken).ConfigureAwait(false);
         var key = KeyBytes.Of(Prefix + lease);
-        await service.PatientKeys.WaitWhile(key, token, entry => entry.ModRevision == token, patience).ConfigureAwait(false);
+        await service.RetryingKeys.WaitWhile(key, token, entry => entry.ModRevision == token, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ internal sealed class CoordinationLeaseStore(ActorSystem system) : ILeaseStore
         }
     }
 
-    private sealed class Life(Session session) : ILeaseSession
+    private sealed class LeaseSession(Session session) : ILeaseSession
     {
         public Session Session => session;
 

@@ -7,13 +7,13 @@ namespace Akka.Smr.Coordination.Leases;
 internal interface ILeaseStore
 {
     /// <summary>Reads the owner of a lease linearizably. Returns null if the lease has no owner.</summary>
-    Task<LeaseOwner?> Read(string lease, CancellationToken patience);
+    Task<LeaseOwner?> Read(string lease, CancellationToken cancellationToken);
 
     /// <summary>Opens a session and starts sending keep-alives.</summary>
     /// <param name="timeToLive">The time that the group waits for the next keep-alive.</param>
     /// <param name="timeToStop">The time for which claimed leases remain taken after that.</param>
-    /// <param name="patience">Cancels the wait.</param>
-    Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken patience);
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken cancellationToken);
 
     /// <summary>
     /// Claims a lease for the lifetime of a session, provided that the lease has not changed since it was read. Returns the fencing token,
@@ -23,8 +23,8 @@ internal interface ILeaseStore
     /// <param name="owner">The name of the new owner.</param>
     /// <param name="readAt">The <see cref="LeaseOwner.Revision"/> that was read; 0 if the lease had no owner.</param>
     /// <param name="session">The session.</param>
-    /// <param name="patience">Cancels the wait. The claim may still be applied.</param>
-    Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken patience);
+    /// <param name="cancellationToken">Cancels the wait. The claim may still be applied.</param>
+    Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken);
 
     /// <summary>
     /// Completes when a claim is lost although its session is alive: another process claimed the lease under the same owner name, or the
@@ -32,8 +32,8 @@ internal interface ILeaseStore
     /// </summary>
     /// <param name="lease">The name of the lease.</param>
     /// <param name="token">The fencing token that the claim returned.</param>
-    /// <param name="patience">Cancels the wait with an exception.</param>
-    Task Overtaken(string lease, long token, CancellationToken patience);
+    /// <param name="cancellationToken">Cancels the wait with an exception.</param>
+    Task WaitUntilClaimLost(string lease, long token, CancellationToken cancellationToken);
 }
 
 /// <summary>The owner of a lease.</summary>

@@ -9,18 +9,18 @@ namespace Akka.Smr.Coordination.Leases;
 /// Acquiring returns true only after the group has acknowledged the claim, and false only if the group has reported another owner. Every
 /// other outcome is a <see cref="LeaseException"/>.
 /// </remarks>
-internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, ILeaseStore door, TimeProvider clock)
+internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, ILeaseStore store, TimeProvider clock)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
     // Akka's singletons and shards learn that they hold the lease through a message to themselves. They would ignore a loss that is
     // reported before that message arrives.
-    private static readonly TimeSpan AnswerArrives = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LossNotificationDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly AsyncLock _turns = new();
-    private readonly Lock _change = new();
-    private volatile Held? _held;
+    private readonly AsyncLock _operationLock = new();
+    private readonly Lock _lock = new();
+    private volatile HeldLease? _held;
 
     /// <summary>True if the lease is certainly held now.</summary>
     public bool IsHeld => _held is { Session.IsAlive: true };
@@ -32,25 +32,25 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
     /// <param name="lost">Invoked once if the lease is lost. Not invoked if it is released.</param>
     public async Task<bool> Acquire(Action<Exception>? lost)
     {
-        using var patience = new CancellationTokenSource(times.Acquire, clock);
-        var tries = new Tries();
+        using var cancellation = new CancellationTokenSource(times.Acquire, clock);
+        var attempts = new AcquireAttempts();
         try
         {
-            await _turns.Take(patience.Token).ConfigureAwait(false);
+            await _operationLock.Acquire(cancellation.Token).ConfigureAwait(false);
             try
             {
-                return IsHeldOn(lost) || await Claim(lost, tries, patience.Token).ConfigureAwait(false);
+                return TryKeepHeld(lost) || await Claim(lost, attempts, cancellation.Token).ConfigureAwait(false);
             }
             finally
             {
-                _turns.Pass();
+                _operationLock.Release();
             }
         }
-        catch (Exception fault) when (fault is not LeaseException && patience.IsCancellationRequested)
+        catch (Exception fault) when (fault is not LeaseException && cancellation.IsCancellationRequested)
         {
             throw new LeaseTimeoutException(
-                $"Could not determine within {times.Acquire.TotalSeconds} s whether {owner} can acquire the lease \"{lease}\". {tries.Last?.Message ?? "No answer came."}",
-                tries.Last ?? fault);
+                $"Could not determine within {times.Acquire.TotalSeconds} s whether {owner} can acquire the lease \"{lease}\". {attempts.Last?.Message ?? "No answer came."}",
+                attempts.Last ?? fault);
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
     {
         try
         {
-            await GiveBack().WaitAsync(times.Release, clock).ConfigureAwait(false);
+            await ReleaseCore().WaitAsync(times.Release, clock).ConfigureAwait(false);
             return true;
         }
         catch (Exception fault)
@@ -73,67 +73,67 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
     }
 
-    private async Task GiveBack()
+    private async Task ReleaseCore()
     {
         // Let a pending acquisition finish first. Otherwise it could succeed after this release and hold the lease forever.
-        await _turns.Take(CancellationToken.None).ConfigureAwait(false);
-        Held? held;
-        lock (_change)
+        await _operationLock.Acquire(CancellationToken.None).ConfigureAwait(false);
+        HeldLease? held;
+        lock (_lock)
         {
             held = _held;
             _held = null;
         }
 
-        _turns.Pass();
+        _operationLock.Release();
         if (held is not null)
             await held.Session.Close().ConfigureAwait(false);
     }
 
-    private async Task<bool> Claim(Action<Exception>? lost, Tries tries, CancellationToken patience)
+    private async Task<bool> Claim(Action<Exception>? lost, AcquireAttempts attempts, CancellationToken cancellation)
     {
         ILeaseSession? session = null;
         try
         {
-            for (var pause = FirstPause; ; pause = Backoff.Doubled(pause, 1, LongestPause))
+            for (var backoff = InitialBackoff; ; backoff = Backoff.Doubled(backoff, 1, MaxBackoff))
             {
                 try
                 {
-                    var before = await door.Read(lease, patience).ConfigureAwait(false);
+                    var before = await store.Read(lease, cancellation).ConfigureAwait(false);
                     if (before is not null && before.Name != owner)
                         return false;
-                    session ??= await door.Open(times.TimeToLive, times.TimeToStop, patience).ConfigureAwait(false);
-                    var token = await door.Claim(lease, owner, before?.Revision ?? 0, session, patience).ConfigureAwait(false);
-                    if (token is { } mine && Begin(session, mine, lost))
+                    session ??= await store.Open(times.TimeToLive, times.TimeToStop, cancellation).ConfigureAwait(false);
+                    var token = await store.Claim(lease, owner, before?.Revision ?? 0, session, cancellation).ConfigureAwait(false);
+                    if (token is { } claimedToken && TryMarkHeld(session, claimedToken, lost))
                     {
                         session = null;
                         return true;
                     }
                 }
-                catch (Exception fault) when (!patience.IsCancellationRequested)
+                catch (Exception fault) when (!cancellation.IsCancellationRequested)
                 {
-                    tries.Last = fault;
+                    attempts.Last = fault;
                     if (fault is ConfigurationException or SmrRejectedException { Reason: SmrRejection.NodeLeaving })
                         throw new LeaseException($"{owner} cannot acquire the lease \"{lease}\": {fault.Message}", fault);
                 }
 
                 // A session that has ended in the meantime cannot be reused.
                 if (session is { IsAlive: false })
-                    session = Forget(session);
-                await Task.Delay(pause, clock, patience).ConfigureAwait(false);
+                    session = CloseInBackground(session);
+                await Task.Delay(backoff, clock, cancellation).ConfigureAwait(false);
             }
         }
         finally
         {
             // A claim whose reply was lost may have been applied, or may be applied later. Closing its session removes it, so it blocks no
             // other owner.
-            Forget(session);
+            CloseInBackground(session);
         }
     }
 
-    private bool Begin(ILeaseSession session, long token, Action<Exception>? lost)
+    private bool TryMarkHeld(ILeaseSession session, long token, Action<Exception>? lost)
     {
-        var held = new Held(session, token) { Lost = lost };
-        lock (_change)
+        var held = new HeldLease(session, token) { Lost = lost };
+        lock (_lock)
         {
             if (!session.IsAlive)
                 return false;
@@ -141,14 +141,14 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
 
         session.Ended.UnsafeRegister(
-            _ => End(held, $"the group has not acknowledged its keep-alives in time. No other owner can acquire it for {times.TimeToStop.TotalSeconds} s."), null);
+            _ => MarkLost(held, $"the group has not acknowledged its keep-alives in time. No other owner can acquire it for {times.TimeToStop.TotalSeconds} s."), null);
         _ = Watch(held);
         return true;
     }
 
-    private bool IsHeldOn(Action<Exception>? lost)
+    private bool TryKeepHeld(Action<Exception>? lost)
     {
-        lock (_change)
+        lock (_lock)
         {
             if (_held is not { Session.IsAlive: true } held)
                 return false;
@@ -157,11 +157,11 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
     }
 
-    private async Task Watch(Held held)
+    private async Task Watch(HeldLease held)
     {
         try
         {
-            await door.Overtaken(lease, held.Token, held.Session.Ended).ConfigureAwait(false);
+            await store.WaitUntilClaimLost(lease, held.Token, held.Session.Ended).ConfigureAwait(false);
         }
         catch (Exception)
         {
@@ -170,15 +170,15 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
             return;
         }
 
-        if (End(held, "it was deleted, or claimed by another process of the same name."))
+        if (MarkLost(held, "it was deleted, or claimed by another process of the same name."))
             await held.Session.Close().ConfigureAwait(false);
     }
 
     /// <summary>Marks the lease as lost. Returns false if it had already been lost or released.</summary>
-    private bool End(Held held, string reason)
+    private bool MarkLost(HeldLease held, string reason)
     {
         Action<Exception>? lost;
-        lock (_change)
+        lock (_lock)
         {
             if (_held != held)
                 return false;
@@ -187,17 +187,17 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
         }
 
         if (lost is not null)
-            _ = Tell(lost, reason);
+            _ = NotifyLost(lost, reason);
         return true;
     }
 
-    private async Task Tell(Action<Exception> lost, string reason)
+    private async Task NotifyLost(Action<Exception> lost, string reason)
     {
-        await Task.Delay(AnswerArrives, clock).ConfigureAwait(false);
+        await Task.Delay(LossNotificationDelay, clock).ConfigureAwait(false);
         lost(new LeaseException($"{owner} has lost the lease \"{lease}\": {reason}"));
     }
 
-    private static ILeaseSession? Forget(ILeaseSession? session)
+    private static ILeaseSession? CloseInBackground(ILeaseSession? session)
     {
         if (session is not null)
             _ = session.Close().ContinueWith(static closed => closed.Exception, TaskScheduler.Default);
@@ -205,14 +205,14 @@ internal sealed class LeaseHolder(string lease, string owner, LeaseTimes times, 
     }
 
     /// <summary>The session and fencing token of a held lease.</summary>
-    private sealed record Held(ILeaseSession Session, long Token)
+    private sealed record HeldLease(ILeaseSession Session, long Token)
     {
         /// <summary>The loss callback. Guarded by the lock.</summary>
         public Action<Exception>? Lost { get; set; }
     }
 
     /// <summary>Records the last failure of an acquisition.</summary>
-    private sealed class Tries
+    private sealed class AcquireAttempts
     {
         public Exception? Last { get; set; }
     }

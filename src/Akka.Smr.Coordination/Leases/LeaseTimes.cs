@@ -13,10 +13,10 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
 
-    private static readonly TimeSpan ShortestLife = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinTimeToLive = TimeSpan.FromSeconds(1);
 
     // A stopping shard blocks a thread until its lease is released.
-    private static readonly TimeSpan LongestRelease = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxReleaseWait = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Reads and validates the lease's configuration section. Throws a <see cref="ConfigurationException"/> that names the invalid key.
@@ -26,13 +26,13 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
     /// <param name="system">The actor system's name.</param>
     public static LeaseTimes Create(LeaseSettings settings, Config config, string system)
     {
-        var heard = settings.TimeoutSettings.HeartbeatTimeout;
+        var heartbeatTimeout = settings.TimeoutSettings.HeartbeatTimeout;
         var stop = new SettingsReader(settings.LeaseConfig.WithFallback(SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath)), SmrLease.ConfigPath).Time("time-to-stop");
         var acquire = settings.TimeoutSettings.OperationTimeout;
-        if (heard < 2 * ShortestLife)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.heartbeat-timeout = {heard}: it must be at least 2 s.");
-        if (stop > heard / 2)
-            throw new ConfigurationException($"{SmrLease.ConfigPath}.time-to-stop = {stop}: it must be at most half of heartbeat-timeout, which is {heard}.");
+        if (heartbeatTimeout < 2 * MinTimeToLive)
+            throw new ConfigurationException($"{SmrLease.ConfigPath}.heartbeat-timeout = {heartbeatTimeout}: it must be at least 2 s.");
+        if (stop > heartbeatTimeout / 2)
+            throw new ConfigurationException($"{SmrLease.ConfigPath}.time-to-stop = {stop}: it must be at most half of heartbeat-timeout, which is {heartbeatTimeout}.");
         if (acquire <= TimeSpan.Zero)
             throw new ConfigurationException($"{SmrLease.ConfigPath}.lease-operation-timeout = {acquire}: it must be greater than zero.");
 
@@ -41,12 +41,12 @@ internal sealed record LeaseTimes(TimeSpan TimeToLive, TimeSpan TimeToStop, Time
             // The resolver decides once the cluster has been unchanged for stable-after. The lease of an owner that crashed earlier must
             // have expired by then. The resolver also needs its answer before it downs all nodes, which it does three quarters of
             // stable-after later, including the delay for minorities.
-            heard = Min(heard, Max(stable, 2 * ShortestLife));
-            stop = Min(stop, heard / 4);
+            heartbeatTimeout = Min(heartbeatTimeout, Max(stable, 2 * MinTimeToLive));
+            stop = Min(stop, heartbeatTimeout / 4);
             acquire = Min(acquire, stable * 2 / 5);
         }
 
-        return new LeaseTimes(heard - stop, stop, acquire, Min(acquire, LongestRelease));
+        return new LeaseTimes(heartbeatTimeout - stop, stop, acquire, Min(acquire, MaxReleaseWait));
     }
 
     /// <summary>Returns the split brain resolver's <c>stable-after</c> if this is the resolver's lease; otherwise null.</summary>

@@ -16,7 +16,7 @@ public sealed class SmrLease : Lease
     /// </summary>
     public const string ConfigPath = "akka.coordination.lease.smr";
 
-    private readonly LeaseHolder _holding;
+    private readonly LeaseHolder _holder;
 
     /// <summary>
     /// Called by Akka's <see cref="LeaseProvider"/>. Returns immediately, even during start-up, and checks in the background that the group
@@ -31,8 +31,8 @@ public sealed class SmrLease : Lease
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(system);
         var times = LeaseTimes.Create(settings, system.Settings.Config, system.Name);
-        var leases = LeasesOfNode.Get(system);
-        _holding = new LeaseHolder(settings.LeaseName, settings.OwnerName, times, leases.Door, TimeProvider.System);
+        var leases = LeaseRegistry.Get(system);
+        _holder = new LeaseHolder(settings.LeaseName, settings.OwnerName, times, leases.Store, TimeProvider.System);
         leases.Add(this, times);
     }
 
@@ -46,18 +46,18 @@ public sealed class SmrLease : Lease
     /// The fencing token, which is greater than that of every earlier owner; null unless the lease is certainly held. Storage that rejects
     /// tokens lower than the highest it has seen is safe from an owner that was paused, has been replaced, and does not know it yet.
     /// </summary>
-    public long? FencingToken => _holding.Token;
+    public long? FencingToken => _holder.Token;
 
     /// <summary>Returns the lease of the singleton or shard that is, or contains, the given actor. Returns null if there is none.</summary>
     /// <param name="context">The actor's context.</param>
     public static SmrLease? Guarding(IActorContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        return LeasesOfNode.Get(context.System).Guarding(context.Self.Path);
+        return LeaseRegistry.Get(context.System).Guarding(context.Self.Path);
     }
 
     /// <inheritdoc cref="Acquire(Action{Exception})" />
-    public override Task<bool> Acquire() => _holding.Acquire(lost: null);
+    public override Task<bool> Acquire() => _holder.Acquire(lost: null);
 
     /// <summary>
     /// Acquires the lease, retrying during leader elections. Returns true once a majority of the group has durably stored the claim, and
@@ -71,14 +71,14 @@ public sealed class SmrLease : Lease
     /// The outcome is still unknown after <c>lease-operation-timeout</c>. The message gives the cause.
     /// </exception>
     /// <exception cref="LeaseException">This node cannot acquire the lease in its current state or configuration.</exception>
-    public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => _holding.Acquire(leaseLostCallback);
+    public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => _holder.Acquire(leaseLostCallback);
 
     /// <summary>Releases the lease. After this call the lease is no longer held, whatever the outcome.</summary>
     /// <exception cref="LeaseException">
     /// The group did not confirm the release. Other owners can acquire the lease after <c>heartbeat-timeout</c> at the latest.
     /// </exception>
-    public override Task<bool> Release() => _holding.Release();
+    public override Task<bool> Release() => _holder.Release();
 
     /// <summary>True only if this owner certainly holds the lease now.</summary>
-    public override bool CheckLease() => _holding.IsHeld;
+    public override bool CheckLease() => _holder.IsHeld;
 }

@@ -10,9 +10,9 @@ namespace Akka.Smr.Coordination.Locks;
 /// </remarks>
 public sealed class ClusterLock
 {
-    private readonly SessionQueue _line;
+    private readonly SessionQueue _queue;
 
-    internal ClusterLock(string name, SessionQueue line) => (Name, _line) = (name, line);
+    internal ClusterLock(string name, SessionQueue queue) => (Name, _queue) = (name, queue);
 
     /// <summary>The name of the lock.</summary>
     public string Name { get; }
@@ -25,10 +25,10 @@ public sealed class ClusterLock
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(new AcquireOptions(), cancellationToken).ConfigureAwait(false));
+        new(await _queue.Enter(new AcquireOptions(), cancellationToken).ConfigureAwait(false));
 
     /// <summary>Acquires the lock if it is free and has no waiters; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default) =>
-        await _line.TryEnter(new AcquireOptions(), cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
+        await _queue.TryEnter(new AcquireOptions(), cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
 }

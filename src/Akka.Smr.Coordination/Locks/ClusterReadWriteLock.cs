@@ -9,12 +9,12 @@ namespace Akka.Smr.Coordination.Locks;
 /// </remarks>
 public sealed class ClusterReadWriteLock
 {
-    private static readonly AcquireOptions Reading = new() { Kind = Participant.Reader, Rivals = Participant.Writer };
+    private static readonly AcquireOptions Reading = new() { Kind = Participant.Reader, BlockingKind = Participant.Writer };
     private static readonly AcquireOptions Writing = new() { Kind = Participant.Writer };
 
-    private readonly SessionQueue _line;
+    private readonly SessionQueue _queue;
 
-    internal ClusterReadWriteLock(string name, SessionQueue line) => (Name, _line) = (name, line);
+    internal ClusterReadWriteLock(string name, SessionQueue queue) => (Name, _queue) = (name, queue);
 
     /// <summary>The name of the lock.</summary>
     public string Name { get; }
@@ -24,7 +24,7 @@ public sealed class ClusterReadWriteLock
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public async Task<HeldLock> AcquireRead(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(Reading, cancellationToken).ConfigureAwait(false));
+        new(await _queue.Enter(Reading, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
     /// Acquires the write lock once all earlier readers and writers are done. Failures and cancellation behave as in
@@ -32,15 +32,15 @@ public sealed class ClusterReadWriteLock
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public async Task<HeldLock> AcquireWrite(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(Writing, cancellationToken).ConfigureAwait(false));
+        new(await _queue.Enter(Writing, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Acquires a read lock if no writer holds or waits for the lock; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
     public async Task<HeldLock?> TryAcquireRead(CancellationToken cancellationToken = default) =>
-        await _line.TryEnter(Reading, cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
+        await _queue.TryEnter(Reading, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
 
     /// <summary>Acquires the write lock if the lock has no holders or waiters; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
     public async Task<HeldLock?> TryAcquireWrite(CancellationToken cancellationToken = default) =>
-        await _line.TryEnter(Writing, cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
+        await _queue.TryEnter(Writing, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
 }

@@ -11,19 +11,19 @@ namespace Akka.Smr.Coordination.Locks;
 public sealed class ClusterSemaphore
 {
     private readonly Coordination _coordination;
-    private readonly CapacityCheck _agreement;
-    private readonly SessionQueue _line;
-    private readonly AcquireOptions _intent;
+    private readonly CapacityCheck _capacityCheck;
+    private readonly SessionQueue _queue;
+    private readonly AcquireOptions _acquireOptions;
     private readonly string _all;
     private readonly string _held;
 
     // A queued caller takes a permit only if holders and predecessors together leave one free. So there are never too many holders: the
     // holder that joined last has counted all the others. Acquire first waits for its predecessors, so that a release wakes one waiter.
-    internal ClusterSemaphore(Coordination coordination, string name, int permits, SessionQueue line)
+    internal ClusterSemaphore(Coordination coordination, string name, int permits, SessionQueue queue)
     {
-        (_coordination, Name, Permits, _line) = (coordination, name, permits, line);
-        _agreement = new CapacityCheck($"The semaphore {name}", permits);
-        _intent = new AcquireOptions { Value = _agreement.Value, Verify = _agreement.Verify };
+        (_coordination, Name, Permits, _queue) = (coordination, name, permits, queue);
+        _capacityCheck = new CapacityCheck($"The semaphore {name}", permits);
+        _acquireOptions = new AcquireOptions { Value = _capacityCheck.Value, Verify = _capacityCheck.Verify };
         (_all, _held) = ($"{name}.permits/", $"{name}.permits/held/");
     }
 
@@ -39,44 +39,44 @@ public sealed class ClusterSemaphore
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="InvalidOperationException">The semaphore is in use with a different number of permits.</exception>
     public async Task<HeldLock> Acquire(CancellationToken cancellationToken = default) =>
-        new(await _line.Enter(_intent with { Purpose = (place, ended) => Take(place, ended) }, cancellationToken).ConfigureAwait(false));
+        new(await _queue.Enter(_acquireOptions with { AcquireResource = (queueEntry, ended) => WaitForPermit(queueEntry, ended) }, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Takes a permit if more are free than earlier callers need; otherwise returns null without waiting.</summary>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>, leaving no queue entry.</param>
     /// <exception cref="InvalidOperationException">The semaphore is in use with a different number of permits.</exception>
     public async Task<HeldLock?> TryAcquire(CancellationToken cancellationToken = default)
     {
-        if (!(await HasRoom(_all, long.MaxValue, cancellationToken).ConfigureAwait(false)).IsFree)
+        if (!(await CheckFreePermit(_all, long.MaxValue, cancellationToken).ConfigureAwait(false)).IsFree)
             return null;
-        var intent = _intent with { MayOvertake = true, Purpose = TryTake };
-        return await _line.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new HeldLock(place) : null;
+        var acquireOptions = _acquireOptions with { MayOvertake = true, AcquireResource = TryTakePermit };
+        return await _queue.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new HeldLock(queueEntry) : null;
     }
 
     /// <returns>True if the head of the queue has become a holder.</returns>
-    private async Task<bool> Take(WaitQueueEntry place, CancellationToken cancellationToken)
+    private async Task<bool> WaitForPermit(WaitQueueEntry queueEntry, CancellationToken cancellationToken)
     {
-        var keys = _coordination.PatientKeys;
+        var keys = _coordination.RetryingKeys;
         for (; ; )
         {
-            var room = await keys.Insist(() => HasRoom(_held, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
-            if (room.IsFree)
-                return await Hold(place, cancellationToken).ConfigureAwait(false);
-            await keys.NextChange(KeyRange.Prefix(_held), room.Revision, null, cancellationToken).ConfigureAwait(false);
+            var permit = await keys.Retry(() => CheckFreePermit(_held, queueEntry.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+            if (permit.IsFree)
+                return await BecomeHolder(queueEntry, cancellationToken).ConfigureAwait(false);
+            await keys.WaitForChange(KeyRange.Prefix(_held), permit.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async Task<bool> TryTake(WaitQueueEntry place, CancellationToken cancellationToken)
+    private async Task<bool> TryTakePermit(WaitQueueEntry queueEntry, CancellationToken cancellationToken)
     {
-        var keys = _coordination.PatientKeys;
-        var room = await keys.Insist(() => HasRoom(_all, place.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
-        return room.IsFree && await Hold(place, cancellationToken).ConfigureAwait(false);
+        var keys = _coordination.RetryingKeys;
+        var permit = await keys.Retry(() => CheckFreePermit(_all, queueEntry.Token, cancellationToken), cancellationToken).ConfigureAwait(false);
+        return permit.IsFree && await BecomeHolder(queueEntry, cancellationToken).ConfigureAwait(false);
     }
 
-    private Task<bool> Hold(WaitQueueEntry place, CancellationToken cancellationToken) =>
-        _coordination.PatientKeys.Insist(() => place.Move(place.KeyIn(_held), _agreement.Value, [], cancellationToken), cancellationToken);
+    private Task<bool> BecomeHolder(WaitQueueEntry queueEntry, CancellationToken cancellationToken) =>
+        _coordination.RetryingKeys.Retry(() => queueEntry.Move(queueEntry.KeyIn(_held), _capacityCheck.Value, [], cancellationToken), cancellationToken);
 
     /// <summary>Checks at one revision that the holders and the earlier waiters under a prefix leave a permit free.</summary>
-    private async Task<(bool IsFree, long Revision)> HasRoom(string prefix, long token, CancellationToken cancellationToken)
+    private async Task<(bool IsFree, long Revision)> CheckFreePermit(string prefix, long token, CancellationToken cancellationToken)
     {
         // The number of keys is an upper bound, and usually decides. Holders sort first.
         var range = KeyRange.Prefix(prefix);
@@ -87,7 +87,7 @@ public sealed class ClusterSemaphore
 
         // All participants have the same permit count, so checking one is enough.
         if (counted.Count > 0)
-            _agreement.Verify(counted[0]);
+            _capacityCheck.Verify(counted[0]);
         return (counted.Count < Permits, list.Revision);
     }
 

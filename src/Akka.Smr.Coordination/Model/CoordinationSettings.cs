@@ -51,7 +51,7 @@ internal sealed record CoordinationSettings
             Replica = ReadReplica(section.Text("replica")),
             Zone = section.Text("zone"),
             MaxTransactionReplyBytes = section.Bytes("max-transaction-reply-bytes"),
-            Session = new SessionLimits(session.Time("time-to-live"), session.Time("lock-delay"), ReadPart(session.Text("margin"))),
+            Session = new SessionLimits(session.Time("time-to-live"), session.Time("lock-delay"), ReadFraction(session.Text("margin"))),
             Cache = new CacheLimits(section.Time("cache.time-to-live"), section.Time("cache.keep-for")),
             WatchBufferBytes = section.LongBytes("watch-buffer-bytes"),
             MaxHistoryRevisions = UnlessKept("history.max-revisions", section.LongCount),
@@ -76,26 +76,26 @@ internal sealed record CoordinationSettings
     };
 
     // Text that is not a number becomes NaN, which fails the range check.
-    private static double ReadPart(string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var part) ? part : double.NaN;
+    private static double ReadFraction(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var fraction) ? fraction : double.NaN;
 
     private void Check()
     {
         GroupSettingsValidator.CheckName(Group);
-        var complaints = new ValidationErrors($"{Path}.session");
-        complaints.Between("time-to-live", Session.TimeToLive, SessionOptions.ShortestTimeToLive, SessionOptions.LongestTimeToLive);
-        complaints.Between("lock-delay", Session.LockDelay, TimeSpan.Zero, SessionOptions.LongestLockDelay);
-        complaints.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a fraction between 0.01 and 0.5");
-        complaints.Throw();
-        complaints = new ValidationErrors(Path);
-        complaints.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);
-        complaints.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
-        complaints.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
-        complaints.Between("watch-buffer-bytes", WatchBufferBytes, 64 << 10, 1 << 30);
+        var errors = new ValidationErrors($"{Path}.session");
+        errors.Between("time-to-live", Session.TimeToLive, SessionOptions.MinTimeToLive, SessionOptions.MaxTimeToLive);
+        errors.Between("lock-delay", Session.LockDelay, TimeSpan.Zero, SessionOptions.MaxLockDelay);
+        errors.Require(Session.Margin is >= 0.01 and <= 0.5, "margin", Session.Margin, "it must be a fraction between 0.01 and 0.5");
+        errors.Throw();
+        errors = new ValidationErrors(Path);
+        errors.Between("max-transaction-reply-bytes", MaxTransactionReplyBytes, 64 << 10, 1 << 30);
+        errors.Between("cache.time-to-live", Cache.TimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+        errors.Between("cache.keep-for", Cache.KeepFor, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
+        errors.Between("watch-buffer-bytes", WatchBufferBytes, 64 << 10, 1 << 30);
         if (MaxHistoryRevisions is { } revisions)
-            complaints.Between("history.max-revisions", revisions, 100, 100_000_000);
+            errors.Between("history.max-revisions", revisions, 100, 100_000_000);
         if (MaxHistoryBytes is { } bytes)
-            complaints.Between("history.max-bytes", bytes, 1 << 20, 64L << 30);
-        complaints.Throw();
+            errors.Between("history.max-bytes", bytes, 1 << 20, 64L << 30);
+        errors.Throw();
     }
 }

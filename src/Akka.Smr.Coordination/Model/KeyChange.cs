@@ -6,6 +6,6 @@ namespace Akka.Smr.Coordination.Keys;
 /// <param name="Previous">The previous entry; null for a new key, or without <see cref="WatchOptions.WithPrevious"/>.</param>
 public sealed record KeyChange(KeyEntry Entry, bool IsDeletion, KeyEntry? Previous)
 {
-    internal static KeyChange Of(Protos.Event happened) => new(
-        KeyEntry.Of(happened.Kv), happened.Type == Protos.Event.Types.EventType.Delete, happened.PrevKv is { } previous ? KeyEntry.Of(previous) : null);
+    internal static KeyChange Of(Protos.Event change) => new(
+        KeyEntry.Of(change.Kv), change.Type == Protos.Event.Types.EventType.Delete, change.PrevKv is { } previous ? KeyEntry.Of(previous) : null);
 }

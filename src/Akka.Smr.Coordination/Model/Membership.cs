@@ -17,6 +17,6 @@ internal static class Membership
             return true;
         if (group.BootstrapExpect > 0)
             return group.Role.Length == 0 || system.Settings.Config.GetStringList("akka.cluster.roles", []).Contains(group.Role);
-        return NodeSettingsResolver.Complete(system, group, hostsReplica: true).OwnLine is not null;
+        return NodeSettingsResolver.Complete(system, group, hostsReplica: true).OwnEntry is not null;
     }
 }

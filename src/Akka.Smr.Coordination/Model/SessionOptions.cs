@@ -3,9 +3,9 @@ namespace Akka.Smr.Coordination.Sessions;
 /// <summary>Options that control when a session expires.</summary>
 public sealed record SessionOptions
 {
-    internal static readonly TimeSpan ShortestTimeToLive = TimeSpan.FromSeconds(1);
-    internal static readonly TimeSpan LongestTimeToLive = TimeSpan.FromDays(1);
-    internal static readonly TimeSpan LongestLockDelay = TimeSpan.FromHours(1);
+    internal static readonly TimeSpan MinTimeToLive = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan MaxTimeToLive = TimeSpan.FromDays(1);
+    internal static readonly TimeSpan MaxLockDelay = TimeSpan.FromHours(1);
 
     /// <summary>
     /// The time that the session survives without a keep-alive, on the group's clock: from 1 second to 1 day; null for the configured

@@ -56,7 +56,7 @@ internal sealed record StoreError(string Code, string Sentence)
     public const string Invalid = "invalid";
 
     private const string Separator = ": ";
-    private static readonly SearchValues<char> CodeLetters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz-");
+    private static readonly SearchValues<char> CodeCharacters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz-");
 
     /// <summary>See <see cref="EmptyKey"/>.</summary>
     public static StoreError OfEmptyKey { get; } = new(EmptyKey, "The key must not be empty.");
@@ -73,7 +73,7 @@ internal sealed record StoreError(string Code, string Sentence)
         if (text is null)
             return false;
         var end = text.IndexOf(Separator, StringComparison.Ordinal);
-        if (end <= 0 || text.AsSpan(0, end).ContainsAnyExcept(CodeLetters))
+        if (end <= 0 || text.AsSpan(0, end).ContainsAnyExcept(CodeCharacters))
             return false;
         error = new StoreError(text[..end], text[(end + Separator.Length)..]);
         return true;

@@ -17,15 +17,15 @@ namespace Akka.Smr.Coordination.Queues;
 public sealed class ClusterQueue
 {
     private readonly Coordination _coordination;
-    private readonly SessionQueue _takers;
+    private readonly SessionQueue _consumers;
     private readonly string _waiting;
     private readonly string _taken;
 
     // Consumers wait in a FIFO queue and only its head takes an item, so a new item wakes one consumer and there is no contention. TryTake
     // may overtake if it leaves an item for each predecessor. The key under taken/ makes the claim exclusive.
-    internal ClusterQueue(Coordination coordination, string name, SessionQueue takers)
+    internal ClusterQueue(Coordination coordination, string name, SessionQueue consumers)
     {
-        (_coordination, Name, _takers) = (coordination, name, takers);
+        (_coordination, Name, _consumers) = (coordination, name, consumers);
         (_waiting, _taken) = ($"{name}.queue/waiting/", $"{name}.queue/taken/");
     }
 
@@ -62,9 +62,9 @@ public sealed class ClusterQueue
     public async Task<QueueItem> Take(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var intent = new AcquireOptions { Purpose = async (place, ended) => (item = await Take(place, waits: true, ended).ConfigureAwait(false)) is not null };
-        var place = await _takers.Enter(intent, cancellationToken).ConfigureAwait(false);
-        return new QueueItem(Name, item!, place);
+        var acquireOptions = new AcquireOptions { AcquireResource = async (queueEntry, ended) => (item = await Take(queueEntry, waits: true, ended).ConfigureAwait(false)) is not null };
+        var queueEntry = await _consumers.Enter(acquireOptions, cancellationToken).ConfigureAwait(false);
+        return new QueueItem(Name, item!, queueEntry);
     }
 
     /// <summary>Takes a free item without waiting. Returns null if there is none, or if earlier callers need all free items.</summary>
@@ -72,12 +72,12 @@ public sealed class ClusterQueue
     public async Task<QueueItem?> TryTake(CancellationToken cancellationToken = default)
     {
         KeyEntry? item = null;
-        var intent = new AcquireOptions
+        var acquireOptions = new AcquireOptions
         {
             MayOvertake = true,
-            Purpose = async (place, ended) => (item = await Take(place, waits: false, ended).ConfigureAwait(false)) is not null,
+            AcquireResource = async (queueEntry, ended) => (item = await Take(queueEntry, waits: false, ended).ConfigureAwait(false)) is not null,
         };
-        return await _takers.TryEnter(intent, cancellationToken).ConfigureAwait(false) is { } place ? new QueueItem(Name, item!, place) : null;
+        return await _consumers.TryEnter(acquireOptions, cancellationToken).ConfigureAwait(false) is { } queueEntry ? new QueueItem(Name, item!, queueEntry) : null;
     }
 
     /// <summary>Returns the number of uncompleted items, including those that are currently taken.</summary>
@@ -86,29 +86,29 @@ public sealed class ClusterQueue
         (await _coordination.Keys.List(KeyRange.Prefix(_waiting), new ReadOptions { Limit = 1, KeysOnly = true }, cancellationToken).ConfigureAwait(false)).Count;
 
     /// <returns>The item that was taken; null if there is none, or if the caller's queue entry was lost.</returns>
-    private async Task<KeyEntry?> Take(WaitQueueEntry place, bool waits, CancellationToken cancellationToken)
+    private async Task<KeyEntry?> Take(WaitQueueEntry queueEntry, bool waits, CancellationToken cancellationToken)
     {
-        var keys = _coordination.PatientKeys;
+        var keys = _coordination.RetryingKeys;
         for (var hasCollided = false; ;)
         {
             var taken = await keys.List(KeyRange.Prefix(_taken), new ReadOptions { KeysOnly = true }, cancellationToken).ConfigureAwait(false);
-            var predecessors = waits ? 0 : await _takers.CountPredecessors(place, cancellationToken).ConfigureAwait(false);
-            var enough = new ReadOptions { Limit = taken.Entries.Count + predecessors + 1, KeysOnly = true };
-            var waiting = await keys.List(KeyRange.Prefix(_waiting), enough, cancellationToken).ConfigureAwait(false);
+            var predecessors = waits ? 0 : await _consumers.CountPredecessors(queueEntry, cancellationToken).ConfigureAwait(false);
+            var readOptions = new ReadOptions { Limit = taken.Entries.Count + predecessors + 1, KeysOnly = true };
+            var waiting = await keys.List(KeyRange.Prefix(_waiting), readOptions, cancellationToken).ConfigureAwait(false);
             var hidden = taken.Entries.Select(entry => entry.Key[_taken.Length..]).ToHashSet();
             var free = waiting.Entries.Where(entry => !hidden.Contains(entry.Key[_waiting.Length..])).ToList();
             if (free.Count > predecessors)
             {
                 // After a collision, concurrent consumers spread over the items by their position in the wait queue.
-                if (await Take(place, free[hasCollided ? predecessors : 0].Key, cancellationToken).ConfigureAwait(false) is { } item)
+                if (await Take(queueEntry, free[hasCollided ? predecessors : 0].Key, cancellationToken).ConfigureAwait(false) is { } item)
                     return item;
-                if (!await keys.Insist(() => place.IsThere(cancellationToken), cancellationToken).ConfigureAwait(false))
+                if (!await keys.Retry(() => queueEntry.Exists(cancellationToken), cancellationToken).ConfigureAwait(false))
                     return null;
                 hasCollided = true;
             }
             else if (waits)
             {
-                await keys.NextChange(KeyRange.Prefix($"{Name}.queue/"), taken.Revision, null, cancellationToken).ConfigureAwait(false);
+                await keys.WaitForChange(KeyRange.Prefix($"{Name}.queue/"), taken.Revision, null, cancellationToken).ConfigureAwait(false);
             }
             else
             {
@@ -117,12 +117,12 @@ public sealed class ClusterQueue
         }
     }
 
-    private async Task<KeyEntry?> Take(WaitQueueEntry place, string key, CancellationToken cancellationToken)
+    private async Task<KeyEntry?> Take(WaitQueueEntry queueEntry, string key, CancellationToken cancellationToken)
     {
-        var item = await _coordination.PatientKeys.Insist(
+        var item = await _coordination.RetryingKeys.Retry(
             () => _coordination.Keys.Get(key, cancellationToken: cancellationToken), cancellationToken).ConfigureAwait(false);
-        var isTaken = await _coordination.PatientKeys.Insist(
-            () => place.Move(_taken + key[_waiting.Length..], default, [KeyCondition.Exists(key)], cancellationToken), cancellationToken).ConfigureAwait(false);
+        var isTaken = await _coordination.RetryingKeys.Retry(
+            () => queueEntry.Move(_taken + key[_waiting.Length..], default, [KeyCondition.Exists(key)], cancellationToken), cancellationToken).ConfigureAwait(false);
         return isTaken ? item : null;
     }
 }

@@ -14,44 +14,44 @@ namespace Akka.Smr.Coordination.Serialization;
 /// </summary>
 internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    private static readonly (string Manifest, MessageParser Parser, Type Type)[] Forms =
+    private static readonly (string Manifest, MessageParser Parser, Type Type)[] Registrations =
     [
-        Form("r", RangeRequest.Parser),
-        Form("R", RangeResponse.Parser),
-        Form("p", PutRequest.Parser),
-        Form("P", PutResponse.Parser),
-        Form("d", DeleteRangeRequest.Parser),
-        Form("D", DeleteRangeResponse.Parser),
-        Form("t", TxnRequest.Parser),
-        Form("T", TxnResponse.Parser),
-        Form("c", CompactionRequest.Parser),
-        Form("C", CompactionResponse.Parser),
-        Form("so", OpenSession.Parser),
-        Form("sk", KeepAlive.Parser),
-        Form("sc", CloseSession.Parser),
-        Form("sg", GetSessions.Parser),
-        Form("se", EndSessions.Parser),
-        Form("S", Protos.Sessions.Parser),
-        Form("n", PutNext.Parser),
-        Form("N", CreatedKey.Parser),
-        Form("q", ReadTxn.Parser),
-        Form("w", ReadChanges.Parser),
-        Form("W", Changes.Parser),
-        Form("kt", TakeCache.Parser),
-        Form("kc", RecallCache.Parser),
-        Form("kr", ReturnCache.Parser),
-        Form("kg", GetCacheHolders.Parser),
-        Form("K", CacheHolders.Parser),
-        Form("l", LimitHistory.Parser),
-        Form("i", GetStoreStatus.Parser),
-        Form("I", StoreStatus.Parser),
-        Form("z", StorePart.Parser),
+        Register("r", RangeRequest.Parser),
+        Register("R", RangeResponse.Parser),
+        Register("p", PutRequest.Parser),
+        Register("P", PutResponse.Parser),
+        Register("d", DeleteRangeRequest.Parser),
+        Register("D", DeleteRangeResponse.Parser),
+        Register("t", TxnRequest.Parser),
+        Register("T", TxnResponse.Parser),
+        Register("c", CompactionRequest.Parser),
+        Register("C", CompactionResponse.Parser),
+        Register("so", OpenSession.Parser),
+        Register("sk", KeepAlive.Parser),
+        Register("sc", CloseSession.Parser),
+        Register("sg", GetSessions.Parser),
+        Register("se", EndSessions.Parser),
+        Register("S", Protos.Sessions.Parser),
+        Register("n", PutNext.Parser),
+        Register("N", CreatedKey.Parser),
+        Register("q", ReadTxn.Parser),
+        Register("w", ReadChanges.Parser),
+        Register("W", Changes.Parser),
+        Register("kt", TakeCache.Parser),
+        Register("kc", RecallCache.Parser),
+        Register("kr", ReturnCache.Parser),
+        Register("kg", GetCacheHolders.Parser),
+        Register("K", CacheHolders.Parser),
+        Register("l", LimitHistory.Parser),
+        Register("i", GetStoreStatus.Parser),
+        Register("I", StoreStatus.Parser),
+        Register("z", StorePart.Parser),
     ];
 
-    private static readonly FrozenDictionary<Type, string> Manifests = Forms.ToFrozenDictionary(form => form.Type, form => form.Manifest);
+    private static readonly FrozenDictionary<Type, string> Manifests = Registrations.ToFrozenDictionary(registration => registration.Type, registration => registration.Manifest);
 
     private static readonly FrozenDictionary<string, MessageParser> Parsers =
-        Forms.ToFrozenDictionary(form => form.Manifest, form => form.Parser, StringComparer.Ordinal);
+        Registrations.ToFrozenDictionary(registration => registration.Manifest, registration => registration.Parser, StringComparer.Ordinal);
 
     /// <summary>
     /// Binds each message by its concrete type. Akka.Remote has a serializer for all protobuf messages, and Akka's choice between two
@@ -61,7 +61,7 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         akka.actor {
           serializers.smr-coordination = "{{NameOf(typeof(StoreSerializer))}}"
           serialization-bindings {
-            {{string.Join("\n    ", Forms.Select(form => $"\"{NameOf(form.Type)}\" = smr-coordination"))}}
+            {{string.Join("\n    ", Registrations.Select(registration => $"\"{NameOf(registration.Type)}\" = smr-coordination"))}}
           }
         }
         """);
@@ -90,7 +90,7 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         }
     }
 
-    private static (string Manifest, MessageParser Parser, Type Type) Form<T>(string manifest, MessageParser<T> parser)
+    private static (string Manifest, MessageParser Parser, Type Type) Register<T>(string manifest, MessageParser<T> parser)
         where T : IMessage<T>, IStoreMessage => (manifest, parser, typeof(T));
 
     private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";

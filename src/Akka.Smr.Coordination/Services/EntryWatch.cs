@@ -9,30 +9,30 @@ internal sealed class EntryWatch : IDisposable
     private readonly NodeTime _time;
     private CancellationTokenSource _ended = new();
 
-    public EntryWatch(WaitQueueEntry place, NodeTime time)
+    public EntryWatch(WaitQueueEntry queueEntry, NodeTime time)
     {
         _time = time;
-        _ = Watch(place, _ended);
+        _ = Watch(queueEntry, _ended);
     }
 
     /// <summary>Cancelled when the entry is lost.</summary>
     public CancellationToken EntryLost => _ended.Token;
 
     /// <summary>Watches the entry as it is now, with a new <see cref="EntryLost"/>.</summary>
-    public void Restart(WaitQueueEntry place)
+    public void Restart(WaitQueueEntry queueEntry)
     {
         _time.Cancel(_ended);
         _ended = new CancellationTokenSource();
-        _ = Watch(place, _ended);
+        _ = Watch(queueEntry, _ended);
     }
 
     public void Dispose() => _time.Cancel(_ended);
 
-    private async Task Watch(WaitQueueEntry place, CancellationTokenSource ended)
+    private async Task Watch(WaitQueueEntry queueEntry, CancellationTokenSource ended)
     {
         try
         {
-            await place.WaitForKeyLoss(ended.Token).ConfigureAwait(false);
+            await queueEntry.WaitForKeyLoss(ended.Token).ConfigureAwait(false);
             _time.Cancel(ended);
         }
         catch (Exception stopped) when (stopped is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)

@@ -6,7 +6,7 @@ namespace Akka.Smr.Coordination.Services;
 internal sealed class LocalityOrder(string node, string zone)
 {
     public IEnumerable<T> Order<T>(IEnumerable<T> found, Func<T, ServiceInstance> instanceOf) =>
-        found.OrderBy(one => Distance(instanceOf(one))).ThenBy(one => Lot(instanceOf(one).Id)).ThenBy(one => instanceOf(one).Id, StringComparer.Ordinal);
+        found.OrderBy(one => Distance(instanceOf(one))).ThenBy(one => TieBreakHash(instanceOf(one).Id)).ThenBy(one => instanceOf(one).Id, StringComparer.Ordinal);
 
     private int Distance(ServiceInstance instance) => instance switch
     {
@@ -16,13 +16,13 @@ internal sealed class LocalityOrder(string node, string zone)
     };
 
     // FNV-1a over the node address and the id. Without the final mixing step, similar ids would sort the same way on all nodes.
-    private uint Lot(string id)
+    private uint TieBreakHash(string id)
     {
         var hash = 2166136261u;
-        foreach (var letter in node)
-            hash = (hash ^ letter) * 16777619;
-        foreach (var letter in id)
-            hash = (hash ^ letter) * 16777619;
+        foreach (var character in node)
+            hash = (hash ^ character) * 16777619;
+        foreach (var character in id)
+            hash = (hash ^ character) * 16777619;
         hash = (hash ^ (hash >> 16)) * 0x85ebca6b;
         return hash ^ (hash >> 13);
     }

@@ -11,13 +11,13 @@ public sealed class ServiceDirectory
     private readonly Coordination _coordination;
     private readonly string _node;
     private readonly string _zone;
-    private readonly LocalityOrder _nearness;
+    private readonly LocalityOrder _localityOrder;
     private readonly ConcurrentDictionary<ServiceRegistration, bool> _registered = [];
 
     internal ServiceDirectory(Coordination coordination)
     {
         (_coordination, _node, _zone) = (coordination, coordination.Host.Provider.DefaultAddress.ToString(), coordination.Settings.Zone);
-        _nearness = new LocalityOrder(_node, _zone);
+        _localityOrder = new LocalityOrder(_node, _zone);
 
         // Deregister first, so that clients learn that the node is leaving before it stops accepting requests.
         CoordinatedShutdown.Get(coordination.Host).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-coordination-services", async () =>
@@ -71,18 +71,18 @@ public sealed class ServiceDirectory
         var range = KeyRange.Prefix(ServiceRecord.PrefixOf(service));
         var known = await ListAt(range, revision, cancellationToken).ConfigureAwait(false);
         var old = known is null ? null : Select(service, query, known);
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var timeIsOver = _coordination.Time.Delay(patience, enough.Token);
+        using var stopWaiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var timeout = _coordination.Time.Delay(patience, stopWaiting.Token);
         for (; ; )
         {
-            var now = Select(service, query, await _coordination.PatientKeys.Insist(() => List(service, cancellationToken), cancellationToken).ConfigureAwait(false));
-            if (old is null || timeIsOver.IsCompleted || !now.Changes.SequenceEqual(old.Changes))
+            var now = Select(service, query, await _coordination.RetryingKeys.Retry(() => List(service, cancellationToken), cancellationToken).ConfigureAwait(false));
+            if (old is null || timeout.IsCompleted || !now.ModRevisions.SequenceEqual(old.ModRevisions))
             {
-                enough.Cancel();
+                stopWaiting.Cancel();
                 return now;
             }
 
-            await Task.WhenAny(timeIsOver, _coordination.PatientKeys.NextChange(range, now.Revision, null, enough.Token)).ConfigureAwait(false);
+            await Task.WhenAny(timeout, _coordination.RetryingKeys.WaitForChange(range, now.Revision, null, stopWaiting.Token)).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -99,10 +99,10 @@ public sealed class ServiceDirectory
     {
         ServiceList? last = null;
         var range = KeyRange.Prefix(ServiceRecord.PrefixOf(service));
-        await foreach (var list in _coordination.PatientKeys.Follow(range, token => List(service, token), cancellationToken).ConfigureAwait(false))
+        await foreach (var list in _coordination.RetryingKeys.Follow(range, token => List(service, token), cancellationToken).ConfigureAwait(false))
         {
             var now = Select(service, query, list);
-            if (last is not null && now.Changes.SequenceEqual(last.Changes))
+            if (last is not null && now.ModRevisions.SequenceEqual(last.ModRevisions))
                 continue;
             last = now;
             yield return now;
@@ -124,7 +124,7 @@ public sealed class ServiceDirectory
     {
         try
         {
-            return await _coordination.PatientKeys.List(range, new ReadOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
+            return await _coordination.RetryingKeys.List(range, new ReadOptions { Revision = revision }, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception gone) when (gone is RevisionCompactedException or StoreRefusedException)
         {
@@ -138,7 +138,7 @@ public sealed class ServiceDirectory
         var found = list.Entries
             .Select(entry => (Instance: ServiceRecord.Read(service, entry)!, Revision: entry.ModRevision))
             .Where(one => one.Instance is { } instance && (query is null || (instance.Health <= query.Worst && (query.Tag is null || instance.Tags.Contains(query.Tag)))));
-        var ordered = _nearness.Order(found, one => one.Instance).ToList();
-        return new ServiceList([.. ordered.Select(one => one.Instance)], list.Revision) { Changes = [.. ordered.Select(one => one.Revision)] };
+        var ordered = _localityOrder.Order(found, one => one.Instance).ToList();
+        return new ServiceList([.. ordered.Select(one => one.Instance)], list.Revision) { ModRevisions = [.. ordered.Select(one => one.Revision)] };
     }
 }

@@ -9,5 +9,5 @@ namespace Akka.Smr.Coordination.Services;
 public sealed record ServiceList(IReadOnlyList<ServiceInstance> Instances, long Revision)
 {
     /// <summary>The revision at which each instance was last modified. Used to compare two lists.</summary>
-    internal IReadOnlyList<long> Changes { get; init; } = [];
+    internal IReadOnlyList<long> ModRevisions { get; init; } = [];
 }

@@ -6,27 +6,27 @@ namespace Akka.Smr.Coordination.Services;
 /// <summary>The registration of a service instance. Dispose it to deregister the instance.</summary>
 public sealed class ServiceRegistration : IAsyncDisposable
 {
-    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
-    private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DelayAfterRefusal = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _gate = new();
+    private readonly Lock _lock = new();
     private readonly Coordination _coordination;
     private readonly ServiceOptions _options;
-    private readonly CancellationTokenSource _left = new();
+    private readonly CancellationTokenSource _disposed = new();
 
     // Guarded by the lock: the last report, its deadline, the task that Report callers await, and the signal that wakes the publishing
     // loop.
     private ServiceInstance _instance;
     private TimeSpan _reportDue;
-    private TaskCompletionSource<bool>? _told;
-    private CancellationTokenSource _news = new();
+    private TaskCompletionSource<bool>? _published;
+    private CancellationTokenSource _reported = new();
     private bool _isReplaced;
 
-    private ServiceRegistration(Coordination coordination, ServiceInstance instance, ServiceOptions options, WaitQueueEntry place)
+    private ServiceRegistration(Coordination coordination, ServiceInstance instance, ServiceOptions options, WaitQueueEntry queueEntry)
     {
         (_coordination, _options, _instance) = (coordination, options, instance);
         _reportDue = NextReport();
-        Ended = Keep(place, instance);
+        Ended = PublishLoop(queueEntry, instance);
     }
 
     /// <summary>The instance, with its last reported health.</summary>
@@ -34,7 +34,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
     {
         get
         {
-            lock (_gate)
+            lock (_lock)
                 return _instance;
         }
     }
@@ -52,27 +52,27 @@ public sealed class ServiceRegistration : IAsyncDisposable
     /// <exception cref="SmrRejectedException">The group rejected the report, for example because the note is too long.</exception>
     public Task Report(ServiceHealth health, string note = "", CancellationToken cancellationToken = default)
     {
-        ObjectDisposedException.ThrowIf(_left.IsCancellationRequested, this);
-        TaskCompletionSource<bool> told;
-        CancellationTokenSource news;
-        lock (_gate)
+        ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, this);
+        TaskCompletionSource<bool> published;
+        CancellationTokenSource reported;
+        lock (_lock)
         {
             if (_isReplaced)
-                throw Replaced();
+                throw ReplacedError();
             _instance = _instance with { Health = health, Note = note };
             _reportDue = NextReport();
-            told = _told ??= _coordination.Time.Promise<bool>();
-            news = _news;
+            published = _published ??= _coordination.Time.Promise<bool>();
+            reported = _reported;
         }
 
-        _coordination.Time.Cancel(news);
-        return told.Task.WaitAsync(cancellationToken);
+        _coordination.Time.Cancel(reported);
+        return published.Task.WaitAsync(cancellationToken);
     }
 
     /// <summary>Deregisters the instance.</summary>
     public async ValueTask DisposeAsync()
     {
-        _coordination.Time.Cancel(_left);
+        _coordination.Time.Cancel(_disposed);
         await Ended.ConfigureAwait(false);
     }
 
@@ -84,93 +84,93 @@ public sealed class ServiceRegistration : IAsyncDisposable
         WaitQueueEntry.Claim(coordination, ServiceRecord.KeyOf(instance), ServiceRecord.Write(instance), options.Session, cancellationToken);
 
     /// <summary>Publishes the instance's reports until it is deregistered or replaced.</summary>
-    private async Task Keep(WaitQueueEntry place, ServiceInstance known)
+    private async Task PublishLoop(WaitQueueEntry queueEntry, ServiceInstance known)
     {
-        var turn = new Turn(known, null, TimeSpan.Zero, _news.Token);
-        using var watch = new EntryWatch(place, _coordination.Time);
+        var step = new PublishStep(known, null, TimeSpan.Zero, _reported.Token);
+        using var watch = new EntryWatch(queueEntry, _coordination.Time);
         try
         {
             for (; ; )
             {
-                turn = NextTurn();
-                var rest = turn.Rest;
+                step = NextStep();
+                var delay = step.Delay;
                 try
                 {
                     var isEntryLost = watch.EntryLost.IsCancellationRequested;
-                    if (await Tell(place, turn.Instance, isNew: isEntryLost || turn.Instance != known).ConfigureAwait(false) is not { } now)
+                    if (await Publish(queueEntry, step.Instance, isNew: isEntryLost || step.Instance != known).ConfigureAwait(false) is not { } now)
                         break;
-                    if (isEntryLost || now != place)
+                    if (isEntryLost || now != queueEntry)
                         watch.Restart(now);
-                    (place, known) = (now, turn.Instance);
-                    turn.Told?.TrySetResult(true);
+                    (queueEntry, known) = (now, step.Instance);
+                    step.Published?.TrySetResult(true);
                 }
-                catch (Exception refused) when (refused is SmrRejectedException or StoreRefusedException && !_left.IsCancellationRequested)
+                catch (Exception refused) when (refused is SmrRejectedException or StoreRefusedException && !_disposed.IsCancellationRequested)
                 {
                     // The group rejected the report, for example because the note is too long. The next report may succeed.
-                    turn.Told?.TrySetException(refused);
-                    rest = AfterRefusal;
+                    step.Published?.TrySetException(refused);
+                    delay = DelayAfterRefusal;
                 }
 
-                using var awake = rest == AfterRefusal
-                    ? CancellationTokenSource.CreateLinkedTokenSource(turn.News, _left.Token)
-                    : CancellationTokenSource.CreateLinkedTokenSource(turn.News, _left.Token, place.Lost, watch.EntryLost);
-                await _coordination.Time.Delay(rest, awake.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                using var wakeUp = delay == DelayAfterRefusal
+                    ? CancellationTokenSource.CreateLinkedTokenSource(step.Reported, _disposed.Token)
+                    : CancellationTokenSource.CreateLinkedTokenSource(step.Reported, _disposed.Token, queueEntry.Lost, watch.EntryLost);
+                await _coordination.Time.Delay(delay, wakeUp.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
-        catch (Exception) when (_left.IsCancellationRequested || _coordination.Host.WhenTerminated.IsCompleted)
+        catch (Exception) when (_disposed.IsCancellationRequested || _coordination.Host.WhenTerminated.IsCompleted)
         {
             // The registration was disposed, or the actor system has terminated. The instance is removed in both cases.
         }
 
         TaskCompletionSource<bool>? pending;
-        lock (_gate)
-            (_isReplaced, pending) = (true, _told);
-        turn.Told?.TrySetException(Replaced());
-        pending?.TrySetException(Replaced());
-        await place.DisposeAsync().ConfigureAwait(false);
+        lock (_lock)
+            (_isReplaced, pending) = (true, _published);
+        step.Published?.TrySetException(ReplacedError());
+        pending?.TrySetException(ReplacedError());
+        await queueEntry.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>
     /// Registers the instance again if its session has expired or its entry was deleted. Otherwise writes it if it has changed.
     /// </summary>
     /// <returns>The instance's current entry; null if another registration has replaced it.</returns>
-    private async Task<WaitQueueEntry?> Tell(WaitQueueEntry place, ServiceInstance instance, bool isNew)
+    private async Task<WaitQueueEntry?> Publish(WaitQueueEntry queueEntry, ServiceInstance instance, bool isNew)
     {
-        var keys = _coordination.PatientKeys;
-        while (place.IsAlive)
+        var keys = _coordination.RetryingKeys;
+        while (queueEntry.IsAlive)
         {
-            if (!isNew || await keys.Insist(Write, _left.Token).ConfigureAwait(false))
-                return place;
-            if (place.IsAlive)
+            if (!isNew || await keys.Retry(Write, _disposed.Token).ConfigureAwait(false))
+                return queueEntry;
+            if (queueEntry.IsAlive)
                 return null;
         }
 
-        await place.DisposeAsync().ConfigureAwait(false);
-        return await keys.Insist(() => Claim(_coordination, instance, _options, _left.Token), _left.Token).ConfigureAwait(false);
+        await queueEntry.DisposeAsync().ConfigureAwait(false);
+        return await keys.Retry(() => Claim(_coordination, instance, _options, _disposed.Token), _disposed.Token).ConfigureAwait(false);
 
-        Task<bool> Write() => place.Change(ServiceRecord.Write(instance), recreates: true, _left.Token);
+        Task<bool> Write() => queueEntry.UpdateValue(ServiceRecord.Write(instance), recreates: true, _disposed.Token);
     }
 
-    private Turn NextTurn()
+    private PublishStep NextStep()
     {
-        _left.Token.ThrowIfCancellationRequested();
-        lock (_gate)
+        _disposed.Token.ThrowIfCancellationRequested();
+        lock (_lock)
         {
-            if (_news.IsCancellationRequested)
-                _news = new CancellationTokenSource();
-            var told = _told;
-            _told = null;
-            var rest = _reportDue - _coordination.Time.Now;
-            return rest > TimeSpan.Zero
-                ? new Turn(_instance, told, rest < Long ? rest : Long, _news.Token)
-                : new Turn(_instance with { Health = ServiceHealth.Critical, Note = $"It has not reported within {_options.ReportWithin}." }, told, Long, _news.Token);
+            if (_reported.IsCancellationRequested)
+                _reported = new CancellationTokenSource();
+            var published = _published;
+            _published = null;
+            var delay = _reportDue - _coordination.Time.Now;
+            return delay > TimeSpan.Zero
+                ? new PublishStep(_instance, published, delay < MaxDelay ? delay : MaxDelay, _reported.Token)
+                : new PublishStep(_instance with { Health = ServiceHealth.Critical, Note = $"It has not reported within {_options.ReportWithin}." }, published, MaxDelay, _reported.Token);
         }
     }
 
-    private NoLongerHeldException Replaced() => new($"The registration of {_instance.Service} {_instance.Id}");
+    private NoLongerHeldException ReplacedError() => new($"The registration of {_instance.Service} {_instance.Id}");
 
     private TimeSpan NextReport() => _options.ReportWithin is { } within ? _coordination.Time.Now + within : TimeSpan.MaxValue;
 
     /// <summary>One iteration of the publishing loop: the state to publish, the waiting callers, and when to run again.</summary>
-    private sealed record Turn(ServiceInstance Instance, TaskCompletionSource<bool>? Told, TimeSpan Rest, CancellationToken News);
+    private sealed record PublishStep(ServiceInstance Instance, TaskCompletionSource<bool>? Published, TimeSpan Delay, CancellationToken Reported);
 }

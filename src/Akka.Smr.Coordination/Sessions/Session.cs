@@ -14,13 +14,13 @@ public sealed class Session : IAsyncDisposable
     private readonly CancellationTokenSource _ended = new();
     private readonly StoreClient _store;
     private readonly NodeTime _time;
-    private readonly IActorRef _keeper;
+    private readonly IActorRef _manager;
     private long _endsAt;
 
-    internal Session(long id, SessionOpening opening, StoreClient store, NodeTime time, IActorRef keeper)
+    internal Session(long id, SessionOpening opening, StoreClient store, NodeTime time, IActorRef manager)
     {
         (Id, TimeToLive, LockDelay) = (id, opening.TimeToLive, opening.LockDelay);
-        (_store, _time, _keeper) = (store, time, keeper);
+        (_store, _time, _manager) = (store, time, manager);
         Ended = _ended.Token;
     }
 
@@ -61,7 +61,7 @@ public sealed class Session : IAsyncDisposable
     {
         End();
         var closed = _store.Promise<bool>(CancellationToken.None);
-        _keeper.Tell(new SessionClosing(this, closed), ActorRefs.NoSender);
+        _manager.Tell(new SessionClosing(this, closed), ActorRefs.NoSender);
         try
         {
             await closed.Task.ConfigureAwait(false);

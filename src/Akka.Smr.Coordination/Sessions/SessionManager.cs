@@ -14,7 +14,7 @@ namespace Akka.Smr.Coordination.Sessions;
 internal sealed class SessionManager : UntypedActor
 {
     // Each id takes at most ten bytes, and the command must fit in a frame.
-    private const int MostAtOnce = 4096;
+    private const int MaxSessionsPerKeepAlive = 4096;
 
     private readonly ActorTimers _timers = new(Context);
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -38,7 +38,7 @@ internal sealed class SessionManager : UntypedActor
         if (!_timers.Admit(ref message))
             return true;
         var isHandled = base.AroundReceive(receive, message);
-        Sleep();
+        ScheduleWakeUp();
         return isHandled;
     }
 
@@ -53,16 +53,16 @@ internal sealed class SessionManager : UntypedActor
                 _sessions.Remove(closing.Session.Id);
                 Close(closing);
                 break;
-            case Answered { Question: Opening opening } answer:
+            case StoreRequestCompleted { Correlation: PendingOpen opening } answer:
                 OnOpened(opening, answer.Result);
                 break;
-            case Answered { Question: SignOfLife sign } answer:
-                OnHeard(sign, answer.Result);
+            case StoreRequestCompleted { Correlation: PendingKeepAlive keepAlive } answer:
+                OnKeepAliveResult(keepAlive, answer.Result);
                 break;
-            case Answered { Question: SessionClosing closing } answer:
+            case StoreRequestCompleted { Correlation: SessionClosing closing } answer:
                 OnClosed(closing, answer.Result);
                 break;
-            case CloseAgain again:
+            case RetryClose again:
                 Close(again.Closing);
                 break;
             case CloseAllSessions:
@@ -82,8 +82,8 @@ internal sealed class SessionManager : UntypedActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        foreach (var kept in _sessions.Values)
-            kept.Session.End();
+        foreach (var tracked in _sessions.Values)
+            tracked.Session.End();
         _sessions.Clear();
     }
 
@@ -92,19 +92,19 @@ internal sealed class SessionManager : UntypedActor
         var now = _time.Now;
         if (now < _endsNext)
             return;
-        foreach (var kept in _sessions.Values.Where(kept => kept.Session.EndsAt <= now).ToList())
+        foreach (var tracked in _sessions.Values.Where(tracked => tracked.Session.EndsAt <= now).ToList())
         {
-            _log.Warning("Session {0} has ended: the group has not acknowledged a keep-alive for {1}.", kept.Session.Id, kept.Session.TimeToLive);
-            End(kept);
+            _log.Warning("Session {0} has ended: the group has not acknowledged a keep-alive for {1}.", tracked.Session.Id, tracked.Session.TimeToLive);
+            End(tracked);
         }
 
-        _endsNext = _sessions.Count > 0 ? _sessions.Values.Min(kept => kept.Session.EndsAt) : TimeSpan.MaxValue;
+        _endsNext = _sessions.Count > 0 ? _sessions.Values.Min(tracked => tracked.Session.EndsAt) : TimeSpan.MaxValue;
     }
 
-    private void End(SessionState kept)
+    private void End(SessionState tracked)
     {
-        kept.Session.End();
-        _sessions.Remove(kept.Session.Id);
+        tracked.Session.End();
+        _sessions.Remove(tracked.Session.Id);
     }
 
     private void Open(SessionOpening opening) => _store.Execute<Protos.Sessions>(
@@ -114,30 +114,30 @@ internal sealed class SessionManager : UntypedActor
             LockDelayMs = (long)opening.LockDelay.TotalMilliseconds,
         },
         Self,
-        new Opening(opening, _time.Now));
+        new PendingOpen(opening, _time.Now));
 
-    private void OnOpened(Opening asked, in SmrResult<object?> result)
+    private void OnOpened(PendingOpen pending, in SmrResult<object?> result)
     {
         if (!result.IsDone)
         {
-            asked.What.Opened.Break(StoreFailure.Of(result));
+            pending.Request.Opened.SetException(StoreFailure.Of(result));
             return;
         }
 
-        var session = new Session(((Protos.Sessions)result.Value!).Sessions_[0].Id, asked.What, _store, _time, Self);
-        var kept = new SessionState(session, asked.At, _margin);
+        var session = new Session(((Protos.Sessions)result.Value!).Sessions_[0].Id, pending.Request, _store, _time, Self);
+        var tracked = new SessionState(session, pending.At, _margin);
         if (session.EndsAt <= _time.Now)
         {
             // The reply took so long that the session may already have expired.
             Close(new SessionClosing(session, Closed: null));
-            Open(asked.What);
+            Open(pending.Request);
             return;
         }
 
-        _sessions.Add(session.Id, kept);
+        _sessions.Add(session.Id, tracked);
         _endsNext = Earlier(_endsNext, session.EndsAt);
-        _dueNext = Earlier(_dueNext, kept.DueAt);
-        if (asked.What.Opened.Keep(session))
+        _dueNext = Earlier(_dueNext, tracked.DueAt);
+        if (pending.Request.Opened.TrySetResult(session))
             return;
         _sessions.Remove(session.Id);
         Close(new SessionClosing(session, Closed: null));
@@ -151,57 +151,57 @@ internal sealed class SessionManager : UntypedActor
         var now = _time.Now;
         if (now < _dueNext)
             return;
-        if (_sessions.Values.Any(kept => kept.DueAt <= now))
+        if (_sessions.Values.Any(tracked => tracked.DueAt <= now))
         {
-            foreach (var some in _sessions.Values.Where(kept => kept.DueAt - now <= kept.Interval / 2).Chunk(MostAtOnce))
+            foreach (var batch in _sessions.Values.Where(tracked => tracked.DueAt - now <= tracked.Interval / 2).Chunk(MaxSessionsPerKeepAlive))
             {
-                foreach (var kept in some)
-                    kept.DueAt = now + kept.Interval;
-                _store.Execute<Protos.Sessions>(new Protos.KeepAlive { Ids = { some.Select(kept => kept.Session.Id) } }, Self, new SignOfLife(some, now));
+                foreach (var tracked in batch)
+                    tracked.DueAt = now + tracked.Interval;
+                _store.Execute<Protos.Sessions>(new Protos.KeepAlive { Ids = { batch.Select(tracked => tracked.Session.Id) } }, Self, new PendingKeepAlive(batch, now));
             }
         }
 
-        _dueNext = _sessions.Count > 0 ? _sessions.Values.Min(kept => kept.DueAt) : TimeSpan.MaxValue;
+        _dueNext = _sessions.Count > 0 ? _sessions.Values.Min(tracked => tracked.DueAt) : TimeSpan.MaxValue;
     }
 
-    private void OnHeard(SignOfLife sign, in SmrResult<object?> result)
+    private void OnKeepAliveResult(PendingKeepAlive keepAlive, in SmrResult<object?> result)
     {
         var now = _time.Now;
-        var living = result.IsDone ? ((Protos.Sessions)result.Value!).Sessions_.Where(state => state.LeftMs > 0).Select(state => state.Id).ToHashSet() : null;
-        foreach (var kept in sign.Of.Where(kept => _sessions.ContainsKey(kept.Session.Id)))
+        var alive = result.IsDone ? ((Protos.Sessions)result.Value!).Sessions_.Where(state => state.LeftMs > 0).Select(state => state.Id).ToHashSet() : null;
+        foreach (var tracked in keepAlive.Batch.Where(tracked => _sessions.ContainsKey(tracked.Session.Id)))
         {
-            if (living is null)
+            if (alive is null)
             {
-                kept.DueAt = Earlier(kept.DueAt, now + (kept.Interval / 4));
-                _dueNext = Earlier(_dueNext, kept.DueAt);
+                tracked.DueAt = Earlier(tracked.DueAt, now + (tracked.Interval / 4));
+                _dueNext = Earlier(_dueNext, tracked.DueAt);
             }
-            else if (living.Contains(kept.Session.Id))
+            else if (alive.Contains(tracked.Session.Id))
             {
-                kept.Heard(sign.At);
+                tracked.OnAcknowledged(keepAlive.At);
             }
             else
             {
-                _log.Warning("Session {0} has ended: it no longer exists in the group.", kept.Session.Id);
-                End(kept);
+                _log.Warning("Session {0} has ended: it no longer exists in the group.", tracked.Session.Id);
+                End(tracked);
             }
         }
     }
 
     /// <summary>Closes all sessions, so that other nodes need not wait for them to expire.</summary>
-    private void CloseAll(IActorRef asker)
+    private void CloseAll(IActorRef replyTo)
     {
         var closings = new List<Task>();
-        foreach (var kept in _sessions.Values)
+        foreach (var tracked in _sessions.Values)
         {
-            kept.Session.End();
+            tracked.Session.End();
             var closed = _store.Promise<bool>(CancellationToken.None);
-            Close(new SessionClosing(kept.Session, closed));
+            Close(new SessionClosing(tracked.Session, closed));
             closings.Add(closed.Task);
         }
 
         _sessions.Clear();
         _ = Task.WhenAll(closings).ContinueWith(
-            _ => asker.Tell(Done.Instance, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            _ => replyTo.Tell(Done.Instance, ActorRefs.NoSender), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     private void Close(SessionClosing closing) => _store.Execute<Protos.Sessions>(new Protos.CloseSession { Id = closing.Session.Id }, Self, closing);
@@ -214,12 +214,12 @@ internal sealed class SessionManager : UntypedActor
     {
         var mayLive = result.Outcome is SmrOutcome.Rejected or SmrOutcome.Unknown && result.Rejection != SmrRejection.NodeLeaving;
         if (mayLive && _time.Now < closing.Session.EndsAt + closing.Session.TimeToLive)
-            _timers.StartSingleTimer(closing.Session.Id, new CloseAgain(closing), closing.Session.TimeToLive / 12);
+            _timers.StartSingleTimer(closing.Session.Id, new RetryClose(closing), closing.Session.TimeToLive / 12);
         else
-            closing.Closed?.Keep(true);
+            closing.Closed?.TrySetResult(true);
     }
 
-    private void Sleep()
+    private void ScheduleWakeUp()
     {
         var next = Earlier(_endsNext, _dueNext);
         if (next >= _wakesAt)
@@ -230,11 +230,11 @@ internal sealed class SessionManager : UntypedActor
 
     private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    private sealed record Opening(SessionOpening What, TimeSpan At);
+    private sealed record PendingOpen(SessionOpening Request, TimeSpan At);
 
-    private sealed record SignOfLife(SessionState[] Of, TimeSpan At);
+    private sealed record PendingKeepAlive(SessionState[] Batch, TimeSpan At);
 
-    private sealed record CloseAgain(SessionClosing Closing) : ILocalMessage;
+    private sealed record RetryClose(SessionClosing Closing) : ILocalMessage;
 
     private sealed record Wake : ILocalMessage
     {

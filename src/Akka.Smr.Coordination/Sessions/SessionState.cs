@@ -3,19 +3,19 @@ namespace Akka.Smr.Coordination.Sessions;
 /// <summary>The session manager's state for one session. All times are on the node's monotonic clock.</summary>
 internal sealed class SessionState
 {
-    private readonly TimeSpan _life;
+    private readonly TimeSpan _localTimeToLive;
 
     /// <summary>Starts tracking a session that the group has opened.</summary>
     /// <param name="session">The holder's handle.</param>
-    /// <param name="askedAt">The time at which the session was requested. The group cannot have started its time to live earlier.</param>
+    /// <param name="requestedAt">The time at which the session was requested. The group cannot have started its time to live earlier.</param>
     /// <param name="margin">The fraction of the time to live by which the session ends earlier for its holder.</param>
-    public SessionState(Session session, TimeSpan askedAt, double margin)
+    public SessionState(Session session, TimeSpan requestedAt, double margin)
     {
         Session = session;
-        _life = session.TimeToLive * (1 - margin);
+        _localTimeToLive = session.TimeToLive * (1 - margin);
         Interval = session.TimeToLive / 3;
-        DueAt = askedAt + Interval;
-        session.EndsAt = askedAt + _life;
+        DueAt = requestedAt + Interval;
+        session.EndsAt = requestedAt + _localTimeToLive;
     }
 
     public Session Session { get; }
@@ -27,9 +27,9 @@ internal sealed class SessionState
     public TimeSpan DueAt { get; set; }
 
     /// <summary>Extends the session after the group has acknowledged a keep-alive that was sent at the given time.</summary>
-    public void Heard(TimeSpan sentAt)
+    public void OnAcknowledged(TimeSpan sentAt)
     {
-        if (sentAt + _life > Session.EndsAt)
-            Session.EndsAt = sentAt + _life;
+        if (sentAt + _localTimeToLive > Session.EndsAt)
+            Session.EndsAt = sentAt + _localTimeToLive;
     }
 }

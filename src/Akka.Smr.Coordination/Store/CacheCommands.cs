@@ -14,7 +14,7 @@ internal static class CacheCommands
     private const long RecallTicks = 5 * TimeSpan.TicksPerSecond;
 
     /// <summary>Reads a span for a client that will cache it. The span cannot be changed until it is returned.</summary>
-    public static (StoreState Next, object Reply) Take(StoreState state, TakeCache request, in CommandContext now)
+    public static (StoreState Next, object Reply) Acquire(StoreState state, TakeCache request, in CommandContext now)
     {
         if (!state.Sessions.IsAlive(request.Session, now.Ticks))
             return (state, StoreError.OfMissingSession(request.Session));
@@ -29,13 +29,13 @@ internal static class CacheCommands
         var read = new RangeRequest { Key = request.Span.Key, RangeEnd = request.Span.RangeEnd };
         var budget = RequestBudget.ForCommand(state);
         var reply = budget.Settle(RangeReader.Read(state, state.Keys, read, now.Header(state.Revision), budget));
-        return (reply is StoreError ? state : state with { Caches = state.Caches.Take(request.Session, bounds) }, reply);
+        return (reply is StoreError ? state : state with { Caches = state.Caches.Add(request.Session, bounds) }, reply);
     }
 
     /// <summary>Recalls spans for a pending write. The reply lists the sessions that must return a span first.</summary>
     public static (StoreState Next, object Reply) Recall(StoreState state, RecallCache request, in CommandContext now)
     {
-        var caches = state.Caches.At(now.Ticks);
+        var caches = state.Caches.WithoutExpiredRecalls(now.Ticks);
         foreach (var span in request.Spans)
         {
             if (caches.IsFullOfRecalls)
@@ -63,7 +63,7 @@ internal static class CacheCommands
     /// <summary>Recalls those of the given keys that are cached.</summary>
     public static CacheTable Recall(StoreState state, IEnumerable<ByteString> keys, in CommandContext now)
     {
-        var caches = state.Caches.At(now.Ticks);
+        var caches = state.Caches.WithoutExpiredRecalls(now.Ticks);
         foreach (var key in keys)
         {
             if (!caches.IsFullOfRecalls && caches.HoldersOf(key).Any())

@@ -10,21 +10,21 @@ namespace Akka.Smr.Coordination.Store;
 internal sealed record CacheTable
 {
     /// <summary>The maximum number of distinct cached multi-key spans. Every write is checked against each of them.</summary>
-    private const int MostRanges = 1024;
+    private const int MaxRanges = 1024;
 
     /// <summary>The maximum number of spans that one session may cache.</summary>
-    private const int MostOfSession = 65_536;
+    private const int MaxSpansPerSession = 65_536;
 
     /// <summary>The maximum number of concurrent recalls.</summary>
-    private const int MostRecalls = 1024;
+    private const int MaxRecalls = 1024;
 
     private static readonly Comparer<ByteString> Order = Comparer<ByteString>.Create(KeyBounds.Compare);
     private static readonly Comparer<KeyBounds> BoundsOrder = Comparer<KeyBounds>.Create(KeyBounds.Compare);
-    private static readonly ImmutableSortedSet<KeyBounds> Nothing = ImmutableSortedSet.Create<KeyBounds>(BoundsOrder);
+    private static readonly ImmutableSortedSet<KeyBounds> NoSpans = ImmutableSortedSet.Create<KeyBounds>(BoundsOrder);
 
     private ImmutableSortedDictionary<ByteString, ImmutableSortedSet<long>> _keys = ImmutableSortedDictionary.Create<ByteString, ImmutableSortedSet<long>>(Order);
     private ImmutableSortedDictionary<KeyBounds, ImmutableSortedSet<long>> _ranges = ImmutableSortedDictionary.Create<KeyBounds, ImmutableSortedSet<long>>(BoundsOrder);
-    private ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>> _ofSessions = ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>>.Empty;
+    private ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>> _bySession = ImmutableSortedDictionary<long, ImmutableSortedSet<KeyBounds>>.Empty;
 
     private CacheTable()
     {
@@ -37,16 +37,16 @@ internal sealed record CacheTable
     public ImmutableList<(KeyBounds Bounds, long Until)> Recalls { get; private init; } = [];
 
     /// <summary>True if nothing is cached or recalled.</summary>
-    public bool IsEmpty => _ofSessions.IsEmpty && Recalls.IsEmpty;
+    public bool IsEmpty => _bySession.IsEmpty && Recalls.IsEmpty;
 
     /// <summary>True if no more spans can be recalled.</summary>
-    public bool IsFullOfRecalls => Recalls.Count >= MostRecalls;
+    public bool IsFullOfRecalls => Recalls.Count >= MaxRecalls;
 
     /// <summary>All cached spans, ordered by session and span.</summary>
-    public IEnumerable<(long Session, KeyBounds Bounds)> All => _ofSessions.SelectMany(session => session.Value.Select(bounds => (session.Key, bounds)));
+    public IEnumerable<(long Session, KeyBounds Bounds)> All => _bySession.SelectMany(session => session.Value.Select(bounds => (session.Key, bounds)));
 
     /// <summary>Returns the spans that a session has cached.</summary>
-    public ImmutableSortedSet<KeyBounds> Of(long session) => _ofSessions.GetValueOrDefault(session) ?? Nothing;
+    public ImmutableSortedSet<KeyBounds> Of(long session) => _bySession.GetValueOrDefault(session) ?? NoSpans;
 
     /// <summary>Returns the sessions that have cached a key, alone or as part of a range.</summary>
     public IEnumerable<long> HoldersOf(ByteString key) =>
@@ -56,20 +56,20 @@ internal sealed record CacheTable
     public IEnumerable<long> HoldersIn(KeyBounds bounds) =>
         bounds.IsOne
             ? HoldersOf(bounds.From)
-            : _ofSessions.Where(session => session.Value.Any(cached => cached.Intersects(bounds))).Select(session => session.Key);
+            : _bySession.Where(session => session.Value.Any(cached => cached.Intersects(bounds))).Select(session => session.Key);
 
     /// <summary>Returns true if any key in a span is recalled.</summary>
     public bool IsRecalled(KeyBounds bounds, long ticks) => Recalls.Exists(recall => recall.Until > ticks && recall.Bounds.Intersects(bounds));
 
     /// <summary>Returns true if a session can cache another span.</summary>
     public bool HasRoomFor(long session, KeyBounds bounds) =>
-        Of(session).Count < MostOfSession && (bounds.IsOne || _ranges.Count < MostRanges || _ranges.ContainsKey(bounds));
+        Of(session).Count < MaxSpansPerSession && (bounds.IsOne || _ranges.Count < MaxRanges || _ranges.ContainsKey(bounds));
 
     /// <summary>Adds a span to a session.</summary>
-    public CacheTable Take(long session, KeyBounds bounds)
+    public CacheTable Add(long session, KeyBounds bounds)
     {
         var next = this with { };
-        next._ofSessions = _ofSessions.SetItem(session, Of(session).Add(bounds));
+        next._bySession = _bySession.SetItem(session, Of(session).Add(bounds));
         if (bounds.IsOne)
             next._keys = _keys.SetItem(bounds.From, (_keys.GetValueOrDefault(bounds.From) ?? []).Add(session));
         else
@@ -85,7 +85,7 @@ internal sealed record CacheTable
             return this;
         rest = rest.Remove(bounds);
         var next = this with { };
-        next._ofSessions = rest.IsEmpty ? _ofSessions.Remove(session) : _ofSessions.SetItem(session, rest);
+        next._bySession = rest.IsEmpty ? _bySession.Remove(session) : _bySession.SetItem(session, rest);
         if (bounds.IsOne)
             next._keys = Without(_keys, bounds.From, session);
         else
@@ -100,7 +100,7 @@ internal sealed record CacheTable
     public CacheTable Recall(KeyBounds bounds, long until) => this with { Recalls = Recalls.RemoveAll(recall => recall.Bounds == bounds).Add((bounds, until)) };
 
     /// <summary>Removes the expired recalls.</summary>
-    public CacheTable At(long ticks) => Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => recall.Until <= ticks) };
+    public CacheTable WithoutExpiredRecalls(long ticks) => Recalls.IsEmpty ? this : this with { Recalls = Recalls.RemoveAll(recall => recall.Until <= ticks) };
 
     /// <summary>Removes the recalls that cover keys that have now been written.</summary>
     public CacheTable Written(IReadOnlyList<Protos.Event> changes) =>

@@ -28,7 +28,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Change<OpenSession>(SessionCommands.Open);
         Change<KeepAlive>(SessionCommands.KeepAlive);
         Change<CloseSession>(SessionCommands.Close);
-        Change<TakeCache>(CacheCommands.Take);
+        Change<TakeCache>(CacheCommands.Acquire);
         Change<RecallCache>(CacheCommands.Recall);
         Change<ReturnCache>(CacheCommands.Return);
         Change<LimitHistory>(StoreCommands.Limit);
@@ -41,13 +41,13 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Read<GetCacheHolders>(CacheCommands.List);
         Read<GetStoreStatus>(StoreCommands.Status);
 
-        Snapshot<StorePart>(StoreParts.Take, StoreState.Initial, StoreParts.Add);
+        Snapshot<StorePart>(StoreParts.Split, StoreState.Initial, StoreParts.Add);
         Digest(StoreParts.Write);
     }
 
-    private delegate (StoreState Next, object Reply) Changing<in T>(StoreState state, T command, in CommandContext now);
+    private delegate (StoreState Next, object Reply) CommandHandler<in T>(StoreState state, T command, in CommandContext now);
 
-    private delegate object Reading<in T>(StoreState state, T query, in CommandContext now);
+    private delegate object QueryHandler<in T>(StoreState state, T query, in CommandContext now);
 
     private CommandContext Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
 
@@ -55,14 +55,14 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now) =>
         KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
 
-    private void Change<T>(Changing<T> command)
+    private void Change<T>(CommandHandler<T> command)
         where T : IStoreMessage => Command<T>((state, message) =>
     {
         var (next, reply) = command(state, message, Now);
         return reply is StoreError error ? (state, Fail(error.ToString())) : (WithTimer(next), reply);
     });
 
-    private void Read<T>(Reading<T> query)
+    private void Read<T>(QueryHandler<T> query)
         where T : IStoreMessage => Query<T>((state, message) => query(state, message, Now) is var reply && reply is StoreError error ? Fail(error.ToString()) : reply);
 
     // Keep-alives postpone expiry without moving the timer. When it fires early, it finds nothing to expire and is set again.

@@ -6,23 +6,23 @@ namespace Akka.Smr.Coordination.Store;
 internal static class Deletion
 {
     /// <summary>Applies a deletion. The response has no header yet.</summary>
-    public static DeleteRangeResponse Do(WriteBatch draft, DeleteRangeRequest request, RequestBudget budget)
+    public static DeleteRangeResponse Apply(WriteBatch batch, DeleteRangeRequest request, RequestBudget budget)
     {
-        var gone = draft.Delete(KeyBounds.Of(request.Key, request.RangeEnd));
-        var response = new DeleteRangeResponse { Deleted = gone.Count };
+        var deleted = batch.Delete(KeyBounds.Of(request.Key, request.RangeEnd));
+        var response = new DeleteRangeResponse { Deleted = deleted.Count };
         if (!request.PrevKv)
             return response;
         var chargedBefore = budget.Bytes;
-        foreach (var entry in gone)
+        foreach (var entry in deleted)
         {
-            if (budget.TryInclude(entry, draft.Before.Revision))
+            if (budget.TryInclude(entry, batch.Before.Revision))
                 response.PrevKvs.Add(entry);
         }
 
-        if (response.PrevKvs.Count == gone.Count)
+        if (response.PrevKvs.Count == deleted.Count)
             return response;
         response.PrevKvs.Clear();
-        budget.Omit(response, new OmittedEntries(gone, budget.Bytes - chargedBefore));
+        budget.Omit(response, new OmittedEntries(deleted, budget.Bytes - chargedBefore));
         return response;
     }
 }

@@ -12,18 +12,18 @@ internal sealed class History
     public const int EventBytes = 300;
 
     /// <summary>The interval, in revisions, between checkpoints of the key tree.</summary>
-    private const int LandmarkRevisions = 1024;
+    private const int CheckpointInterval = 1024;
 
     private readonly ImmutableList<ImmutableArray<Protos.Event[]>> _chunks;
     private readonly ImmutableArray<Protos.Event[]> _newest;
     private readonly long _begin;
 
     // The key tree at each retained revision that is a multiple of the checkpoint interval.
-    private readonly ImmutableList<KeyTree> _landmarks;
+    private readonly ImmutableList<KeyTree> _checkpoints;
 
     private History(
-        long begin, long first, ImmutableList<ImmutableArray<Protos.Event[]>> chunks, ImmutableArray<Protos.Event[]> newest, ImmutableList<KeyTree> landmarks, long bytes) =>
-        (_begin, First, _chunks, _newest, _landmarks, Bytes) = (begin, first, chunks, newest, landmarks, bytes);
+        long begin, long first, ImmutableList<ImmutableArray<Protos.Event[]>> chunks, ImmutableArray<Protos.Event[]> newest, ImmutableList<KeyTree> checkpoints, long bytes) =>
+        (_begin, First, _chunks, _newest, _checkpoints, Bytes) = (begin, first, chunks, newest, checkpoints, bytes);
 
     /// <summary>The oldest retained revision, or the next revision if the history is empty.</summary>
     public long First { get; }
@@ -54,10 +54,10 @@ internal sealed class History
     {
         var bytes = Bytes + SizeOf(changes);
         var newest = _newest.Add(changes);
-        var landmarks = (Last + 1) % LandmarkRevisions == 0 ? _landmarks.Add(keys) : _landmarks;
+        var checkpoints = (Last + 1) % CheckpointInterval == 0 ? _checkpoints.Add(keys) : _checkpoints;
         return newest.Length < ChunkRevisions
-            ? new History(_begin, First, _chunks, newest, landmarks, bytes)
-            : new History(_begin, First, _chunks.Add(newest), [], landmarks, bytes);
+            ? new History(_begin, First, _chunks, newest, checkpoints, bytes)
+            : new History(_begin, First, _chunks.Add(newest), [], checkpoints, bytes);
     }
 
     /// <summary>Appends more changes to the last revision.</summary>
@@ -65,12 +65,12 @@ internal sealed class History
     /// <param name="keys">The keys after these changes.</param>
     public History AddToLast(Protos.Event[] changes, KeyTree keys)
     {
-        var landmarks = Last % LandmarkRevisions == 0 ? _landmarks.SetItem(_landmarks.Count - 1, keys) : _landmarks;
+        var checkpoints = Last % CheckpointInterval == 0 ? _checkpoints.SetItem(_checkpoints.Count - 1, keys) : _checkpoints;
         var bytes = Bytes + SizeOf(changes);
         Protos.Event[] all = [.. this[Last], .. changes];
         return _newest.IsEmpty
-            ? new History(_begin, First, _chunks.SetItem(_chunks.Count - 1, _chunks[^1].SetItem(ChunkRevisions - 1, all)), _newest, landmarks, bytes)
-            : new History(_begin, First, _chunks, _newest.SetItem(_newest.Length - 1, all), landmarks, bytes);
+            ? new History(_begin, First, _chunks.SetItem(_chunks.Count - 1, _chunks[^1].SetItem(ChunkRevisions - 1, all)), _newest, checkpoints, bytes)
+            : new History(_begin, First, _chunks, _newest.SetItem(_newest.Length - 1, all), checkpoints, bytes);
     }
 
     /// <summary>Drops the revisions before the given one, which must be at most the one after the last.</summary>
@@ -83,11 +83,11 @@ internal sealed class History
             bytes -= SizeOf(this[dropped]);
         var (chunks, at) = int.DivRem((int)(revision - _begin), ChunkRevisions);
         var begin = _begin + ((long)chunks * ChunkRevisions);
-        var landmarks = _landmarks.RemoveRange(0, LandmarksBefore(revision));
+        var checkpoints = _checkpoints.RemoveRange(0, CheckpointsBefore(revision));
         if (chunks == _chunks.Count)
-            return new History(begin, revision, [], Forget(_newest, at), landmarks, bytes);
+            return new History(begin, revision, [], ClearFirst(_newest, at), checkpoints, bytes);
         var rest = chunks == 0 ? _chunks : _chunks.RemoveRange(0, chunks);
-        return new History(begin, revision, at == 0 ? rest : rest.SetItem(0, Forget(rest[0], at)), _newest, landmarks, bytes);
+        return new History(begin, revision, at == 0 ? rest : rest.SetItem(0, ClearFirst(rest[0], at)), _newest, checkpoints, bytes);
     }
 
     /// <summary>
@@ -110,19 +110,19 @@ internal sealed class History
     /// <summary>
     /// Returns the first checkpoint at or after a revision; null if there is none, in which case the caller uses the current keys.
     /// </summary>
-    public (long Revision, KeyTree Keys)? LandmarkFrom(long revision)
+    public (long Revision, KeyTree Keys)? CheckpointFrom(long revision)
     {
-        var at = LandmarksBefore(revision);
-        return at < _landmarks.Count ? ((FirstLandmark + at) * LandmarkRevisions, _landmarks[at]) : null;
+        var at = CheckpointsBefore(revision);
+        return at < _checkpoints.Count ? ((FirstCheckpoint + at) * CheckpointInterval, _checkpoints[at]) : null;
     }
 
-    private long FirstLandmark => (First + LandmarkRevisions - 1) / LandmarkRevisions;
+    private long FirstCheckpoint => (First + CheckpointInterval - 1) / CheckpointInterval;
 
-    private int LandmarksBefore(long revision) =>
-        (int)Math.Min(_landmarks.Count, Math.Max(0, ((revision + LandmarkRevisions - 1) / LandmarkRevisions) - FirstLandmark));
+    private int CheckpointsBefore(long revision) =>
+        (int)Math.Min(_checkpoints.Count, Math.Max(0, ((revision + CheckpointInterval - 1) / CheckpointInterval) - FirstCheckpoint));
 
     // Keeps empty slots for the dropped revisions, so that a revision's offset in the chunk stays valid.
-    private static ImmutableArray<Protos.Event[]> Forget(ImmutableArray<Protos.Event[]> chunk, int count) => [.. Enumerable.Repeat(Array.Empty<Protos.Event>(), count), .. chunk.AsSpan()[count..]];
+    private static ImmutableArray<Protos.Event[]> ClearFirst(ImmutableArray<Protos.Event[]> chunk, int count) => [.. Enumerable.Repeat(Array.Empty<Protos.Event>(), count), .. chunk.AsSpan()[count..]];
 
     private static long SizeOf(ReadOnlySpan<Protos.Event> changes)
     {

@@ -10,10 +10,10 @@ internal static class HistoryReader
     private const int DefaultBytes = 1 << 20;
 
     /// <summary>The maximum number of revisions that one query scans. The reply states how far the scan got.</summary>
-    private const int MostRevisions = 20_000;
+    private const int MaxRevisionsPerQuery = 20_000;
 
     /// <summary>The encoding overhead of an event in a reply.</summary>
-    private const int BytesAround = 8;
+    private const int EventOverheadBytes = 8;
 
     /// <summary>
     /// Answers a query for changes. There is nothing new if the reply has no events, reports no compaction and reaches the current
@@ -22,53 +22,53 @@ internal static class HistoryReader
     public static Changes Read(StoreState state, ReadChanges request, in CommandContext now)
     {
         var after = Math.Max(0, request.AfterRevision);
-        var answer = new Changes { Header = now.Header(state.Revision), UpToRevision = Math.Max(after, state.Revision) };
+        var reply = new Changes { Header = now.Header(state.Revision), UpToRevision = Math.Max(after, state.Revision) };
         if (!state.Caches.Recalls.IsEmpty)
-            answer.Recalled.AddRange(CacheCommands.RecalledFrom(state, request.Session, now));
+            reply.Recalled.AddRange(CacheCommands.RecalledFrom(state, request.Session, now));
 
         var first = state.History.First - (request.Established ? state.Tail.Count : 0);
         if (after + 1 < Math.Min(first, state.Compacted))
         {
-            answer.CompactRevision = state.Compacted;
-            answer.UpToRevision = after;
-            return answer;
+            reply.CompactRevision = state.Compacted;
+            reply.UpToRevision = after;
+            return reply;
         }
 
         KeyBounds[] spans = [.. request.Spans.Select(KeyBounds.Of)];
-        var most = request.MaxBytes > 0 ? request.MaxBytes : DefaultBytes;
-        var left = most;
+        var maxBytes = request.MaxBytes > 0 ? request.MaxBytes : DefaultBytes;
+        var left = maxBytes;
         for (var revision = Math.Max(after + 1, first); revision <= state.Revision; revision++)
         {
-            var begins = answer.Events.Count;
+            var revisionStart = reply.Events.Count;
             var known = revision == after + 1 ? Math.Max(0, request.Skip) : 0;
             var skipped = 0;
             foreach (var change in ChangesOf(state, revision))
             {
                 if (!IsIn(spans, change) || skipped++ < known)
                     continue;
-                var told = Tell(change, withPrevious: request.WithPrevious && (request.Established || revision > state.Compacted), most);
-                left -= told.CalculateSize() + BytesAround;
-                if (left < 0 && answer.Events.Count > 0)
-                    return Cut(answer, revision, begins, known);
-                answer.Events.Add(told);
+                var returned = ForReply(change, withPrevious: request.WithPrevious && (request.Established || revision > state.Compacted), maxBytes);
+                left -= returned.CalculateSize() + EventOverheadBytes;
+                if (left < 0 && reply.Events.Count > 0)
+                    return Truncate(reply, revision, revisionStart, known);
+                reply.Events.Add(returned);
             }
 
-            if (revision == after + MostRevisions)
-                return Cut(answer, revision + 1, answer.Events.Count, known: 0);
+            if (revision == after + MaxRevisionsPerQuery)
+                return Truncate(reply, revision + 1, reply.Events.Count, known: 0);
         }
 
-        return answer;
+        return reply;
     }
 
     /// <summary>Ends the reply before a revision that does not fit, or within that revision if the reply has no earlier events.</summary>
-    private static Changes Cut(Changes answer, long revision, int begins, int known)
+    private static Changes Truncate(Changes reply, long revision, int revisionStart, int known)
     {
-        answer.UpToRevision = revision - 1;
-        if (begins == 0 && answer.Events.Count > 0)
-            answer.Cut = known + answer.Events.Count;
-        while (begins > 0 && answer.Events.Count > begins)
-            answer.Events.RemoveAt(answer.Events.Count - 1);
-        return answer;
+        reply.UpToRevision = revision - 1;
+        if (revisionStart == 0 && reply.Events.Count > 0)
+            reply.Cut = known + reply.Events.Count;
+        while (revisionStart > 0 && reply.Events.Count > revisionStart)
+            reply.Events.RemoveAt(reply.Events.Count - 1);
+        return reply;
     }
 
     private static ReadOnlySpan<Protos.Event> ChangesOf(StoreState state, long revision) =>
@@ -86,6 +86,6 @@ internal static class HistoryReader
     }
 
     // The previous values of the oldest retained revision are compacted.
-    private static Protos.Event Tell(Protos.Event change, bool withPrevious, int most) =>
-        change.PrevKv is null || (withPrevious && change.CalculateSize() <= most) ? change : new Protos.Event { Type = change.Type, Kv = change.Kv };
+    private static Protos.Event ForReply(Protos.Event change, bool withPrevious, int maxBytes) =>
+        change.PrevKv is null || (withPrevious && change.CalculateSize() <= maxBytes) ? change : new Protos.Event { Type = change.Type, Kv = change.Kv };
 }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Coordination.Store;
 /// <summary>The keys that a request selects: one key, a half-open range, or all keys from a key on. Keys are ordered bytewise.</summary>
 internal readonly record struct KeyBounds
 {
-    private static readonly ByteString FromThereOn = ByteString.CopyFrom(0);
+    private static readonly ByteString Unbounded = ByteString.CopyFrom(0);
 
     private KeyBounds(ByteString from, ByteString? end, bool isOne) => (From, End, IsOne) = (from, end, isOne);
 
@@ -26,7 +26,7 @@ internal readonly record struct KeyBounds
     /// <param name="key">The first key.</param>
     /// <param name="rangeEnd">The exclusive end. Empty selects only the first key; a zero byte means no upper bound.</param>
     public static KeyBounds Of(ByteString key, ByteString rangeEnd) =>
-        rangeEnd.IsEmpty ? One(key) : new KeyBounds(key, rangeEnd.Equals(FromThereOn) ? null : rangeEnd, isOne: false);
+        rangeEnd.IsEmpty ? One(key) : new KeyBounds(key, rangeEnd.Equals(Unbounded) ? null : rangeEnd, isOne: false);
 
     /// <inheritdoc cref="Of(ByteString, ByteString)"/>
     public static KeyBounds Of(KeySpan span) => Of(span.Key, span.RangeEnd);
@@ -62,7 +62,7 @@ internal readonly record struct KeyBounds
             : !IsPast(other.From) && !other.IsPast(From) && !IsEmpty && !other.IsEmpty;
 
     /// <summary>Converts the bounds to their protobuf form.</summary>
-    public KeySpan ToMessage() => new() { Key = From, RangeEnd = IsOne ? ByteString.Empty : End ?? FromThereOn };
+    public KeySpan ToMessage() => new() { Key = From, RangeEnd = IsOne ? ByteString.Empty : End ?? Unbounded };
 
     /// <summary>True if the range ends at or before its first key.</summary>
     public bool IsEmpty => !IsOne && IsPast(From);

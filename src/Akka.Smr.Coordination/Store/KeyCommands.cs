@@ -17,10 +17,10 @@ internal static class KeyCommands
     {
         if ((PutRules.Check(request) ?? PutRules.Check(state, request, now)) is { } error)
             return (state, error);
-        var draft = new WriteBatch(state);
-        var response = PutRules.Do(draft, request);
-        response.Header = now.Header(draft.Revision);
-        return draft.Finish(response, now);
+        var batch = new WriteBatch(state);
+        var response = PutRules.Apply(batch, request);
+        response.Header = now.Header(batch.Revision);
+        return batch.Finish(response, now);
     }
 
     /// <summary>Deletes keys.</summary>
@@ -28,23 +28,23 @@ internal static class KeyCommands
     {
         if (request.Key.IsEmpty)
             return (state, StoreError.OfEmptyKey);
-        var draft = new WriteBatch(state);
+        var batch = new WriteBatch(state);
         var budget = RequestBudget.ForCommand(state);
-        var response = Deletion.Do(draft, request, budget);
-        response.Header = now.Header(draft.Revision);
+        var response = Deletion.Apply(batch, request, budget);
+        response.Header = now.Header(batch.Revision);
         var reply = budget.Settle(response);
-        return reply is StoreError ? (state, reply) : draft.Finish(reply, now);
+        return reply is StoreError ? (state, reply) : batch.Finish(reply, now);
     }
 
     /// <summary>Runs a transaction.</summary>
     public static (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now)
     {
-        var draft = new WriteBatch(state);
+        var batch = new WriteBatch(state);
         var budget = RequestBudget.ForCommand(state, request.Limits);
-        var reply = Transaction.Run(draft, request, budget, now);
+        var reply = Transaction.Run(batch, request, budget, now);
         if (reply is StoreError)
             return (state, reply);
-        (var next, reply) = draft.Finish(reply, now);
+        (var next, reply) = batch.Finish(reply, now);
         if (!budget.IsPaged || next.Compacted <= budget.OldestNeededRevision)
             return (next, reply);
         return (state, RequestBudget.Refuse(
@@ -65,9 +65,9 @@ internal static class KeyCommands
         if (state.Keys.Find(key) is not null)
             return (state, new StoreError(StoreError.DuplicateKey, $"Cannot create the sequential key {number}: a key with that name was already written directly."));
 
-        var draft = new WriteBatch(state);
-        var entry = draft.Put(key, request.Value, request.Lease, before: null);
-        return draft.Finish(new CreatedKey { Header = now.Header(draft.Revision), Kv = entry }, now);
+        var batch = new WriteBatch(state);
+        var entry = batch.Put(key, request.Value, request.Lease, before: null);
+        return batch.Finish(new CreatedKey { Header = now.Header(batch.Revision), Kv = entry }, now);
     }
 
     /// <summary>Discards the history before a revision.</summary>

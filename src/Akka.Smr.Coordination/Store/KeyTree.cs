@@ -15,8 +15,8 @@ namespace Akka.Smr.Coordination.Store;
 /// </remarks>
 internal readonly struct KeyTree
 {
-    private const int MostLopsided = 3;
-    private const int SingleTurn = 2;
+    private const int MaxWeightRatio = 3;
+    private const int SingleRotationRatio = 2;
 
     private readonly Node? _root;
 
@@ -186,14 +186,14 @@ internal readonly struct KeyTree
     {
         if (IsTooHeavy(right, left))
         {
-            return right.Left is not { } inner || WeightOf(inner) < SingleTurn * WeightOf(right.Right)
+            return right.Left is not { } inner || WeightOf(inner) < SingleRotationRatio * WeightOf(right.Right)
                 ? new Node(right.Key, right.Entry, new Node(key, entry, left, right.Left), right.Right)
                 : new Node(inner.Key, inner.Entry, new Node(key, entry, left, inner.Left), new Node(right.Key, right.Entry, inner.Right, right.Right));
         }
 
         if (IsTooHeavy(left, right))
         {
-            return left.Right is not { } inner || WeightOf(inner) < SingleTurn * WeightOf(left.Left)
+            return left.Right is not { } inner || WeightOf(inner) < SingleRotationRatio * WeightOf(left.Left)
                 ? new Node(left.Key, left.Entry, left.Left, new Node(key, entry, left.Right, right))
                 : new Node(inner.Key, inner.Entry, new Node(left.Key, left.Entry, left.Left, inner.Left), new Node(key, entry, inner.Right, right));
         }
@@ -201,7 +201,7 @@ internal readonly struct KeyTree
         return new Node(key, entry, left, right);
     }
 
-    private static bool IsTooHeavy([NotNullWhen(true)] Node? side, Node? other) => side is not null && WeightOf(side) > MostLopsided * WeightOf(other);
+    private static bool IsTooHeavy([NotNullWhen(true)] Node? side, Node? other) => side is not null && WeightOf(side) > MaxWeightRatio * WeightOf(other);
 
     private static int WeightOf(Node? node) => CountOf(node) + 1;
 

@@ -24,10 +24,10 @@ internal static class PutRules
         session == 0 || state.Sessions.IsAlive(session, now.Ticks) ? null : StoreError.OfMissingSession(session);
 
     /// <summary>Applies a put that has passed validation.</summary>
-    public static PutResponse Do(WriteBatch draft, PutRequest put)
+    public static PutResponse Apply(WriteBatch batch, PutRequest put)
     {
-        var before = draft.Keys.Find(put.Key);
-        draft.Put(put.Key, put.IgnoreValue ? before!.Value : put.Value, put.IgnoreLease ? before!.Lease : put.Lease, before);
+        var before = batch.Keys.Find(put.Key);
+        batch.Put(put.Key, put.IgnoreValue ? before!.Value : put.Value, put.IgnoreLease ? before!.Lease : put.Lease, before);
         return new PutResponse { PrevKv = put.PrevKv ? before : null };
     }
 }

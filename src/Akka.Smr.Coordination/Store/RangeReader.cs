@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Store;
 internal static class RangeReader
 {
     // The encoding overhead of an entry in a reply.
-    private const int BytesAround = 8;
+    private const int EntryOverheadBytes = 8;
 
     /// <summary>Validates the request independently of the store's state. Returns null if it is valid.</summary>
     public static StoreError? Check(RangeRequest request) =>
@@ -59,7 +59,7 @@ internal static class RangeReader
     private static long ChangesToUndo(StoreState state, long revision)
     {
         var changes = 0L;
-        for (var undone = state.History.LandmarkFrom(revision)?.Revision ?? state.Revision; undone > revision; undone--)
+        for (var undone = state.History.CheckpointFrom(revision)?.Revision ?? state.Revision; undone > revision; undone--)
             changes += state.History[undone].Length;
         return changes;
     }
@@ -84,15 +84,15 @@ internal static class RangeReader
         var (count, bytes, chargedBefore) = (0, 0L, budget?.Bytes ?? 0);
         foreach (var entry in entries)
         {
-            var told = request.KeysOnly ? WithoutValue(entry) : entry;
+            var returned = request.KeysOnly ? WithoutValue(entry) : entry;
             if (maxBytes > 0)
-                bytes += told.CalculateSize() + BytesAround;
+                bytes += returned.CalculateSize() + EntryOverheadBytes;
             response.More = count == limit || (bytes > maxBytes && count > 0);
             if (response.More || budget?.IsExhausted == true)
                 break;
             count++;
-            if (budget?.TryInclude(told, revision) != false)
-                response.Kvs.Add(told);
+            if (budget?.TryInclude(returned, revision) != false)
+                response.Kvs.Add(returned);
         }
 
         if (budget is null || response.Kvs.Count == count)

@@ -10,50 +10,50 @@ namespace Akka.Smr.Coordination.Store;
 internal static class SessionCommands
 {
     /// <summary>The minimum time to live. Smaller values are raised to it.</summary>
-    private const long ShortestTimeToLiveMs = 1000;
+    private const long MinTimeToLiveMs = 1000;
 
     /// <summary>The maximum time to live, the same as in etcd.</summary>
-    private const long LongestTimeToLiveMs = 9_000_000_000_000;
+    private const long MaxTimeToLiveMs = 9_000_000_000_000;
 
     /// <summary>The bit that is set in generated ids. Ids that callers choose rarely have it.</summary>
-    private const long OwnIds = 1L << 62;
+    private const long GeneratedIdBit = 1L << 62;
 
     /// <summary>The delay before retrying to end a session whose keys are cached by other sessions.</summary>
-    private const long PatienceTicks = 200 * TimeSpan.TicksPerMillisecond;
+    private const long EndRetryTicks = 200 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>The maximum number of sessions that one command ends, so that other commands can run in between.</summary>
-    private const int MostEndedAtOnce = 256;
+    private const int MaxEndedPerCommand = 256;
 
     /// <summary>Opens a session.</summary>
     public static (StoreState Next, object Reply) Open(StoreState state, OpenSession request, in CommandContext now)
     {
-        if (request.TimeToLiveMs > LongestTimeToLiveMs || request.LockDelayMs > LongestTimeToLiveMs)
-            return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"The time to live and the lock delay must not exceed {LongestTimeToLiveMs} ms."));
+        if (request.TimeToLiveMs > MaxTimeToLiveMs || request.LockDelayMs > MaxTimeToLiveMs)
+            return (state, new StoreError(StoreError.TimeToLiveTooLarge, $"The time to live and the lock delay must not exceed {MaxTimeToLiveMs} ms."));
 
         // The log index is unique, even across a restore, so a generated id is never reused.
-        var id = request.Id != 0 ? request.Id : OwnIds + now.Index;
+        var id = request.Id != 0 ? request.Id : GeneratedIdBit + now.Index;
         if (state.Sessions.Find(id) is not null)
             return (state, new StoreError(StoreError.SessionExists, $"Session {id} already exists."));
-        var (timeToLive, lockDelay) = (Math.Max(request.TimeToLiveMs, ShortestTimeToLiveMs), Math.Max(request.LockDelayMs, 0));
-        var session = new StoreSession(id, timeToLive, lockDelay, DiesAt: 0, EndsAt: 0, StoreSession.NoKeys).Heard(now.Ticks);
-        return (state with { Sessions = state.Sessions.Set(session) }, Answer(state, [session], now));
+        var (timeToLive, lockDelay) = (Math.Max(request.TimeToLiveMs, MinTimeToLiveMs), Math.Max(request.LockDelayMs, 0));
+        var session = new StoreSession(id, timeToLive, lockDelay, ExpiresAt: 0, EndsAt: 0, StoreSession.NoKeys).RenewedAt(now.Ticks);
+        return (state with { Sessions = state.Sessions.Set(session) }, CreateReply(state, [session], now));
     }
 
     /// <summary>Renews sessions. The reply lists those that are alive.</summary>
     public static (StoreState Next, object Reply) KeepAlive(StoreState state, KeepAlive request, in CommandContext now)
     {
         var sessions = state.Sessions;
-        var heard = new List<StoreSession>();
+        var renewed = new List<StoreSession>();
         foreach (var id in request.Ids)
         {
-            if (sessions.Find(id) is not { } session || !session.LivesAt(now.Ticks))
+            if (sessions.Find(id) is not { } session || !session.IsAliveAt(now.Ticks))
                 continue;
-            session = session.Heard(now.Ticks);
+            session = session.RenewedAt(now.Ticks);
             sessions = sessions.Set(session);
-            heard.Add(session);
+            renewed.Add(session);
         }
 
-        return (state with { Sessions = sessions }, Answer(state, heard, now));
+        return (state with { Sessions = sessions }, CreateReply(state, renewed, now));
     }
 
     /// <summary>
@@ -65,13 +65,13 @@ internal static class SessionCommands
         if (state.Sessions.Find(request.Id) is not { } session)
             return (state, StoreError.OfMissingSession(request.Id));
         var next = End(state, session, now);
-        return (next, Answer(next, next.Sessions.Find(session.Id) is { } waiting ? [waiting] : [], now));
+        return (next, CreateReply(next, next.Sessions.Find(session.Id) is { } waiting ? [waiting] : [], now));
     }
 
     /// <summary>Ends the sessions that are due, each in its own revision. Any that exceed the batch limit remain due.</summary>
     public static StoreState EndDue(StoreState state, in CommandContext now)
     {
-        for (var ended = 0; ended < MostEndedAtOnce && state.Sessions.Next is { } session && session.EndsAt <= now.Ticks; ended++)
+        for (var ended = 0; ended < MaxEndedPerCommand && state.Sessions.Next is { } session && session.EndsAt <= now.Ticks; ended++)
             state = End(state, session, now);
         return state;
     }
@@ -81,12 +81,12 @@ internal static class SessionCommands
     {
         var sessions = request.Ids.Count == 0 ? state.Sessions.All : request.Ids.Select(state.Sessions.Find).OfType<StoreSession>();
         var page = new Protos.Sessions { Header = now.Header(state.Revision) };
-        var room = request.MaxBytes > 0 ? request.MaxBytes : long.MaxValue;
+        var remainingBytes = request.MaxBytes > 0 ? request.MaxBytes : long.MaxValue;
         foreach (var session in sessions.Where(session => !request.HasAfterId || session.Id > request.AfterId))
         {
             var described = Describe(session, now);
-            room -= 1 + CodedOutputStream.ComputeMessageSize(described);
-            page.More = room < 0 && page.Sessions_.Count > 0;
+            remainingBytes -= 1 + CodedOutputStream.ComputeMessageSize(described);
+            page.More = remainingBytes < 0 && page.Sessions_.Count > 0;
             if (page.More)
                 return page;
             page.Sessions_.Add(described);
@@ -94,8 +94,8 @@ internal static class SessionCommands
                 continue;
             foreach (var key in session.Keys.SkipWhile(key => KeyBounds.Compare(key, request.AfterKey) <= 0))
             {
-                room -= 1 + CodedOutputStream.ComputeBytesSize(key);
-                page.More = room < 0 && described.Keys.Count > 0;
+                remainingBytes -= 1 + CodedOutputStream.ComputeBytesSize(key);
+                page.More = remainingBytes < 0 && described.Keys.Count > 0;
                 if (page.More)
                     return page;
                 described.Keys.Add(key);
@@ -108,18 +108,18 @@ internal static class SessionCommands
     private static StoreState End(StoreState state, StoreSession session, in CommandContext now)
     {
         state = state with { Caches = state.Caches.ReturnAll(session.Id) };
-        var draft = new WriteBatch(state);
-        draft.End(session);
-        var (next, reply) = draft.Finish(session, now);
+        var batch = new WriteBatch(state);
+        batch.End(session);
+        var (next, reply) = batch.Finish(session, now);
         if (reply is not StoreError)
             return next;
 
         // No writer will recall these keys, so the session recalls them itself and retries shortly.
-        var waiting = session with { DiesAt = Math.Min(session.DiesAt, now.Ticks), EndsAt = now.Ticks + PatienceTicks };
+        var waiting = session with { ExpiresAt = Math.Min(session.ExpiresAt, now.Ticks), EndsAt = now.Ticks + EndRetryTicks };
         return state with { Sessions = state.Sessions.Set(waiting), Caches = CacheCommands.Recall(state, session.Keys, now) };
     }
 
-    private static Protos.Sessions Answer(StoreState state, IEnumerable<StoreSession> sessions, in CommandContext now)
+    private static Protos.Sessions CreateReply(StoreState state, IEnumerable<StoreSession> sessions, in CommandContext now)
     {
         var answer = new Protos.Sessions { Header = now.Header(state.Revision) };
         foreach (var session in sessions)
@@ -129,7 +129,7 @@ internal static class SessionCommands
 
     private static SessionState Describe(StoreSession session, in CommandContext now)
     {
-        var left = session.DiesAt - now.Ticks;
+        var left = session.ExpiresAt - now.Ticks;
         return new SessionState
         {
             Id = session.Id,

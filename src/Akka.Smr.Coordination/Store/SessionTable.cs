@@ -27,7 +27,7 @@ internal sealed class SessionTable
     public StoreSession? Find(long id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Returns true if the session exists and has not expired.</summary>
-    public bool IsAlive(long id, long ticks) => Find(id)?.LivesAt(ticks) == true;
+    public bool IsAlive(long id, long ticks) => Find(id)?.IsAliveAt(ticks) == true;
 
     /// <summary>Adds or replaces a session.</summary>
     public SessionTable Set(StoreSession session)
@@ -49,10 +49,10 @@ internal sealed class SessionTable
         if (from == to)
             return this;
         var sessions = this;
-        if (sessions.Find(from) is { } loser)
-            sessions = sessions.Set(loser with { Keys = loser.Keys.Remove(key) });
-        if (sessions.Find(to) is { } winner)
-            sessions = sessions.Set(winner with { Keys = winner.Keys.Add(key) });
+        if (sessions.Find(from) is { } oldOwner)
+            sessions = sessions.Set(oldOwner with { Keys = oldOwner.Keys.Remove(key) });
+        if (sessions.Find(to) is { } newOwner)
+            sessions = sessions.Set(newOwner with { Keys = newOwner.Keys.Add(key) });
         return sessions;
     }
 }

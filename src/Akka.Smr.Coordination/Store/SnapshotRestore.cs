@@ -17,7 +17,7 @@ internal sealed class SnapshotRestore(StoreState state)
         _sessions = _sessions.Set(new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
 
     /// <summary>Adds a span that a session has cached.</summary>
-    public void Add(StoredCache cache) => _caches = _caches.Take(cache.Session, KeyBounds.Of(cache.Span));
+    public void Add(StoredCache cache) => _caches = _caches.Add(cache.Session, KeyBounds.Of(cache.Span));
 
     /// <summary>Adds a recalled span.</summary>
     public void Add(StoredRecall recall) => _caches = _caches.Recall(KeyBounds.Of(recall.Span), recall.Until);
@@ -36,24 +36,24 @@ internal sealed class SnapshotRestore(StoreState state)
     /// <summary>Replays the next changes. They may belong to the revision with which the previous part ended.</summary>
     public void Add(RepeatedField<Protos.Event> changes)
     {
-        var together = new List<Protos.Event>();
+        var revisionChanges = new List<Protos.Event>();
         foreach (var change in changes)
         {
-            if (together.Count > 0 && together[0].Kv.ModRevision != change.Kv.ModRevision)
-                Close(together);
-            Redo(change);
-            together.Add(change);
+            if (revisionChanges.Count > 0 && revisionChanges[0].Kv.ModRevision != change.Kv.ModRevision)
+                AppendToHistory(revisionChanges);
+            Replay(change);
+            revisionChanges.Add(change);
         }
 
-        if (together.Count > 0)
-            Close(together);
+        if (revisionChanges.Count > 0)
+            AppendToHistory(revisionChanges);
     }
 
     /// <summary>Returns the state with everything that was added.</summary>
     public StoreState Finish() =>
         state with { Keys = _keys, KeyBytes = _keyBytes, Sessions = _sessions, Caches = _caches, History = _history };
 
-    private void Redo(Protos.Event change)
+    private void Replay(Protos.Event change)
     {
         var before = _keys.Find(change.Kv.Key);
         if (change.Kv.ModRevision == _history.First)
@@ -79,9 +79,9 @@ internal sealed class SnapshotRestore(StoreState state)
         _sessions = _sessions.Move(change.Kv.Key, before?.Lease ?? 0, change.Kv.Lease);
     }
 
-    private void Close(List<Protos.Event> together)
+    private void AppendToHistory(List<Protos.Event> revisionChanges)
     {
-        _history = together[0].Kv.ModRevision == _history.Last ? _history.AddToLast([.. together], _keys) : _history.Add([.. together], _keys);
-        together.Clear();
+        _history = revisionChanges[0].Kv.ModRevision == _history.Last ? _history.AddToLast([.. revisionChanges], _keys) : _history.Add([.. revisionChanges], _keys);
+        revisionChanges.Clear();
     }
 }

@@ -14,7 +14,7 @@ internal static class StoreParts
     private const int PartBytes = 64 << 10;
 
     /// <summary>Lazily produces the parts of a state.</summary>
-    public static IEnumerable<StorePart> Take(StoreState state)
+    public static IEnumerable<StorePart> Split(StoreState state)
     {
         var part = new StorePart
         {
@@ -63,22 +63,22 @@ internal static class StoreParts
             };
         }
 
-        var restoring = new SnapshotRestore(state);
+        var restore = new SnapshotRestore(state);
         foreach (var session in part.Sessions)
-            restoring.Add(session);
+            restore.Add(session);
         foreach (var cache in part.Caches)
-            restoring.Add(cache);
+            restore.Add(cache);
         foreach (var recall in part.Recalls)
-            restoring.Add(recall);
-        restoring.Add(part.Keys);
-        restoring.Add(part.History);
-        return restoring.Finish();
+            restore.Add(recall);
+        restore.Add(part.Keys);
+        restore.Add(part.History);
+        return restore.Finish();
     }
 
     /// <summary>Writes the canonical form of a state for its digest: its parts, which depend only on its logical content.</summary>
     public static void Write(StoreState state, IBufferWriter<byte> to)
     {
-        foreach (var part in Take(state))
+        foreach (var part in Split(state))
             part.WriteTo(to);
     }
 
@@ -91,7 +91,7 @@ internal static class StoreParts
                 Id = session.Id,
                 TimeToLiveMs = session.TimeToLiveMs,
                 LockDelayMs = session.LockDelayMs,
-                DiesAt = session.DiesAt,
+                DiesAt = session.ExpiresAt,
                 EndsAt = session.EndsAt,
             };
         }

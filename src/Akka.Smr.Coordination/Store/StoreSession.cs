@@ -7,21 +7,21 @@ namespace Akka.Smr.Coordination.Store;
 /// <param name="Id">The session id.</param>
 /// <param name="TimeToLiveMs">The time that the session survives without a keep-alive.</param>
 /// <param name="LockDelayMs">The time for which its keys remain after it expires.</param>
-/// <param name="DiesAt">The time at which the session expires.</param>
+/// <param name="ExpiresAt">The time at which the session expires.</param>
 /// <param name="EndsAt">The time at which its keys are deleted.</param>
 /// <param name="Keys">The keys that it owns, in order.</param>
-internal sealed record StoreSession(long Id, long TimeToLiveMs, long LockDelayMs, long DiesAt, long EndsAt, ImmutableSortedSet<ByteString> Keys)
+internal sealed record StoreSession(long Id, long TimeToLiveMs, long LockDelayMs, long ExpiresAt, long EndsAt, ImmutableSortedSet<ByteString> Keys)
 {
     /// <summary>No keys.</summary>
     public static ImmutableSortedSet<ByteString> NoKeys { get; } = ImmutableSortedSet.Create<ByteString>(Comparer<ByteString>.Create(KeyBounds.Compare));
 
     /// <summary>Returns true if the session has not expired at the given time.</summary>
-    public bool LivesAt(long ticks) => ticks < DiesAt;
+    public bool IsAliveAt(long ticks) => ticks < ExpiresAt;
 
     /// <summary>Returns the session as renewed by a keep-alive at the given time.</summary>
-    public StoreSession Heard(long ticks)
+    public StoreSession RenewedAt(long ticks)
     {
-        var diesAt = ticks + (TimeToLiveMs * TimeSpan.TicksPerMillisecond);
-        return this with { DiesAt = diesAt, EndsAt = diesAt + (LockDelayMs * TimeSpan.TicksPerMillisecond) };
+        var expiresAt = ticks + (TimeToLiveMs * TimeSpan.TicksPerMillisecond);
+        return this with { ExpiresAt = expiresAt, EndsAt = expiresAt + (LockDelayMs * TimeSpan.TicksPerMillisecond) };
     }
 }

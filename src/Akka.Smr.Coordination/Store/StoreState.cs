@@ -47,7 +47,7 @@ internal sealed record StoreState
     /// <summary>Returns the keys within bounds as of a readable revision. Keys outside the bounds may reflect a later revision.</summary>
     public KeyTree KeysAt(long revision, in KeyBounds bounds)
     {
-        var (undone, keys) = History.LandmarkFrom(revision) ?? (Revision, Keys);
+        var (undone, keys) = History.CheckpointFrom(revision) ?? (Revision, Keys);
         for (; undone > revision; undone--)
         {
             foreach (var change in History[undone])

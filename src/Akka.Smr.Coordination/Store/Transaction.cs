@@ -35,15 +35,15 @@ internal sealed class Transaction
     /// <summary>
     /// Runs a transaction and returns the result of <see cref="RequestBudget.Settle"/>. After an error the write batch must be discarded.
     /// </summary>
-    public static object Run(WriteBatch draft, TxnRequest request, RequestBudget budget, in CommandContext now)
+    public static object Run(WriteBatch batch, TxnRequest request, RequestBudget budget, in CommandContext now)
     {
-        if (TransactionRules.Check(request) is { } nonsense)
-            return nonsense;
-        var transaction = new Transaction(draft.Keys, request, budget);
-        if (transaction.Check(draft.Before, now) is { } error)
+        if (TransactionRules.Check(request) is { } invalid)
+            return invalid;
+        var transaction = new Transaction(batch.Keys, request, budget);
+        if (transaction.Check(batch.Before, now) is { } error)
             return error;
-        var response = transaction.Do(draft, budget);
-        response.Header = now.Header(draft.Revision);
+        var response = transaction.Apply(batch, budget);
+        response.Header = now.Header(batch.Revision);
         return budget.Settle(response);
     }
 
@@ -66,7 +66,7 @@ internal sealed class Transaction
         return null;
     }
 
-    private TxnResponse Do(WriteBatch draft, RequestBudget budget)
+    private TxnResponse Apply(WriteBatch batch, RequestBudget budget)
     {
         var response = new TxnResponse { Header = new ResponseHeader(), Succeeded = _succeeded };
         var inner = 0;
@@ -78,20 +78,20 @@ internal sealed class Transaction
             switch (operation.RequestCase)
             {
                 case RequestOp.RequestOneofCase.RequestRange:
-                    answer.ResponseRange = RangeReader.Read(draft.Before, draft.Keys, operation.RequestRange, Header(draft), budget);
+                    answer.ResponseRange = RangeReader.Read(batch.Before, batch.Keys, operation.RequestRange, Header(batch), budget);
                     break;
                 case RequestOp.RequestOneofCase.RequestPut:
-                    answer.ResponsePut = PutRules.Do(draft, operation.RequestPut);
-                    answer.ResponsePut.Header = Header(draft);
-                    if (answer.ResponsePut.PrevKv is { } previous && !budget.TryInclude(previous, draft.Before.Revision) && budget.IsPaged)
+                    answer.ResponsePut = PutRules.Apply(batch, operation.RequestPut);
+                    answer.ResponsePut.Header = Header(batch);
+                    if (answer.ResponsePut.PrevKv is { } previous && !budget.TryInclude(previous, batch.Before.Revision) && budget.IsPaged)
                         (answer.ResponsePut.PrevKv, answer.ResponsePut.PrevKvOmitted) = (null, true);
                     break;
                 case RequestOp.RequestOneofCase.RequestDeleteRange:
-                    answer.ResponseDeleteRange = Deletion.Do(draft, operation.RequestDeleteRange, budget);
-                    answer.ResponseDeleteRange.Header = Header(draft);
+                    answer.ResponseDeleteRange = Deletion.Apply(batch, operation.RequestDeleteRange, budget);
+                    answer.ResponseDeleteRange.Header = Header(batch);
                     break;
                 default:
-                    answer.ResponseTxn = _inner[inner++].Do(draft, budget);
+                    answer.ResponseTxn = _inner[inner++].Apply(batch, budget);
                     break;
             }
 
@@ -101,5 +101,5 @@ internal sealed class Transaction
         return response;
     }
 
-    private static ResponseHeader Header(WriteBatch draft) => new() { Revision = draft.Revision };
+    private static ResponseHeader Header(WriteBatch batch) => new() { Revision = batch.Revision };
 }

@@ -61,7 +61,7 @@ internal static class TransactionRules
         return null;
     }
 
-    private static StoreError? Collect(RepeatedField<RequestOp> operations, WriteSet touched)
+    private static StoreError? Collect(RepeatedField<RequestOp> operations, WriteSet writeSet)
     {
         foreach (var operation in operations)
         {
@@ -69,21 +69,21 @@ internal static class TransactionRules
             switch (operation.RequestCase)
             {
                 case RequestOp.RequestOneofCase.RequestPut:
-                    isFirst = touched.TryPut(operation.RequestPut.Key);
+                    isFirst = writeSet.TryPut(operation.RequestPut.Key);
                     break;
                 case RequestOp.RequestOneofCase.RequestDeleteRange:
-                    isFirst = touched.TryDelete(KeyBounds.Of(operation.RequestDeleteRange.Key, operation.RequestDeleteRange.RangeEnd));
+                    isFirst = writeSet.TryDelete(KeyBounds.Of(operation.RequestDeleteRange.Key, operation.RequestDeleteRange.RangeEnd));
                     break;
                 case RequestOp.RequestOneofCase.RequestTxn:
                     var (then, otherwise) = (new WriteSet(), new WriteSet());
                     if ((Collect(operation.RequestTxn.Success, then) ?? Collect(operation.RequestTxn.Failure, otherwise)) is { } error)
                         return error;
-                    then.Unite(otherwise);
-                    isFirst = touched.TryJoin(then);
+                    then.MergeAlternative(otherwise);
+                    isFirst = writeSet.TryJoin(then);
                     break;
             }
 
-            if (touched.IsTooMuch)
+            if (writeSet.HasTooManyRanges)
                 return new StoreError(StoreError.TooMany, "The transaction deletes too many ranges.");
             if (!isFirst)
                 return Duplicate;

@@ -47,17 +47,17 @@ internal sealed class WriteBatch(StoreState state)
     /// <summary>Deletes keys and returns their previous entries in key order.</summary>
     public IReadOnlyList<KeyValue> Delete(in KeyBounds bounds)
     {
-        IReadOnlyList<KeyValue> gone = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
-        foreach (var entry in gone)
+        IReadOnlyList<KeyValue> deleted = !bounds.IsOne ? [.. _keys.In(bounds)] : _keys.Find(bounds.From) is { } one ? [one] : [];
+        foreach (var entry in deleted)
         {
             _keys = _keys.Remove(entry.Key);
             _keyBytes -= SizeOf(entry);
             _sessions = _sessions.Move(entry.Key, entry.Lease, 0);
-            var grave = new KeyValue { Key = entry.Key, ModRevision = state.Revision + 1 };
-            _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Delete, Kv = grave, PrevKv = entry });
+            var tombstone = new KeyValue { Key = entry.Key, ModRevision = state.Revision + 1 };
+            _changes.Add(new Protos.Event { Type = Protos.Event.Types.EventType.Delete, Kv = tombstone, PrevKv = entry });
         }
 
-        return gone;
+        return deleted;
     }
 
     /// <summary>Removes a session and deletes its keys.</summary>

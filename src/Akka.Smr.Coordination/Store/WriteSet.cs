@@ -9,14 +9,14 @@ namespace Akka.Smr.Coordination.Store;
 internal sealed class WriteSet
 {
     /// <summary>The maximum number of range deletions in one transaction. Every put is checked against each of them.</summary>
-    private const int MostSpans = 128;
+    private const int MaxRangeDeletions = 128;
 
     // True for a key that is put, false for one that is deleted.
     private SortedDictionary<ByteString, bool> _isPut = new(Comparer<ByteString>.Create(KeyBounds.Compare));
     private List<KeyBounds> _deleted = [];
 
     /// <summary>True if there are more range deletions than a transaction may have.</summary>
-    public bool IsTooMuch => _deleted.Count > MostSpans;
+    public bool HasTooManyRanges => _deleted.Count > MaxRangeDeletions;
 
     /// <summary>Adds a put. Returns false if the key is already changed.</summary>
     public bool TryPut(ByteString key) => !IsInSpan(key) && _isPut.TryAdd(key, true);
@@ -27,7 +27,7 @@ internal sealed class WriteSet
         if (bounds.IsOne)
             return _isPut.TryAdd(bounds.From, false) || !_isPut[bounds.From];
         _deleted.Add(bounds);
-        return IsTooMuch || !IsAnyPutIn([bounds]);
+        return HasTooManyRanges || !IsAnyPutIn([bounds]);
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ internal sealed class WriteSet
     {
         if (other._isPut.Count > _isPut.Count)
             (_isPut, _deleted, other._isPut, other._deleted) = (other._isPut, other._deleted, _isPut, _deleted);
-        if (IsTooMuch || other.IsTooMuch)
+        if (HasTooManyRanges || other.HasTooManyRanges)
             return true;
         if (IsAnyPutIn(other._deleted) || other.IsAnyPutIn(_deleted))
             return false;
@@ -52,7 +52,7 @@ internal sealed class WriteSet
     }
 
     /// <summary>Merges the write set of an alternative branch. Only one of the two branches runs, so they cannot conflict.</summary>
-    public void Unite(WriteSet other)
+    public void MergeAlternative(WriteSet other)
     {
         if (other._isPut.Count > _isPut.Count)
             (_isPut, _deleted, other._isPut, other._deleted) = (other._isPut, other._deleted, _isPut, _deleted);

@@ -12,13 +12,13 @@ internal sealed record AcquireOptions
     public string Kind { get; init; } = string.Empty;
 
     /// <summary>The <see cref="Kind"/> of the earlier participants that the caller must wait for: empty for all, null for none.</summary>
-    public string? Rivals { get; init; } = string.Empty;
+    public string? BlockingKind { get; init; } = string.Empty;
 
     /// <summary>Called with a blocking predecessor. It may throw to end the wait.</summary>
     public Action<KeyEntry>? Verify { get; init; }
 
     /// <summary>
-    /// Lets a non-waiting attempt run its <see cref="Purpose"/> despite predecessors. The callback must leave enough for all of them.
+    /// Lets a non-waiting attempt run its <see cref="AcquireResource"/> despite predecessors. The callback must leave enough for all of them.
     /// </summary>
     public bool MayOvertake { get; init; }
 
@@ -26,5 +26,5 @@ internal sealed record AcquireOptions
     /// The callback that acquires the resource once no predecessor blocks the caller; null for none. It returns false if the resource is
     /// unavailable or the queue entry was lost.
     /// </summary>
-    public Func<WaitQueueEntry, CancellationToken, Task<bool>>? Purpose { get; init; }
+    public Func<WaitQueueEntry, CancellationToken, Task<bool>>? AcquireResource { get; init; }
 }

@@ -8,9 +8,9 @@ namespace Akka.Smr.Coordination.WaitQueues;
 /// Checks that all concurrent users of a semaphore or barrier specify the same count. Each stores its own count, and a later caller with a
 /// different count fails.
 /// </summary>
-/// <param name="what">A description of the semaphore or barrier, for the error message.</param>
+/// <param name="description">A description of the semaphore or barrier, for the error message.</param>
 /// <param name="number">The caller's count.</param>
-internal sealed class CapacityCheck(string what, int number)
+internal sealed class CapacityCheck(string description, int number)
 {
     private readonly string _text = number.ToString(CultureInfo.InvariantCulture);
 
@@ -21,6 +21,6 @@ internal sealed class CapacityCheck(string what, int number)
     public void Verify(KeyEntry entry)
     {
         if (entry.Text != _text)
-            throw new InvalidOperationException($"{what} is in use with a count of {entry.Text}, but this caller specified {_text}. All concurrent users must specify the same count.");
+            throw new InvalidOperationException($"{description} is in use with a count of {entry.Text}, but this caller specified {_text}. All concurrent users must specify the same count.");
     }
 }

@@ -11,23 +11,23 @@ namespace Akka.Smr.Coordination.WaitQueues;
 /// </summary>
 internal sealed class RetryingKeyClient(Coordination coordination)
 {
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Reads keys.</summary>
     public Task<KeyList> List(KeyRange range, ReadOptions? options, CancellationToken cancellationToken) =>
-        Insist(() => coordination.Keys.List(range, options, cancellationToken), cancellationToken);
+        Retry(() => coordination.Keys.List(range, options, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Waits for the first matching change after a revision. It also returns if the history is compacted, so the caller must read the state
     /// again.
     /// </summary>
-    public async Task NextChange(KeyRange range, long afterRevision, Func<KeyChange, bool>? counts, CancellationToken cancellationToken)
+    public async Task WaitForChange(KeyRange range, long afterRevision, Func<KeyChange, bool>? filter, CancellationToken cancellationToken)
     {
         try
         {
             await foreach (var change in coordination.Keys.Watch(range, new WatchOptions { FromRevision = afterRevision + 1 }, cancellationToken).ConfigureAwait(false))
             {
-                if (counts is null || counts(change))
+                if (filter is null || filter(change))
                     return;
             }
         }
@@ -57,7 +57,7 @@ internal sealed class RetryingKeyClient(Coordination coordination)
             catch (RevisionCompactedException)
             {
                 var request = new RangeRequest { Key = key, KeysOnly = true };
-                var now = await Insist(
+                var now = await Retry(
                     () => coordination.Store.Query<RangeResponse>(request, cancellationToken: cancellationToken),
                     cancellationToken).ConfigureAwait(false);
                 if (now.Kvs is not [var entry] || !holds(entry))
@@ -75,14 +75,14 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     {
         for (; ; )
         {
-            var list = await Insist(() => read(cancellationToken), cancellationToken).ConfigureAwait(false);
+            var list = await Retry(() => read(cancellationToken), cancellationToken).ConfigureAwait(false);
             yield return list;
-            await NextChange(range, list.Revision, null, cancellationToken).ConfigureAwait(false);
+            await WaitForChange(range, list.Revision, null, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Retries an idempotent operation until its outcome is known.</summary>
-    public async Task<T> Insist<T>(Func<Task<T>> action, CancellationToken cancellationToken)
+    public async Task<T> Retry<T>(Func<Task<T>> action, CancellationToken cancellationToken)
     {
         for (; ; )
         {
@@ -90,9 +90,9 @@ internal sealed class RetryingKeyClient(Coordination coordination)
             {
                 return await action().ConfigureAwait(false);
             }
-            catch (Exception failure) when (IsPassing(failure))
+            catch (Exception failure) when (IsTransient(failure))
             {
-                await RestAfter(failure, cancellationToken).ConfigureAwait(false);
+                await DelayBeforeRetry(failure, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -101,17 +101,17 @@ internal sealed class RetryingKeyClient(Coordination coordination)
     /// Waits before the next attempt, for at least the delay that the failure requests. Throws <see cref="SmrUnknownOutcomeException"/> if
     /// the actor system terminates.
     /// </summary>
-    public async Task RestAfter(Exception failure, CancellationToken cancellationToken)
+    public async Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken)
     {
         // Timers do not fire in a terminated actor system.
         var systemEnds = coordination.Store.Promise<bool>(cancellationToken);
-        var rest = coordination.Time.Delay(failure is SmrRejectedException { RetryAfter: var wait } && wait > Rest ? wait : Rest, CancellationToken.None);
-        if (await Task.WhenAny(systemEnds.Task, rest).ConfigureAwait(false) == rest)
-            systemEnds.Keep(true);
+        var delay = coordination.Time.Delay(failure is SmrRejectedException { RetryAfter: var wait } && wait > MinRetryDelay ? wait : MinRetryDelay, CancellationToken.None);
+        if (await Task.WhenAny(systemEnds.Task, delay).ConfigureAwait(false) == delay)
+            systemEnds.TrySetResult(true);
         await systemEnds.Task.ConfigureAwait(false);
     }
 
-    private static bool IsPassing(Exception failure) => failure switch
+    private static bool IsTransient(Exception failure) => failure switch
     {
         SmrUnknownOutcomeException unknown => unknown.Reason != UnknownReason.UnreadableReply,
         SmrRejectedException rejected => rejected.Reason is SmrRejection.NoLeader or SmrRejection.Overloaded or SmrRejection.Unavailable

@@ -14,13 +14,13 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
     private const int MaxSpare = 16;
 
     // Long enough for a caller that acquires a lock repeatedly, and short enough that an idle node soon stops sending keep-alives.
-    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
 
     private readonly List<Spare> _spare = [];
     private bool _isSweeping;
 
     /// <summary>Returns a session that holds nothing.</summary>
-    public async Task<Session> Take(SessionOptions? options, CancellationToken cancellationToken)
+    public async Task<Session> Rent(SessionOptions? options, CancellationToken cancellationToken)
     {
         while (TakeSpare(options) is { } session)
         {
@@ -33,7 +33,7 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
     }
 
     /// <summary>Returns a session to the pool. It must hold nothing and have no request with an unknown outcome.</summary>
-    public ValueTask GiveBack(SessionOptions? options, Session session)
+    public ValueTask Return(SessionOptions? options, Session session)
     {
         lock (_spare)
         {
@@ -65,7 +65,7 @@ internal sealed class SessionPool(Func<SessionOptions?, CancellationToken, Task<
     {
         for (; ; )
         {
-            await time.Delay(Idle, CancellationToken.None).ConfigureAwait(false);
+            await time.Delay(SweepInterval, CancellationToken.None).ConfigureAwait(false);
             List<Spare> old;
             bool isLast;
             lock (_spare)

@@ -19,34 +19,34 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
     /// Joins the queue and waits until the resource is acquired. Failures before joining are thrown. After that the wait survives failures,
     /// and the caller rejoins at the end if it loses its entry.
     /// </summary>
-    public async Task<WaitQueueEntry> Enter(AcquireOptions intent, CancellationToken cancellationToken)
+    public async Task<WaitQueueEntry> Enter(AcquireOptions acquireOptions, CancellationToken cancellationToken)
     {
-        var place = await Join(intent, cancellationToken).ConfigureAwait(false);
-        while (!await place.Pursue(ended => Wait(place, intent, ended), cancellationToken).ConfigureAwait(false))
-            place = await coordination.PatientKeys.Insist(() => Join(intent, cancellationToken), cancellationToken).ConfigureAwait(false);
-        return place;
+        var queueEntry = await Join(acquireOptions, cancellationToken).ConfigureAwait(false);
+        while (!await queueEntry.RunAcquisition(ended => Wait(queueEntry, acquireOptions, ended), cancellationToken).ConfigureAwait(false))
+            queueEntry = await coordination.RetryingKeys.Retry(() => Join(acquireOptions, cancellationToken), cancellationToken).ConfigureAwait(false);
+        return queueEntry;
     }
 
     /// <summary>
     /// Acquires the resource if no predecessor blocks the caller. Otherwise returns null, usually without having written anything.
     /// </summary>
-    public async Task<WaitQueueEntry?> TryEnter(AcquireOptions intent, CancellationToken cancellationToken)
+    public async Task<WaitQueueEntry?> TryEnter(AcquireOptions acquireOptions, CancellationToken cancellationToken)
     {
         if (!await MayProceed(long.MaxValue, cancellationToken).ConfigureAwait(false))
             return null;
-        var place = await Join(intent, cancellationToken).ConfigureAwait(false);
-        return await place.Pursue(Try, cancellationToken).ConfigureAwait(false) ? place : null;
+        var queueEntry = await Join(acquireOptions, cancellationToken).ConfigureAwait(false);
+        return await queueEntry.RunAcquisition(Try, cancellationToken).ConfigureAwait(false) ? queueEntry : null;
 
         async Task<bool> Try(CancellationToken ended) =>
-            await MayProceed(place.Token, ended).ConfigureAwait(false) &&
-            (intent.Purpose is null || await intent.Purpose(place, ended).ConfigureAwait(false));
+            await MayProceed(queueEntry.Token, ended).ConfigureAwait(false) &&
+            (acquireOptions.AcquireResource is null || await acquireOptions.AcquireResource(queueEntry, ended).ConfigureAwait(false));
 
         async Task<bool> MayProceed(long before, CancellationToken ended)
         {
-            if ((await Queue.Predecessor(intent.Rivals!, before, ended).ConfigureAwait(false)).Kvs is not [var predecessor])
+            if ((await Queue.Predecessor(acquireOptions.BlockingKind!, before, ended).ConfigureAwait(false)).Kvs is not [var predecessor])
                 return true;
-            intent.Verify?.Invoke(KeyEntry.Of(predecessor));
-            return intent.MayOvertake;
+            acquireOptions.Verify?.Invoke(KeyEntry.Of(predecessor));
+            return acquireOptions.MayOvertake;
         }
     }
 
@@ -58,18 +58,18 @@ internal sealed class SessionQueue(Coordination coordination, string prefix, Ses
     }
 
     /// <summary>Counts the participants that precede an entry. Retries transient failures.</summary>
-    public Task<int> CountPredecessors(WaitQueueEntry place, CancellationToken cancellationToken) =>
-        coordination.PatientKeys.Insist(() => Queue.CountPredecessors(place.Token, cancellationToken), cancellationToken);
+    public Task<int> CountPredecessors(WaitQueueEntry queueEntry, CancellationToken cancellationToken) =>
+        coordination.RetryingKeys.Retry(() => Queue.CountPredecessors(queueEntry.Token, cancellationToken), cancellationToken);
 
-    private Task<WaitQueueEntry> Join(AcquireOptions intent, CancellationToken cancellationToken) =>
-        WaitQueueEntry.Join(coordination, prefix + intent.Kind, intent.Value, options, cancellationToken);
+    private Task<WaitQueueEntry> Join(AcquireOptions acquireOptions, CancellationToken cancellationToken) =>
+        WaitQueueEntry.Join(coordination, prefix + acquireOptions.Kind, acquireOptions.Value, options, cancellationToken);
 
     /// <returns>False if the queue entry was lost.</returns>
-    private async Task<bool> Wait(WaitQueueEntry place, AcquireOptions intent, CancellationToken ended)
+    private async Task<bool> Wait(WaitQueueEntry queueEntry, AcquireOptions acquireOptions, CancellationToken ended)
     {
-        var isTurn = intent.Rivals is null ||
-            await Queue.WaitForPredecessors(intent.Rivals, place.Token, intent.Verify, () => place.IsThere(ended), ended)
+        var isUnblocked = acquireOptions.BlockingKind is null ||
+            await Queue.WaitForPredecessors(acquireOptions.BlockingKind, queueEntry.Token, acquireOptions.Verify, () => queueEntry.Exists(ended), ended)
                 .ConfigureAwait(false);
-        return isTurn && (intent.Purpose is null || await intent.Purpose(place, ended).ConfigureAwait(false));
+        return isUnblocked && (acquireOptions.AcquireResource is null || await acquireOptions.AcquireResource(queueEntry, ended).ConfigureAwait(false));
     }
 }

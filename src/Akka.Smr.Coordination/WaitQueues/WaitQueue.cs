@@ -46,10 +46,10 @@ internal sealed class WaitQueue(Coordination coordination, ByteString prefix, bo
     public async Task<bool> WaitForPredecessors(
         string kind, long token, Action<KeyEntry>? verify, Func<Task<bool>> isStillQueued, CancellationToken cancellationToken)
     {
-        var keys = coordination.PatientKeys;
+        var keys = coordination.RetryingKeys;
         for (; ; )
         {
-            var read = await keys.Insist(() => Predecessor(kind, token, cancellationToken), cancellationToken).ConfigureAwait(false);
+            var read = await keys.Retry(() => Predecessor(kind, token, cancellationToken), cancellationToken).ConfigureAwait(false);
             if (read.Kvs is not [var predecessor])
                 return true;
             verify?.Invoke(KeyEntry.Of(predecessor));
@@ -58,7 +58,7 @@ internal sealed class WaitQueue(Coordination coordination, ByteString prefix, bo
                 read.Header.Revision,
                 now => now.CreateRevision == predecessor.CreateRevision && Contains(now),
                 cancellationToken).ConfigureAwait(false);
-            if (!await keys.Insist(isStillQueued, cancellationToken).ConfigureAwait(false))
+            if (!await keys.Retry(isStillQueued, cancellationToken).ConfigureAwait(false))
                 return false;
         }
     }
@@ -87,7 +87,7 @@ internal sealed class WaitQueue(Coordination coordination, ByteString prefix, bo
             if (!page.More)
                 return new RangeResponse { Header = page.Header };
             request = request.Clone();
-            (request.KeysOnly, request.Limit, request.MaxBytes) = (true, SkippedPerPage, coordination.Store.AnswerBytes);
+            (request.KeysOnly, request.Limit, request.MaxBytes) = (true, SkippedPerPage, coordination.Store.MaxReplyBytes);
 
             // A participant's key is created by a revision of its own, so the rest of the last revision can be skipped.
             if (request.SortOrder == Order.Ascend)

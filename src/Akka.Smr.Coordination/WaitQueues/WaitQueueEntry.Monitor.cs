@@ -22,7 +22,7 @@ internal sealed partial class WaitQueueEntry
     public Task WaitForKeyLoss(CancellationToken cancellationToken)
     {
         var token = Token;
-        return _coordination.PatientKeys.WaitWhile(
+        return _coordination.RetryingKeys.WaitWhile(
             KeyBytes.Of(Key),
             Math.Max(token, _changedAt),
             entry => entry.CreateRevision == token && entry.Lease == _session.Id,

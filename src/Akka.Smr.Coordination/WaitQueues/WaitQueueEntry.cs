@@ -13,14 +13,14 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
 {
     // The maximum wait for a session to close. An unreachable group eventually expires the session, but a releasing caller should not wait
     // for that.
-    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Coordination _coordination;
     private readonly SessionOptions? _options;
     private readonly Session _session;
     private readonly CancellationTokenSource _lost = new();
     private readonly CancellationTokenRegistration _sessionEnded;
-    private int _isLeft;
+    private int _isReleased;
     private long _changedAt;
 
     // True if a request with an unknown outcome may still be applied. Only closing the session rules that out.
@@ -53,55 +53,55 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     /// <summary>Creates a new key under a prefix, named the way etcd's clients name theirs.</summary>
     public static Task<WaitQueueEntry> Join(
         Coordination coordination, string prefix, ReadOnlyMemory<byte> value, SessionOptions? options, CancellationToken cancellationToken) =>
-        Begin(coordination, options, place => place.Join(prefix, value, cancellationToken), cancellationToken);
+        Create(coordination, options, queueEntry => queueEntry.Join(prefix, value, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Takes over the key with the given name, regardless of its current owner. Another caller may take it over in the same way.
     /// </summary>
     public static Task<WaitQueueEntry> Claim(
         Coordination coordination, string key, ReadOnlyMemory<byte> value, SessionOptions? options, CancellationToken cancellationToken) =>
-        Begin(coordination, options, place => place.Claim(key, value, cancellationToken), cancellationToken);
+        Create(coordination, options, queueEntry => queueEntry.Claim(key, value, cancellationToken), cancellationToken);
 
     /// <summary>Returns true if a key entry is this entry, and not a different one with the same key.</summary>
-    public bool IsAt(KeyEntry entry) => entry.Key == Key && entry.CreateRevision == Token && entry.Session == _session.Id;
+    public bool Matches(KeyEntry entry) => entry.Key == Key && entry.CreateRevision == Token && entry.Session == _session.Id;
 
     /// <summary>Returns true if this entry's key still exists.</summary>
-    public async Task<bool> IsThere(CancellationToken cancellationToken) =>
-        await _coordination.Keys.Get(Key, cancellationToken: cancellationToken).ConfigureAwait(false) is { } entry && IsAt(entry);
+    public async Task<bool> Exists(CancellationToken cancellationToken) =>
+        await _coordination.Keys.Get(Key, cancellationToken: cancellationToken).ConfigureAwait(false) is { } entry && Matches(entry);
 
     /// <summary>Returns the name that this entry's key has under a prefix.</summary>
     public string KeyIn(string prefix) => prefix + _session.Id.ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>Runs an acquisition step that is abandoned if this entry is lost.</summary>
-    /// <param name="what">The step. Its token is also cancelled when the entry is lost.</param>
+    /// <param name="step">The step. Its token is also cancelled when the entry is lost.</param>
     /// <param name="cancellationToken">Cancels the call with an <see cref="OperationCanceledException"/>.</param>
     /// <returns>
     /// The step's result, or false if the entry was lost. If true, the key is monitored; otherwise the entry is released.
     /// </returns>
-    public async Task<bool> Pursue(Func<CancellationToken, Task<bool>> what, CancellationToken cancellationToken)
+    public async Task<bool> RunAcquisition(Func<CancellationToken, Task<bool>> step, CancellationToken cancellationToken)
     {
-        var isReached = false;
+        var isAcquired = false;
         try
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Lost);
-            var isDone = await what(ended.Token).ConfigureAwait(false);
+            var isDone = await step(ended.Token).ConfigureAwait(false);
 
             // The step may have succeeded just as the caller cancelled.
             cancellationToken.ThrowIfCancellationRequested();
-            isReached = isDone && IsAlive;
+            isAcquired = isDone && IsAlive;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsLossOfPlace(failure))
+        catch (Exception failure) when (!cancellationToken.IsCancellationRequested && IsEntryLost(failure))
         {
         }
         finally
         {
-            if (!isReached)
+            if (!isAcquired)
                 await DisposeAsync().ConfigureAwait(false);
         }
 
-        if (isReached)
+        if (isAcquired)
             MonitorKey();
-        return isReached;
+        return isAcquired;
     }
 
     /// <summary>Atomically replaces this entry's key with another one, if that key does not exist and the conditions hold.</summary>
@@ -123,7 +123,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             return false;
         }
 
-        Stand(key, token.Value);
+        SetKey(key, token.Value);
         return true;
     }
 
@@ -131,13 +131,13 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     /// <param name="value">The value.</param>
     /// <param name="recreates">Creates the key again if it was deleted. A key that another writer has taken over is never touched.</param>
     /// <param name="cancellationToken">Cancels the wait, not the write.</param>
-    public async Task<bool> Change(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
+    public async Task<bool> UpdateValue(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
     {
         try
         {
-            return await TryChange(value, recreates, cancellationToken).ConfigureAwait(false);
+            return await TryUpdateValue(value, recreates, cancellationToken).ConfigureAwait(false);
         }
-        catch (StoreRefusedException refused) when (IsOfSession(refused))
+        catch (StoreRefusedException refused) when (IsSessionNotFound(refused))
         {
             // The session has ended, but this node has not noticed yet.
             _lost.Cancel();
@@ -169,18 +169,18 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             }
             catch (SmrUnknownOutcomeException unknown) when (_session.IsAlive)
             {
-                await _coordination.PatientKeys.RestAfter(unknown, cancellationToken).ConfigureAwait(false);
+                await _coordination.RetryingKeys.DelayBeforeRetry(unknown, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Releases the entry.</summary>
-    public ValueTask DisposeAsync() => Leave(isKeyGone: Token == 0);
+    public ValueTask DisposeAsync() => Release(isKeyGone: Token == 0);
 
     /// <summary>Releases the entry, whose key may already have been deleted.</summary>
-    public async ValueTask Leave(bool isKeyGone)
+    public async ValueTask Release(bool isKeyGone)
     {
-        if (Interlocked.Exchange(ref _isLeft, 1) != 0)
+        if (Interlocked.Exchange(ref _isReleased, 1) != 0)
             return;
         try
         {
@@ -191,40 +191,40 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         {
             _sessionEnded.Unregister();
             if (!_isInDoubt && (isKeyGone || await Delete().ConfigureAwait(false)))
-                await _coordination.SpareSessions.GiveBack(_options, _session).ConfigureAwait(false);
+                await _coordination.SessionPool.Return(_options, _session).ConfigureAwait(false);
             else
                 await Close().ConfigureAwait(false);
         }
     }
 
     // If begin returns false, it is repeated with another session.
-    private static async Task<WaitQueueEntry> Begin(
+    private static async Task<WaitQueueEntry> Create(
         Coordination coordination, SessionOptions? options, Func<WaitQueueEntry, Task<bool>> begin, CancellationToken cancellationToken)
     {
         for (; ; )
         {
-            var place = new WaitQueueEntry(coordination, options, await coordination.SpareSessions.Take(options, cancellationToken).ConfigureAwait(false));
+            var queueEntry = new WaitQueueEntry(coordination, options, await coordination.SessionPool.Rent(options, cancellationToken).ConfigureAwait(false));
             try
             {
-                if (await begin(place).ConfigureAwait(false))
-                    return place;
-                place._isInDoubt = true;
-                await place.DisposeAsync().ConfigureAwait(false);
+                if (await begin(queueEntry).ConfigureAwait(false))
+                    return queueEntry;
+                queueEntry._isInDoubt = true;
+                await queueEntry.DisposeAsync().ConfigureAwait(false);
             }
-            catch (StoreRefusedException refused) when (IsOfSession(refused))
+            catch (StoreRefusedException refused) when (IsSessionNotFound(refused))
             {
                 // The group no longer knows a pooled session, for example after a restore.
-                await place.DisposeAsync().ConfigureAwait(false);
+                await queueEntry.DisposeAsync().ConfigureAwait(false);
             }
             catch
             {
-                await place.DisposeAsync().ConfigureAwait(false);
+                await queueEntry.DisposeAsync().ConfigureAwait(false);
                 throw;
             }
         }
     }
 
-    private static bool IsOfSession(StoreRefusedException refused) => refused.Code == StoreError.SessionNotFound;
+    private static bool IsSessionNotFound(StoreRefusedException refused) => refused.Code == StoreError.SessionNotFound;
 
     private async Task<bool> Join(string prefix, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
@@ -237,11 +237,11 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         // An ordinary key may have the name of this session.
         if (!result.Succeeded && result.Read[0].Entries[0].Session != _session.Id)
             return false;
-        Stand(key, result.Succeeded ? result.Revision : result.Read[0].Entries[0].CreateRevision);
+        SetKey(key, result.Succeeded ? result.Revision : result.Read[0].Entries[0].CreateRevision);
         return true;
     }
 
-    private async Task<bool> TryChange(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
+    private async Task<bool> TryUpdateValue(ReadOnlyMemory<byte> value, bool recreates, CancellationToken cancellationToken)
     {
         while (IsAlive)
         {
@@ -261,7 +261,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
                 continue;
             }
 
-            if (result.Read[0].Entries is not [var entry] || !(recreates ? entry.Session == _session.Id : IsAt(entry)))
+            if (result.Read[0].Entries is not [var entry] || !(recreates ? entry.Session == _session.Id : Matches(entry)))
                 return false;
             (Token, _changedAt) = (entry.CreateRevision, entry.ModRevision);
             if (entry.Value.Span.SequenceEqual(value.Span))
@@ -281,7 +281,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
             last = entry?.ModRevision ?? 0;
             if (entry?.Session != _session.Id)
                 continue;
-            Stand(key, entry.CreateRevision);
+            SetKey(key, entry.CreateRevision);
             _changedAt = last;
 
             // Deleting the key on release could delete another owner's key. Closing the session deletes it only if this entry still owns
@@ -291,11 +291,11 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
         }
     }
 
-    private void Stand(string key, long token) => (Key, Token, _changedAt) = (key, token, token);
+    private void SetKey(string key, long token) => (Key, Token, _changedAt) = (key, token, token);
 
-    private bool IsLossOfPlace(Exception failure) => failure switch
+    private bool IsEntryLost(Exception failure) => failure switch
     {
-        StoreRefusedException refused => IsOfSession(refused),
+        StoreRefusedException refused => IsSessionNotFound(refused),
         OperationCanceledException or SmrUnknownOutcomeException => !IsAlive,
         _ => false,
     };
@@ -316,7 +316,7 @@ internal sealed partial class WaitQueueEntry : IAsyncDisposable
     private async Task Close()
     {
         using var isClosed = new CancellationTokenSource();
-        await Task.WhenAny(_session.DisposeAsync().AsTask(), _coordination.Time.Delay(Farewell, isClosed.Token)).ConfigureAwait(false);
+        await Task.WhenAny(_session.DisposeAsync().AsTask(), _coordination.Time.Delay(CloseTimeout, isClosed.Token)).ConfigureAwait(false);
         isClosed.Cancel();
     }
 }

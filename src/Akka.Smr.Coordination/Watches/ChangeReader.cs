@@ -13,12 +13,12 @@ namespace Akka.Smr.Coordination.Watches;
 internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef hub)
 {
     /// <summary>The delay after a query that no replica could answer.</summary>
-    public static readonly TimeSpan LongRest = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
     /// Reads the store's current revision, retrying until a replica answers. Writes by this node after the call get a greater revision.
     /// </summary>
-    public Task<long> Present(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
+    public Task<long> CurrentRevision(CancellationToken cancellationToken) => Retry(() => store.Revision(cancellationToken), cancellationToken);
 
     /// <summary>
     /// Yields each change exactly once and in order, in consecutive pages. A page without changes only reports progress. At most one page
@@ -38,10 +38,10 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
                     ? ReadPage(watch, after, isEstablished, cancellationToken)
                     : WaitForPage(watch, after, cancellationToken);
                 var page = await next.ConfigureAwait(false);
-                var isNews = page.UpToRevision > after;
+                var hasProgress = page.UpToRevision > after;
                 (after, isBehind) = (page.UpToRevision, page.IsBehind);
-                isEstablished |= isNews || !isBehind;
-                if (!isNews)
+                isEstablished |= hasProgress || !isBehind;
+                if (!hasProgress)
                     continue;
                 yield return page with
                 {
@@ -65,9 +65,9 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
             {
                 return await query().ConfigureAwait(false);
             }
-            catch (Exception passing) when (passing is SmrRejectedException or SmrUnknownOutcomeException)
+            catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
             {
-                await time.Delay(LongRest, cancellationToken).ConfigureAwait(false);
+                await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -101,8 +101,8 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
     }
 
     // Strip previous values, which another watch on this node may have requested.
-    private static Protos.Event WithoutPrevious(Protos.Event happened) =>
-        happened.PrevKv is null ? happened : new Protos.Event { Type = happened.Type, Kv = happened.Kv };
+    private static Protos.Event WithoutPrevious(Protos.Event change) =>
+        change.PrevKv is null ? change : new Protos.Event { Type = change.Type, Kv = change.Kv };
 
     private Task<ChangePage> WaitForPage(Watch watch, long after, CancellationToken cancellationToken)
     {
@@ -113,43 +113,43 @@ internal sealed class ChangeReader(StoreClient store, NodeTime time, IActorRef h
 
     private async Task<ChangePage> ReadPage(Watch watch, long after, bool isEstablished, CancellationToken cancellationToken)
     {
-        var question = new ReadChanges
+        var query = new ReadChanges
         {
             AfterRevision = after,
             Spans = { watch.Spans },
-            MaxBytes = store.AnswerBytes,
+            MaxBytes = store.MaxReplyBytes,
             WithPrevious = watch.WithPrevious,
             Established = isEstablished,
         };
         try
         {
-            var (found, index) = await store.Query<Changes>(question, StoreClient.Fresh, cancellationToken).ConfigureAwait(false);
+            var (found, index) = await store.Query<Changes>(query, StoreClient.Fresh, cancellationToken).ConfigureAwait(false);
             if (found.CompactRevision > 0)
                 throw new RevisionCompactedException(found.CompactRevision);
             if (found.Cut > 0)
-                found = await Complete(question, found, index, cancellationToken).ConfigureAwait(false);
+                found = await Complete(query, found, index, cancellationToken).ConfigureAwait(false);
             if (found.Header.Revision >= after)
                 return new ChangePage(found.Events, found.UpToRevision, found.UpToRevision < found.Header.Revision);
 
             // This replica lags, or the revision does not exist yet.
-            await store.WaitForNews(index, cancellationToken).ConfigureAwait(false);
+            await store.WaitForIndexAfter(index, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception passing) when (passing is SmrRejectedException or SmrUnknownOutcomeException)
+        catch (Exception transient) when (transient is SmrRejectedException or SmrUnknownOutcomeException)
         {
-            await time.Delay(LongRest, cancellationToken).ConfigureAwait(false);
+            await time.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
         }
 
         return new ChangePage([], after, IsBehind: true);
     }
 
     /// <summary>Reads the rest of a revision whose changes do not fit in one reply.</summary>
-    private async Task<Changes> Complete(ReadChanges question, Changes found, long index, CancellationToken cancellationToken)
+    private async Task<Changes> Complete(ReadChanges query, Changes found, long index, CancellationToken cancellationToken)
     {
         var events = found.Events.ToList();
         while (found.Cut > 0)
         {
-            question.Skip = found.Cut;
-            (found, index) = await store.Query<Changes>(question, ReadBound.AtLeast(index), cancellationToken).ConfigureAwait(false);
+            query.Skip = found.Cut;
+            (found, index) = await store.Query<Changes>(query, ReadBound.AtLeast(index), cancellationToken).ConfigureAwait(false);
             if (found.CompactRevision > 0)
                 throw new RevisionCompactedException(found.CompactRevision);
             events.AddRange(found.Events);

@@ -4,7 +4,7 @@ namespace Akka.Smr.Coordination.Watches;
 internal sealed class ChangeWindow(long maxBytes)
 {
     private readonly List<(Protos.Event Happened, int Bytes)> _events = [];
-    private int _gone;
+    private int _evicted;
     private long _bytes;
 
     /// <summary>The revision up to which changes are no longer in the buffer.</summary>
@@ -17,36 +17,36 @@ internal sealed class ChangeWindow(long maxBytes)
     public void StartAfter(long revision)
     {
         _events.Clear();
-        (_gone, _bytes, After, UpTo) = (0, 0, revision, revision);
+        (_evicted, _bytes, After, UpTo) = (0, 0, revision, revision);
     }
 
     /// <summary>Appends the next changes. If the buffer is full, the oldest revisions are evicted, each as a whole.</summary>
     public void Add(IEnumerable<Protos.Event> events, long upTo)
     {
-        foreach (var happened in events)
+        foreach (var change in events)
         {
-            var bytes = happened.CalculateSize();
-            _events.Add((happened, bytes));
+            var bytes = change.CalculateSize();
+            _events.Add((change, bytes));
             _bytes += bytes;
         }
 
         UpTo = upTo;
-        while (_gone < _events.Count && (_bytes > maxBytes || RevisionAt(_gone) == After))
+        while (_evicted < _events.Count && (_bytes > maxBytes || RevisionAt(_evicted) == After))
         {
-            After = RevisionAt(_gone);
-            _bytes -= _events[_gone++].Bytes;
+            After = RevisionAt(_evicted);
+            _bytes -= _events[_evicted++].Bytes;
         }
 
-        if (_gone <= _events.Count / 2)
+        if (_evicted <= _events.Count / 2)
             return;
-        _events.RemoveRange(0, _gone);
-        _gone = 0;
+        _events.RemoveRange(0, _evicted);
+        _evicted = 0;
     }
 
     /// <summary>Returns the changes after a revision.</summary>
     public IEnumerable<Protos.Event> Since(long revision)
     {
-        var (first, end) = (_gone, _events.Count);
+        var (first, end) = (_evicted, _events.Count);
         while (first < end)
         {
             var middle = (first + end) / 2;
@@ -60,5 +60,5 @@ internal sealed class ChangeWindow(long maxBytes)
             yield return _events[i].Happened;
     }
 
-    private long RevisionAt(int place) => _events[place].Happened.Kv.ModRevision;
+    private long RevisionAt(int index) => _events[index].Happened.Kv.ModRevision;
 }

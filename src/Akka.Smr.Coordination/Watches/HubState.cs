@@ -7,11 +7,11 @@ internal enum HubState
     Idle,
 
     /// <summary>A query for changes is in flight.</summary>
-    Asking,
+    Querying,
 
     /// <summary>Long-polling the nearest replica for new log entries.</summary>
-    Listening,
+    Polling,
 
     /// <summary>Waiting briefly before the next step.</summary>
-    Resting,
+    Delaying,
 }

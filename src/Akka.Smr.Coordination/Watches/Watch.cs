@@ -28,7 +28,7 @@ internal sealed record Watch(IReadOnlyList<KeySpan> Spans, bool WithPrevious)
     public static bool LacksPrevious(Protos.Event change) =>
         change.PrevKv is null && (change.Type == Protos.Event.Types.EventType.Delete || change.Kv.Version > 1);
 
-    public bool IsFor(ByteString key) => Spans.Any(span => KeyBytes.IsWithin(key, span.Key, span.RangeEnd));
+    public bool Covers(ByteString key) => Spans.Any(span => KeyBytes.IsWithin(key, span.Key, span.RangeEnd));
 
     // Reference equality: two watches on the same spans are distinct.
     public bool Equals(Watch? other) => ReferenceEquals(this, other);

@@ -13,24 +13,24 @@ namespace Akka.Smr.Coordination.Watches;
 internal sealed class WatchHub : UntypedActor
 {
     // Above this number of spans, reading all keys is cheaper than filtering by span.
-    private const int MostSpans = 256;
+    private const int MaxSpans = 256;
 
     // After more consecutive full pages than this, the hub skips to the current revision, which serves up-to-date watches better.
-    private const int MostLongPages = 16;
+    private const int MaxConsecutiveFullPages = 16;
 
-    private static readonly TimeSpan ShortRest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(10);
 
     private static readonly KeySpan AllKeys = new() { Key = Model.KeyBytes.Zero, RangeEnd = Model.KeyBytes.Zero };
 
     private readonly ActorTimers _timers = new(Context);
-    private readonly Dictionary<Watch, Place> _places = [];
+    private readonly Dictionary<Watch, WatchCursor> _cursors = [];
     private readonly StoreClient _store;
     private readonly ChangeWindow _window;
     private HubState _state;
 
     // The log index of the last reply.
     private long _index;
-    private int _longPages;
+    private int _fullPages;
 
     public WatchHub(StoreClient store, long windowBytes) => (_store, _window) = (store, new ChangeWindow(windowBytes));
 
@@ -46,20 +46,20 @@ internal sealed class WatchHub : UntypedActor
                 Wait(wait);
                 break;
             case EndWatch end:
-                _places.Remove(end.Watch);
+                _cursors.Remove(end.Watch);
                 break;
-            case Answered { Question: ReadChanges } answer:
-                OnAnswered(answer.Result);
+            case StoreRequestCompleted { Correlation: ReadChanges } answer:
+                OnChanges(answer.Result);
                 break;
-            case Answered { Question: HubState.Listening } news:
-                Turn(HubState.Idle, news.Result.IsDone ? TimeSpan.Zero : ChangeReader.LongRest);
+            case StoreRequestCompleted { Correlation: HubState.Polling } poll:
+                TransitionTo(HubState.Idle, poll.Result.IsDone ? TimeSpan.Zero : ChangeReader.RetryDelay);
                 break;
             case HubState next:
                 _state = next;
-                if (next == HubState.Listening)
-                    _store.WaitForNews(_index, Self, HubState.Listening);
+                if (next == HubState.Polling)
+                    _store.WaitForIndexAfter(_index, Self, HubState.Polling);
                 else
-                    Ask();
+                    QueryChanges();
                 break;
             default:
                 Unhandled(message);
@@ -70,113 +70,113 @@ internal sealed class WatchHub : UntypedActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        foreach (var place in _places.Values)
-            place.Give(new ChangePage([], place.After, IsBehind: true));
+        foreach (var cursor in _cursors.Values)
+            cursor.Deliver(new ChangePage([], cursor.After, IsBehind: true));
     }
 
     private void Wait(WaitForChanges wait)
     {
-        if (!_places.TryGetValue(wait.Watch, out var place))
-            _places.Add(wait.Watch, place = new Place(wait.Watch));
-        (place.After, place.Waiting) = (wait.After, wait.Page);
+        if (!_cursors.TryGetValue(wait.Watch, out var cursor))
+            _cursors.Add(wait.Watch, cursor = new WatchCursor(wait.Watch));
+        (cursor.After, cursor.Waiting) = (wait.After, wait.Page);
 
         // After an idle period, restart the window at the position of the first watch that waits again.
-        if (_state == HubState.Idle && place.After > _window.UpTo)
-            StartAfter(place.After);
-        Serve(place);
+        if (_state == HubState.Idle && cursor.After > _window.UpTo)
+            StartAfter(cursor.After);
+        Serve(cursor);
         if (_state == HubState.Idle)
-            Ask();
+            QueryChanges();
     }
 
     /// <summary>Restarts the window at a revision. Watches that have not reached it must catch up on their own.</summary>
     private void StartAfter(long revision)
     {
         _window.StartAfter(revision);
-        _longPages = 0;
-        foreach (var place in _places.Values)
+        _fullPages = 0;
+        foreach (var cursor in _cursors.Values)
         {
-            place.CoveredFrom = null;
-            Serve(place);
+            cursor.CoveredFrom = null;
+            Serve(cursor);
         }
     }
 
-    private void Ask()
+    private void QueryChanges()
     {
-        if (!_places.Values.Any(place => place.Waiting is not null))
+        if (!_cursors.Values.Any(cursor => cursor.Waiting is not null))
             return;
-        _state = HubState.Asking;
-        foreach (var place in _places.Values)
-            place.CoveredFrom ??= _window.UpTo;
-        var spans = _places.Keys.SelectMany(watch => watch.Spans).Distinct().Take(MostSpans + 1).ToList();
-        var question = new ReadChanges
+        _state = HubState.Querying;
+        foreach (var cursor in _cursors.Values)
+            cursor.CoveredFrom ??= _window.UpTo;
+        var spans = _cursors.Keys.SelectMany(watch => watch.Spans).Distinct().Take(MaxSpans + 1).ToList();
+        var query = new ReadChanges
         {
             AfterRevision = _window.UpTo,
-            Spans = { spans.Count <= MostSpans ? spans : [AllKeys] },
-            MaxBytes = _store.AnswerBytes,
-            WithPrevious = _places.Keys.Any(watch => watch.WithPrevious),
+            Spans = { spans.Count <= MaxSpans ? spans : [AllKeys] },
+            MaxBytes = _store.MaxReplyBytes,
+            WithPrevious = _cursors.Keys.Any(watch => watch.WithPrevious),
             Established = true,
         };
-        _store.Query<Changes>(question, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
+        _store.Query<Changes>(query, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
     }
 
-    private void OnAnswered(in SmrResult<object?> result)
+    private void OnChanges(in SmrResult<object?> result)
     {
         if (!result.IsDone)
         {
             // The index may belong to a group that has since been bootstrapped again.
             _index = 0;
-            Turn(HubState.Idle, ChangeReader.LongRest);
+            TransitionTo(HubState.Idle, ChangeReader.RetryDelay);
             return;
         }
 
         _index = result.Index;
         var found = (Changes)result.Value!;
-        var isCut = found.CompactRevision > 0 || found.UpToRevision < found.Header.Revision;
-        _longPages = isCut ? _longPages + 1 : 0;
-        if (found.CompactRevision > 0 || found.Cut > 0 || _longPages > MostLongPages)
+        var isTruncated = found.CompactRevision > 0 || found.UpToRevision < found.Header.Revision;
+        _fullPages = isTruncated ? _fullPages + 1 : 0;
+        if (found.CompactRevision > 0 || found.Cut > 0 || _fullPages > MaxConsecutiveFullPages)
         {
             StartAfter(found.Header.Revision);
         }
         else if (found.UpToRevision > _window.UpTo)
         {
             _window.Add(found.Events, found.UpToRevision);
-            foreach (var place in _places.Values)
-                Serve(place);
+            foreach (var cursor in _cursors.Values)
+                Serve(cursor);
         }
 
         // Under constant writes, most new entries are irrelevant to this node, so wait briefly after an empty reply.
-        Turn(isCut ? HubState.Idle : HubState.Listening, found.Events.Count > 0 || isCut ? TimeSpan.Zero : ShortRest);
+        TransitionTo(isTruncated ? HubState.Idle : HubState.Polling, found.Events.Count > 0 || isTruncated ? TimeSpan.Zero : PollDelay);
     }
 
-    private void Turn(HubState next, TimeSpan rest)
+    private void TransitionTo(HubState next, TimeSpan delay)
     {
-        _state = HubState.Resting;
-        if (rest > TimeSpan.Zero)
-            _timers.StartSingleTimer(HubState.Resting, next, rest);
+        _state = HubState.Delaying;
+        if (delay > TimeSpan.Zero)
+            _timers.StartSingleTimer(HubState.Delaying, next, delay);
         else
             OnReceive(next);
     }
 
-    private void Serve(Place place)
+    private void Serve(WatchCursor cursor)
     {
-        if (place.Waiting is null || place.After >= _window.UpTo)
+        if (cursor.Waiting is null || cursor.After >= _window.UpTo)
             return;
-        if (place.CoveredFrom is not { } from || place.After < Math.Max(from, _window.After))
+        if (cursor.CoveredFrom is not { } from || cursor.After < Math.Max(from, _window.After))
         {
-            place.Give(new ChangePage([], place.After, IsBehind: true));
+            cursor.Deliver(new ChangePage([], cursor.After, IsBehind: true));
             return;
         }
 
-        var events = _window.Since(place.After).Where(happened => place.Watch.IsFor(happened.Kv.Key)).ToList();
-        place.After = _window.UpTo;
+        var events = _window.Since(cursor.After).Where(change => cursor.Watch.Covers(change.Kv.Key)).ToList();
+        cursor.After = _window.UpTo;
         if (events.Count > 0)
-            place.Give(new ChangePage(events, place.After, IsBehind: false));
+            cursor.Deliver(new ChangePage(events, cursor.After, IsBehind: false));
         else
-            place.Watch.IdleUpTo = place.After;
+            cursor.Watch.IdleUpTo = cursor.After;
     }
 
     /// <summary>The position of one watch.</summary>
-    private sealed class Place(Watch watch)
+    private sealed class WatchCursor(Watch watch)
     {
         public Watch Watch => watch;
 
@@ -188,9 +188,9 @@ internal sealed class WatchHub : UntypedActor
 
         public Promise<ChangePage>? Waiting { get; set; }
 
-        public void Give(ChangePage page)
+        public void Deliver(ChangePage page)
         {
-            Waiting?.Keep(page);
+            Waiting?.TrySetResult(page);
             Waiting = null;
         }
     }

@@ -12,24 +12,24 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// The application's antiforgery service, if any. Without one a custom header is required, which a page from another origin cannot set.
 /// </param>
 /// <param name="header">The name of the header that carries the token.</param>
-/// <param name="call">The name of the extension method that mapped the routes, for the error message.</param>
-internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, string call)
+/// <param name="mapMethod">The name of the extension method that mapped the routes, for the error message.</param>
+internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, string mapMethod)
 {
     /// <summary>The header name used if the application has no antiforgery service.</summary>
-    public const string OwnHeader = "Smr-Change";
+    public const string FallbackHeader = "Smr-Change";
 
     /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
-    public async Task<IResult?> Refuse(HttpContext http)
+    public async Task<IResult?> Check(HttpContext http)
     {
         var metadata = http.GetEndpoint()?.Metadata;
-        var isDecided = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
+        var isConfigured = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
             ?? metadata.GetMetadata<AuthorizationPolicy>() ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is not null;
-        if (!isDecided)
+        if (!isConfigured)
         {
             return Json.Failed(
                 StatusCodes.Status403Forbidden,
                 "closed",
-                $"No authorization is configured for this endpoint. Call {call}(...).RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may administer its groups."
+                $"No authorization is configured for this endpoint. Call {mapMethod}(...).RequireAuthorization() in the application, or .AllowAnonymous() if every client that can reach it may administer its groups."
                 + " AllowAnonymous on an outer route group does not count.");
         }
 

@@ -72,7 +72,7 @@ internal sealed record MemberView(string Name, string Address, string Kind, int 
 /// <summary>The parameters of lease reads.</summary>
 internal sealed record LeaseView(long DurationMs, long MaxDriftMs)
 {
-    public static LeaseView? Of(LeaseTerms? terms) => terms is null ? null : new((long)terms.Duration.TotalMilliseconds, (long)terms.MaxDrift.TotalMilliseconds);
+    public static LeaseView? Of(LeaseTerms? lease) => lease is null ? null : new((long)lease.Duration.TotalMilliseconds, (long)lease.MaxDrift.TotalMilliseconds);
 }
 
 /// <summary>The session limits.</summary>

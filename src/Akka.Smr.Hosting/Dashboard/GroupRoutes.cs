@@ -14,24 +14,24 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// <summary>The JSON endpoints with which operators inspect and change one group.</summary>
 internal static class GroupRoutes
 {
-    private const long MostEntries = 1000;
+    private const long MaxEntries = 1000;
 
-    private delegate Task<IResult> Work(SmrClient client, HttpContext http);
+    private delegate Task<IResult> RouteHandler(SmrClient client, HttpContext http);
 
-    public static void Map(IEndpointRouteBuilder routes, JsonResponder desk, Func<HttpContext, string> groupOf)
+    public static void Map(IEndpointRouteBuilder routes, JsonResponder responder, Func<HttpContext, string> groupOf)
     {
-        routes.MapGet("/token", desk.Answer(desk.Token));
-        routes.MapGet("/members", desk.Answer(async http => Json.Of(await desk.Node.Group(groupOf(http)).Look().ConfigureAwait(false))));
+        routes.MapGet("/token", responder.Handle(responder.Token));
+        routes.MapGet("/members", responder.Handle(async http => Json.Of(await responder.Node.Group(groupOf(http)).Poll().ConfigureAwait(false))));
         routes.MapGet("/status", With(Status));
         routes.MapGet("/digest", With(Digest));
         routes.MapGet("/log", With(Log));
         routes.MapPost("/admin/transfer", With(Transfer));
         routes.MapPost("/admin/snapshot", With(TakeSnapshot));
-        routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, desk.Node.System, http)));
+        routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, responder.Node.System, http)));
         routes.MapPost("/admin/lease", With(ChangeLease));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
 
-        RequestDelegate With(Work work) => desk.Answer(http => work(desk.Node.Group(groupOf(http)).Client, http));
+        RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
     }
 
     private static async Task<IResult> Status(SmrClient client, HttpContext http) =>
@@ -47,15 +47,15 @@ internal static class GroupRoutes
     private static async Task<IResult> Log(SmrClient client, HttpContext http)
     {
         var first = Math.Max(Index(http, "from") ?? 1, 1);
-        var last = Math.Min(Index(http, "to") ?? long.MaxValue, first > long.MaxValue - MostEntries ? long.MaxValue : first + MostEntries - 1);
+        var last = Math.Min(Index(http, "to") ?? long.MaxValue, first > long.MaxValue - MaxEntries ? long.MaxValue : first + MaxEntries - 1);
         var lines = await client.Log(first, last, http.RequestAborted).ConfigureAwait(false);
         return Json.Of(new LogView([.. lines.Select(line => new EntryView(line.Index, line.Term, line.Kind, line.Checksum.ToString("x16", CultureInfo.InvariantCulture)))]));
     }
 
     private static async Task<IResult> Transfer(SmrClient client, HttpContext http)
     {
-        var asked = await Json.Read(http, PageJson.Default.TransferRequest).ConfigureAwait(false);
-        return Json.Of(await client.TransferLeadership(asked.To ?? "", http.RequestAborted).ConfigureAwait(false));
+        var request = await Json.Read(http, DashboardJson.Default.TransferRequest).ConfigureAwait(false);
+        return Json.Of(await client.TransferLeadership(request.To ?? "", http.RequestAborted).ConfigureAwait(false));
     }
 
     private static async Task<IResult> TakeSnapshot(SmrClient client, HttpContext http)
@@ -70,16 +70,16 @@ internal static class GroupRoutes
 
     private static async Task<IResult> ChangeMembers(SmrClient client, ActorSystem system, HttpContext http)
     {
-        var asked = await Json.Read(http, PageJson.Default.MembersRequest).ConfigureAwait(false);
+        var request = await Json.Read(http, DashboardJson.Default.MembersRequest).ConfigureAwait(false);
         var deadline = http.RequestAborted;
-        var force = asked.Force == true;
-        var result = await (asked switch
+        var force = request.Force == true;
+        var result = await (request switch
         {
             { Add: { } add } => Add(client, add, force, system, deadline),
-            { Promote: { } promote } => client.PromoteMember(Given(promote.Name, "name"), deadline),
-            { Remove: { } remove } => client.RemoveMember(Given(remove.Name, "name"), force, deadline),
+            { Promote: { } promote } => client.PromoteMember(Required(promote.Name, "name"), deadline),
+            { Remove: { } remove } => client.RemoveMember(Required(remove.Name, "name"), force, deadline),
             { Prioritize: { } member } => client.ChangePriority(
-                Given(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"), deadline),
+                Required(member.Name, "name"), Count(member.Priority, "priority") ?? throw new BadRequestException("priority is missing"), deadline),
             _ => throw new BadRequestException("the body must have add, promote, prioritize or remove"),
         }).ConfigureAwait(false);
         return result.Detail?.Contains(AdministrationDone.NoLiveMajority, StringComparison.Ordinal) == true
@@ -94,8 +94,8 @@ internal static class GroupRoutes
     private static Task<SmrResult<bool>> Add(
         SmrClient client, AddedMember member, bool force, ActorSystem system, CancellationToken deadline)
     {
-        var name = Given(member.Name, "name");
-        var address = NodeAddress.Read(Given(member.Address, "address"), system);
+        var name = Required(member.Name, "name");
+        var address = NodeAddress.Read(Required(member.Address, "address"), system);
         return member.Kind switch
         {
             null or "learner" => client.AddLearner(name, address, force, deadline),
@@ -108,9 +108,9 @@ internal static class GroupRoutes
     /// <summary>Sets the lease parameters. A request without a duration disables leases.</summary>
     private static async Task<IResult> ChangeLease(SmrClient client, HttpContext http)
     {
-        var asked = await Json.Read(http, PageJson.Default.LeaseRequest).ConfigureAwait(false);
-        var terms = Time(asked.DurationMs, "duration_ms") is { } duration ? new LeaseTerms(duration, Time(asked.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero) : null;
-        return Json.Of(await client.ChangeLease(terms, http.RequestAborted).ConfigureAwait(false));
+        var request = await Json.Read(http, DashboardJson.Default.LeaseRequest).ConfigureAwait(false);
+        var lease = Time(request.DurationMs, "duration_ms") is { } duration ? new LeaseTerms(duration, Time(request.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero) : null;
+        return Json.Of(await client.ChangeLease(lease, http.RequestAborted).ConfigureAwait(false));
     }
 
     /// <summary>
@@ -118,21 +118,21 @@ internal static class GroupRoutes
     /// </summary>
     private static async Task<IResult> ChangeSessions(SmrClient client, HttpContext http)
     {
-        var asked = await Json.Read(http, PageJson.Default.SessionsRequest).ConfigureAwait(false);
+        var request = await Json.Read(http, DashboardJson.Default.SessionsRequest).ConfigureAwait(false);
         var now = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Sessions ?? new SessionOptions();
         var limits = now with
         {
-            MaxSessions = Count(asked.MaxSessions, "max_sessions") ?? now.MaxSessions,
-            WindowCommands = Count(asked.WindowCommands, "window_commands") ?? now.WindowCommands,
-            MaxReplyBytes = Count(asked.MaxReplyBytes, "max_reply_bytes") ?? now.MaxReplyBytes,
-            ExpireAfter = Time(asked.ExpireAfterMs, "expire_after_ms") ?? now.ExpireAfter,
-            MaxNameBytes = Count(asked.MaxNameBytes, "max_name_bytes") ?? now.MaxNameBytes,
-            MaxExpiredNames = Count(asked.MaxExpiredNames, "max_expired_names") ?? now.MaxExpiredNames,
+            MaxSessions = Count(request.MaxSessions, "max_sessions") ?? now.MaxSessions,
+            WindowCommands = Count(request.WindowCommands, "window_commands") ?? now.WindowCommands,
+            MaxReplyBytes = Count(request.MaxReplyBytes, "max_reply_bytes") ?? now.MaxReplyBytes,
+            ExpireAfter = Time(request.ExpireAfterMs, "expire_after_ms") ?? now.ExpireAfter,
+            MaxNameBytes = Count(request.MaxNameBytes, "max_name_bytes") ?? now.MaxNameBytes,
+            MaxExpiredNames = Count(request.MaxExpiredNames, "max_expired_names") ?? now.MaxExpiredNames,
         };
         return Json.Of(await client.ChangeSessions(limits, http.RequestAborted).ConfigureAwait(false));
     }
 
-    private static string Given(string? text, string name) => text is { Length: > 0 } ? text : throw new BadRequestException($"{name} is missing");
+    private static string Required(string? text, string name) => text is { Length: > 0 } ? text : throw new BadRequestException($"{name} is missing");
 
     private static int? Count(long? number, string name) => (int?)Within(number, int.MaxValue, name);
 
@@ -140,8 +140,8 @@ internal static class GroupRoutes
     private static TimeSpan? Time(long? milliseconds, string name) =>
         Within(milliseconds, 86_400_000, name) is { } time ? TimeSpan.FromMilliseconds(time) : null;
 
-    private static long? Within(long? number, long most, string name) =>
-        number is null || (number >= 0 && number <= most) ? number : throw new BadRequestException($"{name} must be between 0 and {most}");
+    private static long? Within(long? number, long max, string name) =>
+        number is null || (number >= 0 && number <= max) ? number : throw new BadRequestException($"{name} must be between 0 and {max}");
 
     private static long? Index(HttpContext http, string name)
     {

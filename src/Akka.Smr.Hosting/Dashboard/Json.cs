@@ -8,10 +8,10 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// <summary>Reads JSON request bodies and writes JSON responses.</summary>
 internal static class Json
 {
-    private const string NoObject = "the body must be a JSON object";
+    private const string NotAnObject = "the body must be a JSON object";
 
     /// <summary>Creates a response with a body.</summary>
-    public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, PageJson.Default, statusCode: status);
+    public static IResult Of<T>(T body, int status = StatusCodes.Status200OK) => Results.Json(body, DashboardJson.Default, statusCode: status);
 
     /// <summary>Creates the response to an admin request.</summary>
     public static IResult Of(in SmrResult<bool> result) => result.IsDone ? Of(new OperatorDone()) : NotDone(result);
@@ -36,15 +36,15 @@ internal static class Json
         try
         {
             return await JsonSerializer.DeserializeAsync(http.Request.Body, type, http.RequestAborted).ConfigureAwait(false)
-                ?? throw new BadRequestException(NoObject);
+                ?? throw new BadRequestException(NotAnObject);
         }
-        catch (JsonException mistake)
+        catch (JsonException error)
         {
-            throw new BadRequestException(Describe(mistake));
+            throw new BadRequestException(Describe(error));
         }
-        catch (BadHttpRequestException mistake)
+        catch (BadHttpRequestException error)
         {
-            throw new BadRequestException(mistake.Message, mistake.StatusCode);
+            throw new BadRequestException(error.Message, error.StatusCode);
         }
         catch (OperationCanceledException)
         {
@@ -56,11 +56,11 @@ internal static class Json
     /// Builds an error message from the serializer's path and the converter's expected type. Without a converter message, an object was
     /// expected.
     /// </summary>
-    private static string Describe(JsonException mistake) => mistake switch
+    private static string Describe(JsonException error) => error switch
     {
         { InnerException: JsonException syntax } => $"the body is not JSON: {syntax.Message}",
-        { Path: null or "$" } => NoObject,
-        { Path: var path, Message: var message } => $"{path[2..]} {(message.StartsWith(Expected.Opening, StringComparison.Ordinal) ? message : $"{Expected.Opening}a JSON object")}",
+        { Path: null or "$" } => NotAnObject,
+        { Path: var path, Message: var message } => $"{path[2..]} {(message.StartsWith(Expected.Prefix, StringComparison.Ordinal) ? message : $"{Expected.Prefix}a JSON object")}",
     };
 }
 
@@ -79,4 +79,4 @@ internal static class Json
 [JsonSerializable(typeof(LogView))]
 [JsonSerializable(typeof(GroupsView))]
 [JsonSerializable(typeof(GroupView))]
-internal sealed partial class PageJson : JsonSerializerContext;
+internal sealed partial class DashboardJson : JsonSerializerContext;

@@ -3,33 +3,33 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Smr.Hosting.Dashboard;
 
 /// <summary>Runs route handlers and converts their errors to JSON responses.</summary>
-internal sealed class JsonResponder(AccessFilter door, NodeWatch node)
+internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
 {
-    public NodeWatch Node => node;
+    public NodeMonitor Node => node;
 
     /// <summary>Wraps a route's handler with the access check and error handling.</summary>
-    public RequestDelegate Answer(Func<HttpContext, Task<IResult>> work) => async http =>
+    public RequestDelegate Handle(Func<HttpContext, Task<IResult>> handler) => async http =>
     {
-        IResult answer;
+        IResult response;
         try
         {
-            answer = await door.Refuse(http).ConfigureAwait(false) ?? await work(http).ConfigureAwait(false);
+            response = await accessFilter.Check(http).ConfigureAwait(false) ?? await handler(http).ConfigureAwait(false);
         }
-        catch (BadRequestException mistake)
+        catch (BadRequestException invalid)
         {
-            answer = Json.Failed(mistake.Status, mistake.Message);
+            response = Json.Failed(invalid.Status, invalid.Message);
         }
         catch (SmrRejectedException rejected)
         {
-            answer = Json.Failed(StatusCodes.Status503ServiceUnavailable, rejected.Message);
+            response = Json.Failed(StatusCodes.Status503ServiceUnavailable, rejected.Message);
         }
 
         http.Response.Headers.CacheControl = "no-store";
-        await answer.ExecuteAsync(http).ConfigureAwait(false);
+        await response.ExecuteAsync(http).ConfigureAwait(false);
     };
 
     /// <summary>Returns the token that a change request must send.</summary>
-    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(door.Issue(http)));
+    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(accessFilter.Issue(http)));
 
     /// <summary>Returns a summary of each group on this node.</summary>
     public async Task<IResult> Groups(HttpContext http) =>

@@ -12,7 +12,7 @@ internal sealed record MembersRequest(
     [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Promote,
     [property: JsonConverter(typeof(NamedMemberConverter))] NamedMember? Remove,
     PrioritizedMember? Prioritize,
-    [property: JsonConverter(typeof(SwitchConverter))] bool? Force);
+    [property: JsonConverter(typeof(StrictBooleanConverter))] bool? Force);
 
 internal sealed record AddedMember(string? Name, string? Address, string? Kind);
 
@@ -28,7 +28,7 @@ internal sealed record SessionsRequest(long? MaxSessions, long? WindowCommands, 
 internal sealed class NamedMemberConverter : JsonConverter<NamedMember>
 {
     public override NamedMember? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.String ? new NamedMember(reader.GetString()) : JsonSerializer.Deserialize(ref reader, PageJson.Default.NamedMember);
+        reader.TokenType == JsonTokenType.String ? new NamedMember(reader.GetString()) : JsonSerializer.Deserialize(ref reader, DashboardJson.Default.NamedMember);
 
     public override void Write(Utf8JsonWriter writer, NamedMember value, JsonSerializerOptions options) => writer.WriteStringValue(value.Name);
 }
@@ -46,11 +46,11 @@ internal sealed class TextConverter : JsonConverter<string>
         catch (InvalidOperationException)
         {
             // The string contains an unpaired surrogate.
-            throw new JsonException(Expected.Opening + "valid Unicode");
+            throw new JsonException(Expected.Prefix + "valid Unicode");
         }
 
         if (reader.TokenType != JsonTokenType.Number)
-            throw new JsonException(Expected.Opening + "a string");
+            throw new JsonException(Expected.Prefix + "a string");
         using var number = JsonDocument.ParseValue(ref reader);
         return number.RootElement.GetRawText();
     }
@@ -62,18 +62,18 @@ internal sealed class TextConverter : JsonConverter<string>
 internal sealed class NumberConverter : JsonConverter<long>
 {
     public override long Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number) ? number : throw new JsonException(Expected.Opening + "a whole number");
+        reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out var number) ? number : throw new JsonException(Expected.Prefix + "a whole number");
 
     public override void Write(Utf8JsonWriter writer, long value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
 }
 
 /// <summary>Reads true or false.</summary>
-internal sealed class SwitchConverter : JsonConverter<bool?>
+internal sealed class StrictBooleanConverter : JsonConverter<bool?>
 {
     public override bool? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType is JsonTokenType.True or JsonTokenType.False
             ? reader.GetBoolean()
-            : throw new JsonException(Expected.Opening + "true or false");
+            : throw new JsonException(Expected.Prefix + "true or false");
 
     public override void Write(Utf8JsonWriter writer, bool? value, JsonSerializerOptions options) =>
         writer.WriteBooleanValue(value == true);
@@ -82,5 +82,5 @@ internal sealed class SwitchConverter : JsonConverter<bool?>
 /// <summary>The prefix of the converters' error messages. The field's name is inserted before it.</summary>
 internal static class Expected
 {
-    public const string Opening = "must be ";
+    public const string Prefix = "must be ";
 }

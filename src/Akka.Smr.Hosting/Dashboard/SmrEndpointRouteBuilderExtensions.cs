@@ -30,10 +30,10 @@ public static class SmrEndpointRouteBuilderExtensions
     /// </exception>
     public static IEndpointConventionBuilder MapSmr(this IEndpointRouteBuilder endpoints, string pattern = "/smr")
     {
-        var (routes, desk) = Begin(endpoints, pattern, nameof(MapSmr));
-        routes.MapGet("", desk.Answer(http => Task.FromResult(PageDocument.For(http))));
-        routes.MapGet("/groups", desk.Answer(desk.Groups));
-        GroupRoutes.Map(routes.MapGroup("/{group}"), desk, static http => (string)http.Request.RouteValues["group"]!);
+        var (routes, responder) = CreateRouteGroup(endpoints, pattern, nameof(MapSmr));
+        routes.MapGet("", responder.Handle(http => Task.FromResult(DashboardDocument.For(http))));
+        routes.MapGet("/groups", responder.Handle(responder.Groups));
+        GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
         return routes;
     }
 
@@ -55,24 +55,24 @@ public static class SmrEndpointRouteBuilderExtensions
     public static IEndpointConventionBuilder MapSmrGroup(this IEndpointRouteBuilder endpoints, string pattern, string group)
     {
         ArgumentException.ThrowIfNullOrEmpty(group);
-        var (routes, desk) = Begin(endpoints, pattern, nameof(MapSmrGroup));
-        GroupRoutes.Map(routes, desk, _ => group);
+        var (routes, responder) = CreateRouteGroup(endpoints, pattern, nameof(MapSmrGroup));
+        GroupRoutes.Map(routes, responder, _ => group);
         return routes;
     }
 
-    internal static (RouteGroupBuilder Routes, JsonResponder Responder) Begin(IEndpointRouteBuilder endpoints, string pattern, string call)
+    internal static (RouteGroupBuilder Routes, JsonResponder Responder) CreateRouteGroup(IEndpointRouteBuilder endpoints, string pattern, string mapMethod)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
         ArgumentNullException.ThrowIfNull(pattern);
         var services = endpoints.ServiceProvider;
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
-            throw new InvalidOperationException($"{call} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
+            throw new InvalidOperationException($"{mapMethod} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
         var antiforgery = services.GetService<IAntiforgery>();
-        var header = antiforgery is null ? AccessFilter.OwnHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
-            ?? throw new InvalidOperationException($"{call} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. Set it to a header name.");
+        var header = antiforgery is null ? AccessFilter.FallbackHeader : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
+            ?? throw new InvalidOperationException($"{mapMethod} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. Set it to a header name.");
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
-        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, call), NodeWatch.In(services)));
+        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), NodeMonitor.In(services)));
     }
 
     /// <summary>

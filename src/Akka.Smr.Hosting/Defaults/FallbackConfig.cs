@@ -16,21 +16,21 @@ internal static class FallbackConfig
 
     /// <summary>Adds the defaults with a lower priority than all present and future configuration of the builder.</summary>
     public static void AddTo(AkkaConfigurationBuilder builder) =>
-        builder.AddHocon(new Config(new HoconRoot(Yielding(builder, Values.Root, []))), HoconAddMode.Append);
+        builder.AddHocon(new Config(new HoconRoot(MakeOverridable(builder, Values.Root, []))), HoconAddMode.Append);
 
-    private static HoconValue Yielding(AkkaConfigurationBuilder builder, HoconValue value, string[] path)
+    private static HoconValue MakeOverridable(AkkaConfigurationBuilder builder, HoconValue value, string[] path)
     {
-        var yielding = new HoconValue();
+        var overridable = new HoconValue();
         if (value.GetObject() is not { } section)
         {
-            yielding.AppendValue(new YieldingValue(builder, path, value.GetString()));
-            return yielding;
+            overridable.AppendValue(new OverridableValue(builder, path, value.GetString()));
+            return overridable;
         }
 
         var copy = new HoconObject();
         foreach (var (key, child) in section.Items)
-            copy.Items[key] = Yielding(builder, child, [.. path, key]);
-        yielding.AppendValue(copy);
-        return yielding;
+            copy.Items[key] = MakeOverridable(builder, child, [.. path, key]);
+        overridable.AppendValue(copy);
+        return overridable;
     }
 }

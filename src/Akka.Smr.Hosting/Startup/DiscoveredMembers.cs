@@ -16,7 +16,7 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly Address _own = system.Provider.DefaultAddress;
-    private readonly TimeSpan _patience = options.DiscoveryTimeout ?? TimeSpan.FromSeconds(10);
+    private readonly TimeSpan _timeout = options.DiscoveryTimeout ?? TimeSpan.FromSeconds(10);
     private readonly string[] _names =
         [.. string.Join(',', options.Members ?? []).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
@@ -31,19 +31,19 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         if (isMember)
             CheckNames();
         var discovery = Discovery.Discovery.Get(system).Default;
-        var deadline = system.Scheduler.MonotonicClock + _patience;
+        var deadline = system.Scheduler.MonotonicClock + _timeout;
         while (true)
         {
-            var found = await Look(discovery).ConfigureAwait(false);
+            var found = await Resolve(discovery).ConfigureAwait(false);
             var isLate = system.Scheduler.MonotonicClock >= deadline;
-            if (isMember && (isLate || _names.All(name => name == nodeName || found.Any(address => IsOf(name, address)))))
+            if (isMember && (isLate || _names.All(name => name == nodeName || found.Any(address => HostMatches(name, address)))))
                 return Match(found, nodeName);
             if (!isMember && found.Count > 0)
                 return [.. found.Select(address => new MemberAddress(MemberList.NameOf(address), address.ToString()))];
             if (isLate)
             {
                 throw new ConfigurationException(
-                    $"The replicated actor \"{group}\": Akka.Discovery found no endpoints for \"{options.ServiceName}\" within {_patience.TotalSeconds} s. " +
+                    $"The replicated actor \"{group}\": Akka.Discovery found no endpoints for \"{options.ServiceName}\" within {_timeout.TotalSeconds} s. " +
                     "Check akka.discovery.method and its settings, or list the addresses of the members.");
             }
 
@@ -51,11 +51,11 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
         }
     }
 
-    private async Task<IReadOnlyList<Address>> Look(ServiceDiscovery discovery)
+    private async Task<IReadOnlyList<Address>> Resolve(ServiceDiscovery discovery)
     {
         try
         {
-            var resolved = await discovery.Lookup(new Lookup(options.ServiceName!, options.PortName), _patience).ConfigureAwait(false);
+            var resolved = await discovery.Lookup(new Lookup(options.ServiceName!, options.PortName), _timeout).ConfigureAwait(false);
             return [.. resolved.Addresses.Select(AddressOf).Distinct()];
         }
         catch (Exception failed) when (failed is not ConfigurationException)
@@ -67,17 +67,17 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
 
     private List<MemberAddress> Match(IReadOnlyList<Address> found, string nodeName)
     {
-        var lines = new List<MemberAddress>();
+        var members = new List<MemberAddress>();
         foreach (var name in _names)
         {
-            var isSelf = nodeName.Length > 0 ? name == nodeName : IsOf(name, _own);
-            var address = isSelf ? _own : found.FirstOrDefault(address => IsOf(name, address));
+            var isSelf = nodeName.Length > 0 ? name == nodeName : HostMatches(name, _own);
+            var address = isSelf ? _own : found.FirstOrDefault(address => HostMatches(name, address));
             if (address is null)
                 system.Log.Info("The member {0} of the replicated actor {1} has not been discovered yet.", name, group);
-            lines.Add(new MemberAddress(name, (address ?? _own.WithHost(name)).ToString()));
+            members.Add(new MemberAddress(name, (address ?? _own.WithHost(name)).ToString()));
         }
 
-        return lines;
+        return members;
     }
 
     private void CheckNames()
@@ -91,6 +91,6 @@ internal sealed class DiscoveredMembers(ExtendedActorSystem system, string group
 
     private Address AddressOf(ResolvedTarget target) => new(_own.Protocol, _own.System, target.Host.ToLowerInvariant(), target.Port ?? _own.Port);
 
-    private static bool IsOf(string name, Address address) =>
+    private static bool HostMatches(string name, Address address) =>
         address.Host is { } host && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
 }

@@ -32,12 +32,12 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         if (stateMachine is not null && IsMember(system, settings))
         {
             StorageCheck.Check(system, settings, (ReplicatedActorOptions)options);
-            SharedStorage.Place(system, settings, ((ReplicatedActorOptions)options).DataFolder);
+            SharedStorage.ApplyDataFolder(system, settings, ((ReplicatedActorOptions)options).DataFolder);
             return effects is null ? smr.Start(settings, stateMachine) : smr.Start(settings, stateMachine, effects);
         }
 
         if (stateMachine is not null)
-            system.Log.Info("{0}", Elsewhere(system, settings));
+            system.Log.Info("{0}", DescribeWhyProxy(system, settings));
         return smr.StartProxy(settings);
     }
 
@@ -51,11 +51,11 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
             return settings.Role.Length == 0 || !BootstrapValidator.IsInCluster(system) || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
         var own = system.Provider.DefaultAddress.ToString();
         return settings.NodeName.Length > 0 || settings.Bootstrap == BootstrapMode.Join || settings.Members.Count == 0
-            || settings.Members.Any(member => NodeAddress.Spell(member.Address) == own);
+            || settings.Members.Any(member => NodeAddress.Normalize(member.Address) == own);
     }
 
     /// <summary>Explains why this node runs no replica, and what to change if it should.</summary>
-    private string Elsewhere(ExtendedActorSystem system, GroupSettings settings) => settings.BootstrapExpect > 0
+    private string DescribeWhyProxy(ExtendedActorSystem system, GroupSettings settings) => settings.BootstrapExpect > 0
         ? $"The replicated actor \"{group}\" runs only as a proxy on this node: the node does not have the role {settings.Role}."
         : $"The replicated actor \"{group}\" runs only as a proxy on this node: its address, {system.Provider.DefaultAddress}, is not among the members, " +
           $"{string.Join(", ", settings.Members.Select(member => member.Address))}. If it should be one of them, correct the list, or the host and port of this node.";

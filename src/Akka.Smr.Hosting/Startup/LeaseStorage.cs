@@ -17,7 +17,7 @@ internal sealed class LeaseStorage : ExtensionIdProvider<LeaseStorage>, IExtensi
         var settings = GroupSettings.Create(SmrLeaseExtensions.Group, config);
         if (!settings.AllowVolatileJournal && Coordination.Model.Membership.IsMember(system, settings))
             StorageCheck.CheckFolder(system, "The lease", dataFolder);
-        SharedStorage.Place(system, settings, dataFolder);
+        SharedStorage.ApplyDataFolder(system, settings, dataFolder);
         return this;
     }
 }

@@ -18,7 +18,7 @@ internal static class SharedStorage
     /// Sets the folder. Must be called before the first replica starts. A storage that already has another folder keeps it, and a warning
     /// is logged.
     /// </summary>
-    public static void Place(ExtendedActorSystem system, GroupSettings settings, string? dataFolder)
+    public static void ApplyDataFolder(ExtendedActorSystem system, GroupSettings settings, string? dataFolder)
     {
         if (dataFolder is null || settings.StorageName.Length == 0 || settings.StorageName == settings.Name)
             return;
@@ -40,7 +40,7 @@ internal static class SharedStorage
                 section.Add("folder", dataFolder);
                 system.Settings.InjectTopLevelFallback(section.ToConfig());
             }
-            else if (system.Settings.Config.GetString(key) is var other && Spell(other) != Spell(dataFolder))
+            else if (system.Settings.Config.GetString(key) is var other && Normalize(other) != Normalize(dataFolder))
             {
                 system.Log.Warning(
                     "The DataFolder of \"{0}\", {1}, is not used: its storage-name, {2}, is kept in {3}, as set by {4} or by the DataFolder of another group that shares the storage. "
@@ -52,6 +52,6 @@ internal static class SharedStorage
         bool Has(string id, string key) => system.Settings.Config.HasPath($"{id}.{key}");
     }
 
-    private static string Spell(string folder) =>
+    private static string Normalize(string folder) =>
         string.IsNullOrWhiteSpace(folder) ? "" : Path.TrimEndingDirectorySeparator(Path.GetFullPath(ValueText.ExpandHome(folder)));
 }

@@ -22,15 +22,15 @@ internal static class Campaign
 
     /// <summary>The election timeout of this attempt.</summary>
     public static TimeSpan Timeout(RaftState state) =>
-        ElectionTimeout.Of(state.Options, state.Turn, state.Self.Member, state.Term, state.Attempt, state.Lease);
+        ElectionTimeout.Of(state.Options, state.Order, state.Self.Member, state.Term, state.Attempt, state.Lease);
 
     /// <summary>Sends the request to every other voter, in both halves of a joint configuration.</summary>
-    public static void Ask(RaftState state, Term term, Message question)
+    public static void RequestVotes(RaftState state, Term term, Message request)
     {
         foreach (var member in state.Configurations.Latest!.Members)
         {
             if (member.IsVoter && member.Identity != state.Self)
-                state.Send(member.Identity, term, question);
+                state.Send(member.Identity, term, request);
         }
     }
 }

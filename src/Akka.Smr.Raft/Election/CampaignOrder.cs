@@ -9,10 +9,10 @@ namespace Akka.Smr.Raft.Election;
 /// the same order, and the order changes with each term, so members that campaigned together in one term do not do so in the next. Higher
 /// priority comes first.
 /// </summary>
-/// <param name="Place">The number of members that come earlier.</param>
-/// <param name="Of">The number of eligible members; at least one.</param>
+/// <param name="Position">The number of members that come earlier.</param>
+/// <param name="Count">The number of eligible members; at least one.</param>
 /// <param name="PrioritySteps">The difference between the highest priority and this member's priority.</param>
-internal readonly record struct CampaignOrder(int Place, int Of, int PrioritySteps)
+internal readonly record struct CampaignOrder(int Position, int Count, int PrioritySteps)
 {
     public static CampaignOrder Draw(GroupId group, Configuration? configuration, Identity self, Term term)
     {
@@ -22,7 +22,7 @@ internal readonly record struct CampaignOrder(int Place, int Of, int PrioritySte
 
         var seed = SeedOf(group, term);
         var key = EntryHash.OfBytes(seed ^ (ulong)self.Member.Value, default);
-        var (place, count, highest) = (0, 1, own.Priority);
+        var (position, count, highest) = (0, 1, own.Priority);
         foreach (var member in configuration.Members)
         {
             if (member.Identity == self || !member.IsVoter || member.IsWitness)
@@ -30,10 +30,10 @@ internal readonly record struct CampaignOrder(int Place, int Of, int PrioritySte
             count++;
             highest = Math.Max(highest, member.Priority);
             if (member.Priority > own.Priority || (member.Priority == own.Priority && EntryHash.OfBytes(seed ^ (ulong)member.Id.Value, default) < key))
-                place++;
+                position++;
         }
 
-        return new CampaignOrder(place, count, highest - own.Priority);
+        return new CampaignOrder(position, count, highest - own.Priority);
     }
 
     private static ulong SeedOf(GroupId group, Term term)

@@ -15,32 +15,32 @@ internal static class ElectionTimeout
     /// <summary>
     /// Returns a timeout in [min, max), extended for lower priority, and never shorter than a lease that the group relies on (§6.4.1).
     /// </summary>
-    public static TimeSpan Of(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt, LeaseTerms? lease)
+    public static TimeSpan Of(RaftOptions options, CampaignOrder order, MemberId member, Term term, int attempt, LeaseTerms? lease)
     {
         var spread = options.ElectionTimeoutMax - options.ElectionTimeoutMin;
-        return VoteRule.StickyFor(options, lease) + Part(spread, turn, options.Seed, member, term, attempt) + (turn.PrioritySteps * options.PriorityDelay);
+        return VoteRule.StickyFor(options, lease) + DrawInSlot(spread, order, options.Seed, member, term, attempt) + (order.PrioritySteps * options.PriorityDelay);
     }
 
     /// <summary>
     /// Returns the short delay after a hint that the leader has failed. It is just long enough that the members that got the hint do not
     /// all campaign at once.
     /// </summary>
-    public static TimeSpan AfterHint(RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt) =>
-        Within((options.ElectionTimeoutMax - options.ElectionTimeoutMin) / 4, options, turn, member, term, attempt);
+    public static TimeSpan AfterHint(RaftOptions options, CampaignOrder order, MemberId member, Term term, int attempt) =>
+        Within((options.ElectionTimeoutMax - options.ElectionTimeoutMin) / 4, options, order, member, term, attempt);
 
     /// <summary>Returns the short delay after startup, when it is not yet known whether there is a leader.</summary>
-    public static TimeSpan AfterStart(RaftOptions options, CampaignOrder turn, MemberId member, Term term) =>
-        Within(options.ElectionTimeoutMin / 4, options, turn, member, term, attempt: 0);
+    public static TimeSpan AfterStart(RaftOptions options, CampaignOrder order, MemberId member, Term term) =>
+        Within(options.ElectionTimeoutMin / 4, options, order, member, term, attempt: 0);
 
-    private static TimeSpan Within(TimeSpan spread, RaftOptions options, CampaignOrder turn, MemberId member, Term term, int attempt) =>
-        Part(spread, turn, options.Seed, member, term, attempt) + (turn.PrioritySteps * options.PriorityDelay / 4);
+    private static TimeSpan Within(TimeSpan spread, RaftOptions options, CampaignOrder order, MemberId member, Term term, int attempt) =>
+        DrawInSlot(spread, order, options.Seed, member, term, attempt) + (order.PrioritySteps * options.PriorityDelay / 4);
 
-    private static TimeSpan Part(TimeSpan spread, CampaignOrder turn, ulong seed, MemberId member, Term term, int attempt)
+    private static TimeSpan DrawInSlot(TimeSpan spread, CampaignOrder order, ulong seed, MemberId member, Term term, int attempt)
     {
         var draw = Mix(Mix(Mix(Mix(seed) ^ (ulong)member.Value) ^ (ulong)term.Value) ^ (ulong)attempt);
-        var part = spread / turn.Of;
-        var quarter = part / 4;
-        return (part * turn.Place) + quarter + TimeSpan.FromTicks((long)Math.BigMul(draw, (ulong)quarter.Ticks, out _));
+        var slot = spread / order.Count;
+        var quarter = slot / 4;
+        return (slot * order.Position) + quarter + TimeSpan.FromTicks((long)Math.BigMul(draw, (ulong)quarter.Ticks, out _));
     }
 
     private static ulong Mix(ulong value)

@@ -13,29 +13,29 @@ internal static class VoteRule
     public static bool Grants(RaftState state, Identity candidate, EntryId last, bool force) =>
         (state.Hard.Vote == candidate || (state.Hard.Vote == Identity.None && state.Leader == Identity.None))
         && last.IsAtLeastAsUpToDateAs(state.Log.Last)
-        && (force || !Sticks(state));
+        && (force || !IsSticky(state));
 
     /// <summary>True if a vote would be granted in the requested term. A pre-vote changes no state (§9.6).</summary>
     public static bool WouldGrant(RaftState state, Term asked, EntryId last, bool isSticky) =>
-        asked > state.Term && last.IsAtLeastAsUpToDateAs(state.Log.Last) && !isSticky && !AwaitsItsCandidate(state);
+        asked > state.Term && last.IsAtLeastAsUpToDateAs(state.Log.Last) && !isSticky && !HasJustVoted(state);
 
     /// <summary>
     /// True if this member has just voted, so that its candidate may already be the leader although no message from it has arrived yet. The
     /// candidate gets the minimum election timeout to announce itself before another member is granted a pre-vote (§3.4, §9.6). A real vote
     /// is never refused for this reason: when one is requested, there is already a later term and a quorum that granted the pre-vote.
     /// </summary>
-    public static bool AwaitsItsCandidate(RaftState state) =>
+    public static bool HasJustVoted(RaftState state) =>
         state.VotedAt is { } voted && state.Now.Monotonic < voted + state.Options.ElectionTimeoutMin;
 
     /// <summary>
     /// True if leader stickiness applies: this member received a message from the leader within the minimum election timeout or within the
     /// lease that it promised, or it has restarted and may have forgotten such a promise (§4.2.3, §6.4.1).
     /// </summary>
-    public static bool Sticks(RaftState state)
+    public static bool IsSticky(RaftState state)
     {
         if (state.Now.Monotonic < state.WithholdVotesUntil)
             return true;
-        return state.LeaderHeardAt is { } heard && state.Now.Monotonic < heard + StickyFor(state.Options, state.Lease);
+        return state.LeaderContactAt is { } lastContact && state.Now.Monotonic < lastContact + StickyFor(state.Options, state.Lease);
     }
 
     /// <summary>

@@ -13,7 +13,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
     private readonly List<long> _waiters = [];
 
     /// <summary>Starts a change and outputs its first configuration, or returns the reason for refusing it.</summary>
-    public RefusalReason Begin(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, out Configuration? next)
+    public RefusalReason Start(long waiter, MembershipIntent intent, bool force, bool hasCommittedInTerm, out Configuration? next)
     {
         next = null;
         var current = state.Configurations.Latest!;
@@ -28,9 +28,9 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
             return refusal;
 
         if (current.Intent is { } waiting && !MembershipChange.Includes(current, intent, waiting))
-            End(ChangeOutcome.Abandoned, RefusalReason.None);
+            Complete(ChangeOutcome.Abandoned, RefusalReason.None);
         _waiters.Add(waiter);
-        next = MembershipChange.Begin(current, intent);
+        next = MembershipChange.FirstConfiguration(current, intent);
         return RefusalReason.None;
     }
 
@@ -38,7 +38,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
     /// Restarts catch-up for every learner that is to be promoted. Having caught up earlier does not show that a learner is still alive,
     /// and as a voter it may be needed for every quorum (§4.2.1).
     /// </summary>
-    public void Await()
+    public void RestartCatchUp()
     {
         if (state.Configurations.Latest is not { IsJoint: false, Intent: { } intent })
             return;
@@ -56,14 +56,14 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         if (!hasCommittedInTerm || state.Configurations.LatestIndex > state.Commit)
             return null;
         if (current.IsJoint)
-            return MembershipChange.Leave(current);
+            return MembershipChange.LeaveJoint(current);
         if (current.Intent is { } intent)
         {
             var isReady = HaveCaughtUp(intent) && LiveMajorityRule.StillHolds(intent, state, followers);
             return isReady ? MembershipChange.Joint(current, intent) : null;
         }
 
-        End(ChangeOutcome.Succeeded, RefusalReason.None);
+        Complete(ChangeOutcome.Succeeded, RefusalReason.None);
         return null;
     }
 
@@ -71,7 +71,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
     public bool HasRemovedLeader() =>
         state.Configurations.LatestIndex <= state.Commit && state.Configurations.Latest is { IsJoint: false } && state.Own is not { IsVoter: true };
 
-    public void OnLeft() => End(ChangeOutcome.Unknown, RefusalReason.NotLeader);
+    public void OnLeadershipLost() => Complete(ChangeOutcome.Unknown, RefusalReason.NotLeader);
 
     public ChangeDriver Clone(RaftState into, Followers table)
     {
@@ -98,7 +98,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers)
         return true;
     }
 
-    private void End(ChangeOutcome outcome, RefusalReason reason)
+    private void Complete(ChangeOutcome outcome, RefusalReason reason)
     {
         foreach (var waiter in _waiters)
             state.Effects.Add(Effect.ChangeDone(waiter, outcome, reason, state.Leader));

@@ -17,7 +17,7 @@ internal sealed class Followers
     {
         _state = state;
         Quorum = state.Quorum ?? throw new InvariantException("A leader has no configuration.");
-        Adopt();
+        ApplyConfiguration();
     }
 
     private Followers(Followers other, RaftState state)
@@ -46,7 +46,7 @@ internal sealed class Followers
     /// <summary>
     /// Switches to the active configuration. Remaining members keep their progress. A member that rejoins gets a new replication session.
     /// </summary>
-    public void Adopt()
+    public void ApplyConfiguration()
     {
         // Members added by the same configuration share a session number. Separate numbers would distinguish otherwise symmetric members.
         _sessions++;
@@ -78,7 +78,7 @@ internal sealed class Followers
     /// Returns the index that would be committed if the witnesses had every entry. Enough full members store the log up to that index that
     /// a quorum lacks only witnesses (§11.7.2).
     /// </summary>
-    public LogIndex MatchBarWitnesses() => LogIndex.Max(Match(ofWitness: _state.Log.Last.Index.Value), LogIndex.Zero);
+    public LogIndex MatchIgnoringWitnesses() => LogIndex.Max(Match(ofWitness: _state.Log.Last.Index.Value), LogIndex.Zero);
 
     /// <summary>The latest round that a quorum has answered (§6.4).</summary>
     public long AnsweredRound(long current)
@@ -111,7 +111,7 @@ internal sealed class Followers
     /// Moves the contact times forward by a period of quiescence, in which no responses were expected. A member that responded anyway is
     /// capped at the current time.
     /// </summary>
-    public void HaveSlept(TimeSpan time)
+    public void DiscountQuiescence(TimeSpan time)
     {
         foreach (var progress in _bySlot)
             progress.ContactAt = new TimeSpan(Math.Min((progress.ContactAt + time).Ticks, _state.Now.Monotonic.Ticks));
@@ -127,15 +127,15 @@ internal sealed class Followers
     }
 
     /// <summary>True if the full members alone form a quorum that acknowledges the entries sent to it (§11.7.2).</summary>
-    public bool DataAnswers()
+    public bool HasResponsiveDataQuorum()
     {
         var since = _state.Now.Monotonic - _state.Options.ElectionTimeoutMin;
         Span<long> values = stackalloc long[Configuration.MaxMembers];
         for (var slot = 0; slot < _bySlot.Length; slot++)
         {
             var progress = _bySlot[slot];
-            var answers = progress.IsSelf || (progress.ContactAt > since && !(progress.StuckSince <= since));
-            values[slot] = !progress.Member.IsWitness && answers ? 1 : 0;
+            var isResponsive = progress.IsSelf || (progress.ContactAt > since && !(progress.StuckSince <= since));
+            values[slot] = !progress.Member.IsWitness && isResponsive ? 1 : 0;
         }
 
         return Quorum.Reached(values) == 1;

@@ -8,9 +8,9 @@ namespace Akka.Smr.Raft.Leadership;
 /// </summary>
 internal sealed class HeartbeatRounds(RaftState state, Followers followers, ClusterClock clock)
 {
-    private const int Remembered = 64;
+    private const int RetainedRounds = 64;
 
-    private readonly TimeSpan[] _sentAt = new TimeSpan[Remembered];
+    private readonly TimeSpan[] _sentAt = new TimeSpan[RetainedRounds];
 
     /// <summary>The last round sent.</summary>
     public long Current { get; private set; }
@@ -20,7 +20,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     public void Send(bool isTick)
     {
         Current++;
-        _sentAt[Current % Remembered] = state.Now.Monotonic;
+        _sentAt[Current % RetainedRounds] = state.Now.Monotonic;
         foreach (var follower in followers.All)
         {
             if (follower.IsSelf)
@@ -39,11 +39,11 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     }
 
     /// <summary>Sends the new commit index to the followers that have not received it with an append. No response is expected.</summary>
-    public void TellCommit()
+    public void NotifyCommit()
     {
         foreach (var follower in followers.All)
         {
-            if (!IsOwedCommit(follower))
+            if (!NeedsCommitNotification(follower))
                 continue;
             follower.CommitSent = LogIndex.Min(state.Commit, follower.Match);
             state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)));
@@ -51,7 +51,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     }
 
     /// <summary>Announces quiescence: no more rounds follow until there is work to do. No response is expected.</summary>
-    public void End()
+    public void AnnounceQuiescence()
     {
         foreach (var follower in followers.All)
         {
@@ -61,17 +61,17 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
 
             // A voter that was considered down may receive this, and cannot tell from the commit index that it lags. It gets a plain
             // heartbeat, which wakes it if it is quiesced. When no further heartbeat follows, it requests votes and so wakes the leader.
-            var sleep = QuiescenceRule.LacksNothing(state, follower);
+            var sleep = QuiescenceRule.IsCaughtUp(state, follower);
             state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)) { Sleep = sleep });
         }
     }
 
     /// <summary>True if a follower has not yet been sent the current commit index.</summary>
-    public bool OwesCommit()
+    public bool HasUnsentCommit()
     {
         foreach (var follower in followers.All)
         {
-            if (IsOwedCommit(follower))
+            if (NeedsCommitNotification(follower))
                 return true;
         }
 
@@ -79,9 +79,9 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
     }
 
     /// <summary>Returns the send time of a round, or null if the round is too old to matter.</summary>
-    public TimeSpan? SentAt(long round) => round > 0 && round <= Current && round > Current - Remembered ? _sentAt[round % Remembered] : null;
+    public TimeSpan? SentAt(long round) => round > 0 && round <= Current && round > Current - RetainedRounds ? _sentAt[round % RetainedRounds] : null;
 
-    private bool IsOwedCommit(Progress follower) => !follower.IsSelf && LogIndex.Min(state.Commit, follower.Match) > follower.CommitSent;
+    private bool NeedsCommitNotification(Progress follower) => !follower.IsSelf && LogIndex.Min(state.Commit, follower.Match) > follower.CommitSent;
 
     public HeartbeatRounds Clone(RaftState into, Followers table, ClusterClock time)
     {

@@ -14,28 +14,28 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     private long? _waiter;
     private Identity _target;
     private TimeSpan _deadline;
-    private bool _invited;
+    private bool _timeoutNowSent;
 
-    public bool IsUnderWay => _target != Identity.None;
+    public bool IsInProgress => _target != Identity.None;
 
     /// <summary>True if <see cref="TimeoutNow"/> was sent to the current target.</summary>
-    public bool IsInvited => _invited;
+    public bool IsTimeoutNowSent => _timeoutNowSent;
 
     /// <summary>True if <see cref="TimeoutNow"/> was sent to any member in this term (§6.4.1).</summary>
-    public bool HasInvited { get; private set; }
+    public bool HasSentTimeoutNowInTerm { get; private set; }
 
     /// <summary>True if a responsive member is eligible to lead and has this entry, so that it can catch up without a snapshot.</summary>
-    public bool MayReach(LogIndex index) => Choose(MemberId.None) is { } best && IsHeard(best) && best.Match >= index;
+    public bool HasTargetWithEntry(LogIndex index) => Choose(MemberId.None) is { } best && IsResponsive(best) && best.Match >= index;
 
     /// <summary>Starts a transfer, or returns the reason for refusing it. A transfer that the leader initiates has no waiter.</summary>
-    public RefusalReason Begin(long? waiter, MemberId to)
+    public RefusalReason Start(long? waiter, MemberId to)
     {
-        if (IsUnderWay)
+        if (IsInProgress)
             return RefusalReason.Transferring;
-        if (waiter is { } asker && to == state.Self.Member)
+        if (waiter is { } requester && to == state.Self.Member)
         {
             // The target is already the leader. This also answers a request that is retried because its first response was lost.
-            state.Effects.Add(Effect.TransferDone(asker, ChangeOutcome.Succeeded, RefusalReason.None, state.Self));
+            state.Effects.Add(Effect.TransferDone(requester, ChangeOutcome.Succeeded, RefusalReason.None, state.Self));
             return RefusalReason.None;
         }
 
@@ -51,24 +51,24 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     /// <summary>Sends <see cref="TimeoutNow"/> to the target once it has the whole log durably.</summary>
     public void Advance()
     {
-        if (!IsUnderWay)
+        if (!IsInProgress)
             return;
         if (followers.Find(_target) is not { } target || !MayLead(target))
         {
-            End(ChangeOutcome.Abandoned, RefusalReason.Invalid);
+            Complete(ChangeOutcome.Abandoned, RefusalReason.Invalid);
             return;
         }
 
-        if (target.Match == state.Log.Last.Index && !_invited)
-            Invite(target);
+        if (target.Match == state.Log.Last.Index && !_timeoutNowSent)
+            SendTimeoutNow(target);
     }
 
     /// <summary>Abandons a transfer that has timed out. Returns true if it did so in this call.</summary>
     public bool OnTick()
     {
-        if (!IsUnderWay || state.Now.Monotonic < _deadline)
+        if (!IsInProgress || state.Now.Monotonic < _deadline)
             return false;
-        End(ChangeOutcome.Abandoned, RefusalReason.TimedOut);
+        Complete(ChangeOutcome.Abandoned, RefusalReason.TimedOut);
         return true;
     }
 
@@ -76,19 +76,19 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     /// Sends <see cref="TimeoutNow"/> to the best target if it has caught up. Used when the storage has stalled and the leader steps down
     /// without waiting.
     /// </summary>
-    public void InviteAnybody()
+    public void HandOverImmediately()
     {
         if (Choose(MemberId.None) is { } target && target.Match == state.Log.Last.Index)
-            Invite(target);
+            SendTimeoutNow(target);
     }
 
     /// <summary>
     /// Ends the transfer when leadership is lost. It has succeeded if a later term started after <see cref="TimeoutNow"/> was sent.
     /// </summary>
-    public void OnLeft(Term led)
+    public void OnLeadershipLost(Term leaderTerm)
     {
-        if (IsUnderWay)
-            End(_invited && state.Term > led ? ChangeOutcome.Succeeded : ChangeOutcome.Unknown, RefusalReason.None);
+        if (IsInProgress)
+            Complete(_timeoutNowSent && state.Term > leaderTerm ? ChangeOutcome.Succeeded : ChangeOutcome.Unknown, RefusalReason.None);
     }
 
     public LeadershipTransfer Clone(RaftState into, Followers table) => new(into, table)
@@ -96,14 +96,14 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
         _waiter = _waiter,
         _target = _target,
         _deadline = _deadline,
-        _invited = _invited,
-        HasInvited = HasInvited,
+        _timeoutNowSent = _timeoutNowSent,
+        HasSentTimeoutNowInTerm = HasSentTimeoutNowInTerm,
     };
 
     public void Encode(IStateWriter writer)
     {
         writer.WriteMember(_target);
-        writer.Write((HasInvited ? 1 : 0) + (_invited ? 2 : 0) + (_deadline <= state.Now.Monotonic ? 4 : 0));
+        writer.Write((HasSentTimeoutNowInTerm ? 1 : 0) + (_timeoutNowSent ? 2 : 0) + (_deadline <= state.Now.Monotonic ? 4 : 0));
     }
 
     private static bool MayLead(Progress member) =>
@@ -124,23 +124,23 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
     }
 
     /// <summary>Ranks responsive members first: a member that is down may be fully caught up, but would never take over.</summary>
-    private (bool IsHeard, LogIndex Match, byte Priority) RankOf(Progress member) => (IsHeard(member), member.Match, member.Member.Priority);
+    private (bool IsHeard, LogIndex Match, byte Priority) RankOf(Progress member) => (IsResponsive(member), member.Match, member.Member.Priority);
 
-    private bool IsHeard(Progress member) => state.Now.Monotonic < member.ContactAt + state.Options.ElectionTimeoutMin;
+    private bool IsResponsive(Progress member) => state.Now.Monotonic < member.ContactAt + state.Options.ElectionTimeoutMin;
 
-    private void Invite(Progress target)
+    private void SendTimeoutNow(Progress target)
     {
-        _invited = true;
-        HasInvited = true;
+        _timeoutNowSent = true;
+        HasSentTimeoutNowInTerm = true;
         state.Send(target.Identity, new TimeoutNow());
     }
 
-    private void End(ChangeOutcome outcome, RefusalReason reason)
+    private void Complete(ChangeOutcome outcome, RefusalReason reason)
     {
         if (_waiter is { } waiter)
             state.Effects.Add(Effect.TransferDone(waiter, outcome, reason, state.Leader));
         _waiter = null;
         _target = Identity.None;
-        _invited = false;
+        _timeoutNowSent = false;
     }
 }

@@ -21,6 +21,6 @@ internal static class LeaseRule
     /// <summary>
     /// True if the lease is valid now. After <see cref="Messages.TimeoutNow"/> was sent, there is no lease for the rest of the term.
     /// </summary>
-    public static bool Holds(RaftState state, Followers followers, bool hasInvitedElection) =>
-        state.Lease is not null && !hasInvitedElection && state.Now.Monotonic < followers.LeaseUntil();
+    public static bool IsValid(RaftState state, Followers followers, bool hasSentTimeoutNow) =>
+        state.Lease is not null && !hasSentTimeoutNow && state.Now.Monotonic < followers.LeaseUntil();
 }

@@ -64,7 +64,7 @@ internal sealed class Progress
     public int SupportedVersion { get; set; }
 
     /// <summary>True if the member has reported that it can do without heartbeats.</summary>
-    public bool MaySleep { get; set; }
+    public bool MayQuiesce { get; set; }
 
     /// <summary>The latest round sent to the member.</summary>
     public long Round { get; set; }
@@ -113,11 +113,11 @@ internal sealed class Progress
         Window.FreeTo(index.Value);
         StuckSince = Match.Next == Next ? null : now;
         if (State == ProgressState.Probe)
-            StreamBehindProbe(now);
+            StreamAfterProbe(now);
     }
 
     /// <summary>Records that a probe was sent. The first probe carries entries. After a second probe, their delivery is in doubt.</summary>
-    public void Probed(LogIndex last, int entries, long bytes)
+    public void OnProbeSent(LogIndex last, int entries, long bytes)
     {
         _probed = HasProbed ? default : (last, entries, bytes);
         _probedAfter = Round;
@@ -129,23 +129,23 @@ internal sealed class Progress
     /// Handles the response to a heartbeat round. If the member has verified the probe's entries, streaming continues after them. If the
     /// probe was sent before the round and is not verified, it was lost and another one is due.
     /// </summary>
-    public void Answered(long round, LogIndex verified, TimeSpan now)
+    public void OnRoundAnswered(long round, LogIndex verified, TimeSpan now)
     {
         if (State == ProgressState.Probe && _probed.Last > Match && verified >= _probed.Last)
-            StreamBehindProbe(now);
+            StreamAfterProbe(now);
         else if (round > _probedAfter)
             IsPaused = false;
     }
 
     /// <summary>Records that the entries up to an index are in flight.</summary>
-    public void Sent(LogIndex last, int entries, long bytes, TimeSpan now)
+    public void OnEntriesSent(LogIndex last, int entries, long bytes, TimeSpan now)
     {
         StuckSince ??= now;
         Window.Add(last.Value, entries, bytes);
         Next = last.Next;
     }
 
-    public void Probe(LogIndex next)
+    public void BecomeProbe(LogIndex next)
     {
         State = ProgressState.Probe;
         Next = LogIndex.Max(next, Match.Next);
@@ -159,7 +159,7 @@ internal sealed class Progress
         Window.Clear();
     }
 
-    public void Stream()
+    public void BecomeReplicate()
     {
         State = ProgressState.Replicate;
         Next = Match.Next;
@@ -173,15 +173,15 @@ internal sealed class Progress
     /// Switches to streaming after a probe has found the matching index. The probe's entries count as in flight until the member has made
     /// them durable.
     /// </summary>
-    private void StreamBehindProbe(TimeSpan now)
+    private void StreamAfterProbe(TimeSpan now)
     {
         var probed = _probed;
-        Stream();
+        BecomeReplicate();
         if (probed.Last > Match)
-            Sent(probed.Last, probed.Entries, probed.Bytes, now);
+            OnEntriesSent(probed.Last, probed.Entries, probed.Bytes, now);
     }
 
-    public void Install(SnapshotMeta transfer)
+    public void BecomeSnapshot(SnapshotMeta transfer)
     {
         State = ProgressState.Snapshot;
         Transfer = transfer;
@@ -201,7 +201,7 @@ internal sealed class Progress
     public void Encode(IStateWriter writer, TimeSpan now, RaftOptions options, long round)
     {
         writer.BeginRecord(Identity);
-        writer.Write((long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0) + (LeaseUntil <= now ? 32 : 0) + (MaySleep ? 64 : 0));
+        writer.Write((long)State + (IsPaused ? 4 : 0) + (HasProbed ? 8 : 0) + (ContactAt + options.ElectionTimeoutMin <= now ? 16 : 0) + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0));
         writer.Write(Session);
         writer.Write(Match.Value);
         writer.Write(Next.Value);

@@ -16,7 +16,7 @@ internal static class QuiescenceRule
 
         foreach (var follower in followers.All)
         {
-            if (!follower.IsSelf && !IsGone(state, follower) && !IsAtRest(state, follower, round))
+            if (!follower.IsSelf && !IsDownVoter(state, follower) && !IsIdle(state, follower, round))
                 return false;
         }
 
@@ -27,19 +27,19 @@ internal static class QuiescenceRule
     /// True if the follower has all entries that it needs. A voting witness gets entries only as needed for commitment, and needs no more
     /// to quiesce (§11.7.2).
     /// </summary>
-    public static bool LacksNothing(RaftState state, Progress follower) =>
+    public static bool IsCaughtUp(RaftState state, Progress follower) =>
         follower.Match == state.Log.Last.Index || follower.Member is { IsWitness: true, IsVoter: true };
 
     /// <summary>
     /// True for a voter that is down. It requests votes when it returns, which wakes the group. A learner never does, so the leader waits
     /// for it.
     /// </summary>
-    private static bool IsGone(RaftState state, Progress follower) =>
+    private static bool IsDownVoter(RaftState state, Progress follower) =>
         follower.Member.IsVoter && follower.Transfer is null && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
 
-    private static bool IsAtRest(RaftState state, Progress follower, long round) =>
-        follower.MaySleep
+    private static bool IsIdle(RaftState state, Progress follower, long round) =>
+        follower.MayQuiesce
         && follower.AckedRound == round
         && follower.Transfer is null
-        && LacksNothing(state, follower);
+        && IsCaughtUp(state, follower);
 }

@@ -5,7 +5,7 @@ internal static class QuorumCheck
 {
     public static bool IsInContact(RaftState state, Followers followers)
     {
-        var heard = followers.ContactAt();
-        return heard == TimeSpan.MaxValue || state.Now.Monotonic < heard + state.Options.ElectionTimeoutMin;
+        var lastContact = followers.ContactAt();
+        return lastContact == TimeSpan.MaxValue || state.Now.Monotonic < lastContact + state.Options.ElectionTimeoutMin;
     }
 }

@@ -34,14 +34,14 @@ internal sealed class Replication(RaftState state, Followers followers)
             if (follower.State == ProgressState.Replicate && message.Verified.Next < follower.MarkedNext)
             {
                 // Entries sent before that round did not arrive before it, so they were lost.
-                follower.Probe(LogIndex.Max(follower.Match, message.Verified).Next);
+                follower.BecomeProbe(LogIndex.Max(follower.Match, message.Verified).Next);
             }
         }
 
-        follower.Answered(message.Round, message.Verified, state.Now.Monotonic);
+        follower.OnRoundAnswered(message.Round, message.Verified, state.Now.Monotonic);
         var interval = state.Options.HeartbeatInterval;
         if (follower.State == ProgressState.Replicate && message.Verified > follower.Match && follower.StuckSince + interval <= state.Now.Monotonic)
-            AskForAcknowledgement(follower, message.Verified);
+            RequestAcknowledgement(follower, message.Verified);
     }
 
     public void OnInstallSnapshotResponse(Progress follower, InstallSnapshotResponse message)
@@ -58,15 +58,15 @@ internal sealed class Replication(RaftState state, Followers followers)
             && follower.TransferSentAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic)
         {
             follower.TransferSentAt = null;
-            if (state.Snapshot?.Transfer == transfer.Transfer && !state.IsSnapshotDamaged)
+            if (state.Snapshot?.Transfer == transfer.Transfer && !state.IsSnapshotCorrupt)
             {
                 state.Effects.Add(Effect.SendSnapshot(follower.Identity, transfer));
                 return;
             }
 
             // The host may have replaced that snapshot with a newer one. Offer the follower the newer one instead.
-            follower.Probe(follower.Match.Next);
-            Pin();
+            follower.BecomeProbe(follower.Match.Next);
+            PinLog();
         }
     }
 
@@ -83,11 +83,11 @@ internal sealed class Replication(RaftState state, Followers followers)
                 continue;
             }
 
-            follower.Probe(follower.Match.Next);
+            follower.BecomeProbe(follower.Match.Next);
             follower.IsPaused = true;
         }
 
-        Pin();
+        PinLog();
     }
 
     /// <summary>
@@ -113,7 +113,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         {
             if (follower.Identity.Member != member || follower.State != ProgressState.Replicate || follower.IsSelf)
                 continue;
-            follower.Probe(follower.Match.Next);
+            follower.BecomeProbe(follower.Match.Next);
             follower.IsPaused = true;
         }
     }
@@ -126,7 +126,7 @@ internal sealed class Replication(RaftState state, Followers followers)
     }
 
     /// <summary>Retains the log entries after every snapshot being transferred, so that its follower can continue from there.</summary>
-    public void Pin()
+    public void PinLog()
     {
         LogIndex? pinned = null;
         foreach (var follower in followers.All)
@@ -149,8 +149,8 @@ internal sealed class Replication(RaftState state, Followers followers)
         follower.Acknowledge(index, state.Now.Monotonic);
         if (follower.Transfer is { } transfer && follower.Match >= transfer.Id.Index)
         {
-            follower.Stream();
-            Pin();
+            follower.BecomeReplicate();
+            PinLog();
         }
 
         follower.CatchUp = follower.CatchUp.Reached(follower.Match, state.Log.Last.Index, state.Now.Monotonic, state.Options.ElectionTimeoutMin);
@@ -169,20 +169,20 @@ internal sealed class Replication(RaftState state, Followers followers)
             return;
 
         var agreed = LogMatching.BackUp(state.Log, message.Hint);
-        follower.Probe(LogIndex.Min(message.Index, agreed.Next));
+        follower.BecomeProbe(LogIndex.Min(message.Index, agreed.Next));
     }
 
     private void Push(Progress follower)
     {
         if (follower.IsSelf || follower.State == ProgressState.Snapshot)
             return;
-        if (follower.Member is { IsWitness: true, IsVoter: true } && followers.DataAnswers())
+        if (follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum())
             return;
         if (follower.Next <= state.Log.Base.Index)
         {
             // A follower that did not respond to the last offer gets no other until it responds again.
             if (!follower.IsPaused)
-                Offer(follower);
+                OfferSnapshot(follower);
             return;
         }
 
@@ -192,7 +192,7 @@ internal sealed class Replication(RaftState state, Followers followers)
             return;
         }
 
-        while (follower.Next <= LastFor(follower) && follower.Window.HasRoom)
+        while (follower.Next <= LastSendableIndex(follower) && follower.Window.HasRoom)
             SendEntries(follower);
     }
 
@@ -203,7 +203,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         var entries = follower.HasProbed ? ReadOnlyMemory<Entry>.Empty : EntriesFor(follower);
         SendAppend(follower, follower.Next.Previous, entries);
         var last = new LogIndex(follower.Next.Previous.Value + entries.Length);
-        follower.Probed(last, entries.Length, BytesOf(entries));
+        follower.OnProbeSent(last, entries.Length, BytesOf(entries));
     }
 
     private void SendEntries(Progress follower)
@@ -212,7 +212,7 @@ internal sealed class Replication(RaftState state, Followers followers)
         SendAppend(follower, follower.Next.Previous, entries);
         var last = entries.Span[^1].Index;
         follower.CommitSent = LogIndex.Max(follower.CommitSent, LogIndex.Min(state.Commit, last));
-        follower.Sent(last, entries.Length, BytesOf(entries), state.Now.Monotonic);
+        follower.OnEntriesSent(last, entries.Length, BytesOf(entries), state.Now.Monotonic);
     }
 
     private static long BytesOf(ReadOnlyMemory<Entry> entries)
@@ -235,14 +235,14 @@ internal sealed class Replication(RaftState state, Followers followers)
     /// storage can be lost, so a voting witness gets an entry last, when only witnesses are missing for commitment. Every entry that it has
     /// is then on (quorum - witnesses) full members (§11.7.2).
     /// </summary>
-    private LogIndex LastFor(Progress follower)
+    private LogIndex LastSendableIndex(Progress follower)
     {
         if (!follower.Member.IsWitness)
             return state.Log.Last.Index;
-        return follower.Member.IsVoter ? LogIndex.Min(state.Storage.Durable, followers.MatchBarWitnesses()) : state.Storage.Durable;
+        return follower.Member.IsVoter ? LogIndex.Min(state.Storage.Durable, followers.MatchIgnoringWitnesses()) : state.Storage.Durable;
     }
 
-    private void AskForAcknowledgement(Progress follower, LogIndex verified)
+    private void RequestAcknowledgement(Progress follower, LogIndex verified)
     {
         if (verified >= state.Log.Base.Index && verified <= state.Log.Last.Index)
             SendAppend(follower, verified, ReadOnlyMemory<Entry>.Empty);
@@ -252,7 +252,7 @@ internal sealed class Replication(RaftState state, Followers followers)
     {
         var entries = state.Log.Slice(
             follower.Next,
-            LastFor(follower),
+            LastSendableIndex(follower),
             Math.Min(state.Options.MaxAppendEntries, follower.Window.RoomEntries),
             Math.Min(state.Options.MaxAppendBytes, follower.Window.RoomBytes));
         if (!follower.Member.IsWitness)
@@ -264,17 +264,17 @@ internal sealed class Replication(RaftState state, Followers followers)
         return stripped;
     }
 
-    private void Offer(Progress follower)
+    private void OfferSnapshot(Progress follower)
     {
         // A snapshot that was just installed locally can be sent on only when it is durable.
         if (state.Snapshot is not { } snapshot || snapshot.Id.Index < state.Log.Base.Index)
             return;
 
         // A witness needs no snapshot data. Other followers wait until the corrupt snapshot has been replaced.
-        if (state.IsSnapshotDamaged && !follower.Member.IsWitness)
+        if (state.IsSnapshotCorrupt && !follower.Member.IsWitness)
             return;
-        follower.Install(snapshot);
-        Pin();
+        follower.BecomeSnapshot(snapshot);
+        PinLog();
         state.Send(follower.Identity, new InstallSnapshot(follower.Session, snapshot));
         if (!follower.Member.IsWitness)
             state.Effects.Add(Effect.SendSnapshot(follower.Identity, snapshot));
@@ -283,8 +283,8 @@ internal sealed class Replication(RaftState state, Followers followers)
     private void CancelTransfer(Progress follower)
     {
         Stop(follower);
-        follower.Probe(follower.Match.Next);
+        follower.BecomeProbe(follower.Match.Next);
         follower.IsPaused = true;
-        Pin();
+        PinLog();
     }
 }

@@ -14,7 +14,7 @@ internal static class VersionRule
     /// used as evidence: its entries were readable by all members at the time. A member that is down therefore does not disable a version
     /// that the group already uses.
     /// </summary>
-    public static int? Common(RaftState state, Followers followers)
+    public static int? CommonVersion(RaftState state, Followers followers)
     {
         var common = (int)EntryCodec.Version;
         var isSilent = false;
@@ -36,7 +36,7 @@ internal static class VersionRule
     public static bool Allows(EntryKind kind, RaftState state, Followers followers)
     {
         var version = EntryCodec.VersionOf(kind);
-        return version == 1 || Common(state, followers) >= version || (version == EntryCodec.WorldVersion && IsReadByAllThatAreUp(version, state, followers));
+        return version == 1 || CommonVersion(state, followers) >= version || (version == EntryCodec.WorldVersion && IsSupportedByLiveMembers(version, state, followers));
     }
 
     /// <summary>
@@ -44,7 +44,7 @@ internal static class VersionRule
     /// that is down must not block them. Only a state machine that runs on all members requests them. If a member that is down still runs
     /// an older version, it refuses these entries and waits for its upgrade.
     /// </summary>
-    private static bool IsReadByAllThatAreUp(int version, RaftState state, Followers followers)
+    private static bool IsSupportedByLiveMembers(int version, RaftState state, Followers followers)
     {
         foreach (var follower in followers.All)
         {
@@ -60,5 +60,5 @@ internal static class VersionRule
     /// A configuration with session limits needs entry version 3. If limits are already active, all members can read that version.
     /// </summary>
     public static bool Allows(MembershipIntent intent, RaftState state, Followers followers) =>
-        intent.Sessions is null || state.Configurations.Latest is { Sessions: not null } || Common(state, followers) >= EntryCodec.SessionLimitsVersion;
+        intent.Sessions is null || state.Configurations.Latest is { Sessions: not null } || CommonVersion(state, followers) >= EntryCodec.SessionLimitsVersion;
 }

@@ -5,7 +5,7 @@ namespace Akka.Smr.Raft.Leadership;
 /// <summary>Maps log entries to their waiters, from admission until the entry is issued to the host to be applied.</summary>
 internal sealed class WaiterQueue(LogIndex first)
 {
-    private const long Nobody = long.MinValue;
+    private const long NoWaiter = long.MinValue;
 
     private long[] _ring = new long[16];
     private long _first = first.Value;
@@ -16,7 +16,7 @@ internal sealed class WaiterQueue(LogIndex first)
     {
         if (_count == _ring.Length)
             Grow();
-        _ring[(_first + _count) & (_ring.Length - 1)] = waiter ?? Nobody;
+        _ring[(_first + _count) & (_ring.Length - 1)] = waiter ?? NoWaiter;
         _count++;
     }
 
@@ -24,7 +24,7 @@ internal sealed class WaiterQueue(LogIndex first)
     /// Removes the waiters of entries that are issued to be applied; the host answers them from now on. Returns the waiter of each entry,
     /// with zero for none, or empty memory if no entry has a waiter.
     /// </summary>
-    public ReadOnlyMemory<long> Take(LogIndex first, int count)
+    public ReadOnlyMemory<long> Dequeue(LogIndex first, int count)
     {
         long[]? waiters = null;
         for (var i = 0; i < count; i++)
@@ -33,7 +33,7 @@ internal sealed class WaiterQueue(LogIndex first)
             if (first.Value + i < _first || _count == 0)
                 continue;
             var waiter = _ring[_first & (_ring.Length - 1)];
-            if (waiter != Nobody)
+            if (waiter != NoWaiter)
                 (waiters ??= new long[count])[i] = waiter;
             _first++;
             _count--;
@@ -43,12 +43,12 @@ internal sealed class WaiterQueue(LogIndex first)
     }
 
     /// <summary>Reports an unknown outcome to all remaining waiters.</summary>
-    public void LoseAll(EffectBuffer effects, Term term)
+    public void ReportAllLost(EffectBuffer effects, Term term)
     {
         for (var i = 0; i < _count; i++)
         {
             var waiter = _ring[(_first + i) & (_ring.Length - 1)];
-            if (waiter != Nobody)
+            if (waiter != NoWaiter)
                 effects.Add(Effect.Lost(waiter, new EntryId(new LogIndex(_first + i), term)));
         }
 
@@ -65,7 +65,7 @@ internal sealed class WaiterQueue(LogIndex first)
     {
         writer.Write(_count);
         for (var i = 0; i < _count; i++)
-            writer.Write(_ring[(_first + i) & (_ring.Length - 1)] == Nobody ? 0 : 1);
+            writer.Write(_ring[(_first + i) & (_ring.Length - 1)] == NoWaiter ? 0 : 1);
     }
 
     private void Grow()

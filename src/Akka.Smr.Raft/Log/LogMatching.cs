@@ -13,36 +13,36 @@ internal static class LogMatching
     public static LogIndex BackUp(RaftLog log, EntryId hint) => log.LastWithTermAtMost(hint.Term, hint.Index).Index;
 
     /// <summary>
-    /// Counts the leading entries that the log already contains. Sets <paramref name="damaged"/>, on which the caller must halt, if an
+    /// Counts the leading entries that the log already contains. Sets <paramref name="isCorrupt"/>, on which the caller must halt, if an
     /// entry has the same index and term as a stored one but different content.
     /// </summary>
-    public static int CountHeld(RaftLog log, ReadOnlySpan<Entry> entries, out bool damaged)
+    public static int CountContained(RaftLog log, ReadOnlySpan<Entry> entries, out bool isCorrupt)
     {
-        damaged = false;
+        isCorrupt = false;
         if (entries.IsEmpty || entries[0].Index > log.Last.Index)
             return 0;
 
-        var held = 0;
-        while (held < entries.Length && log.Holds(entries[held].Id))
+        var contained = 0;
+        while (contained < entries.Length && log.Contains(entries[contained].Id))
         {
-            if (entries[held].Index > log.Base.Index && log[entries[held].Index].Hash != entries[held].Hash)
+            if (entries[contained].Index > log.Base.Index && log[entries[contained].Index].Hash != entries[contained].Hash)
             {
-                damaged = true;
-                return held;
+                isCorrupt = true;
+                return contained;
             }
 
-            held++;
+            contained++;
         }
 
-        return held;
+        return contained;
     }
 
     /// <summary>True if the log contains exactly these entries, ignoring those that were compacted.</summary>
-    public static bool HoldsRetained(RaftLog log, ReadOnlySpan<Entry> entries)
+    public static bool ContainsRetained(RaftLog log, ReadOnlySpan<Entry> entries)
     {
         foreach (var entry in entries)
         {
-            if (entry.Index > log.Base.Index && (!log.Holds(entry.Id) || log[entry.Index].Hash != entry.Hash))
+            if (entry.Index > log.Base.Index && (!log.Contains(entry.Id) || log[entry.Index].Hash != entry.Hash))
                 return false;
         }
 

@@ -9,7 +9,7 @@ internal sealed class LogSegment
     /// <summary>Segments start at multiples of this, except for the first of a log.</summary>
     public const int Capacity = 1024;
 
-    private const int SmallestArray = 8;
+    private const int MinArrayLength = 8;
 
     private int _written;
 
@@ -32,7 +32,7 @@ internal sealed class LogSegment
     {
         // A segment that follows a full one will most likely be filled too.
         var room = (int)(((first / Capacity) + 1) * Capacity - first);
-        return new LogSegment(first, new Entry[first % Capacity == 0 ? room : Math.Min(room, SmallestArray)], 0);
+        return new LogSegment(first, new Entry[first % Capacity == 0 ? room : Math.Min(room, MinArrayLength)], 0);
     }
 
     /// <summary>True if the slot for this index exists and has never been written by any log that shares the segment.</summary>
@@ -44,7 +44,7 @@ internal sealed class LogSegment
     public LogSegment CopyBelow(long index)
     {
         var kept = (int)(index - First);
-        var room = (int)Math.Min(Limit - First, Math.Max(SmallestArray, 2L * kept));
+        var room = (int)Math.Min(Limit - First, Math.Max(MinArrayLength, 2L * kept));
         var items = new Entry[room];
         Array.Copy(Items, items, kept);
         return new LogSegment(First, items, kept);
@@ -53,9 +53,9 @@ internal sealed class LogSegment
     /// <summary>Returns an unshared copy without the entries before an index. The slot at that index must have been written.</summary>
     public LogSegment CopyFrom(long index)
     {
-        var gone = (int)(index - First);
-        var items = new Entry[Items.Length - gone];
-        Array.Copy(Items, gone, items, 0, _written - gone);
-        return new LogSegment(index, items, _written - gone);
+        var skipped = (int)(index - First);
+        var items = new Entry[Items.Length - skipped];
+        Array.Copy(Items, skipped, items, 0, _written - skipped);
+        return new LogSegment(index, items, _written - skipped);
     }
 }

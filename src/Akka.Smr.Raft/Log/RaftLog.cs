@@ -61,7 +61,7 @@ internal sealed class RaftLog
     }
 
     /// <summary>True if the log contains an entry with this index and term.</summary>
-    public bool Holds(EntryId id) => TermAt(id.Index) is { } term && term == id.Term;
+    public bool Contains(EntryId id) => TermAt(id.Index) is { } term && term == id.Term;
 
     public void Append(Entry entry)
     {
@@ -160,7 +160,7 @@ internal sealed class RaftLog
         var offset = (int)(from.Value - segment.First);
         if (end < segment.Limit)
         {
-            var count = Fitting(segment.Items.AsSpan(offset, (int)(end - from.Value + 1)), maxBytes);
+            var count = CountFitting(segment.Items.AsSpan(offset, (int)(end - from.Value + 1)), maxBytes);
             return new ReadOnlyMemory<Entry>(segment.Items, offset, count);
         }
 
@@ -204,10 +204,10 @@ internal sealed class RaftLog
         var gathered = new Entry[end - from.Value + 1];
         for (var i = 0; i < gathered.Length; i++)
             gathered[i] = this[new LogIndex(from.Value + i)];
-        return new ReadOnlyMemory<Entry>(gathered, 0, Fitting(gathered, maxBytes));
+        return new ReadOnlyMemory<Entry>(gathered, 0, CountFitting(gathered, maxBytes));
     }
 
-    private static int Fitting(ReadOnlySpan<Entry> entries, long maxBytes)
+    private static int CountFitting(ReadOnlySpan<Entry> entries, long maxBytes)
     {
         var count = 0;
         foreach (var entry in entries)

@@ -10,7 +10,7 @@ namespace Akka.Smr.Raft.Membership;
 /// </summary>
 public static class ConfigurationCodec
 {
-    private const byte First = 1;
+    private const byte InitialVersion = 1;
     private const byte WithSessions = 2;
 
     /// <summary>Encodes a configuration.</summary>
@@ -18,7 +18,7 @@ public static class ConfigurationCodec
     {
         ArgumentNullException.ThrowIfNull(configuration);
         var writer = new Writer();
-        var version = configuration.Sessions is null && configuration.Intent?.Sessions is null ? First : WithSessions;
+        var version = configuration.Sessions is null && configuration.Intent?.Sessions is null ? InitialVersion : WithSessions;
         writer.Byte(version);
         writer.Members(configuration.Members);
         writer.Lease(configuration.Lease);
@@ -41,7 +41,7 @@ public static class ConfigurationCodec
     {
         var reader = new Reader(bytes);
         var version = reader.Byte();
-        if (version is not (First or WithSessions))
+        if (version is not (InitialVersion or WithSessions))
             return null;
         var members = reader.Members();
         var lease = reader.Lease();
@@ -130,7 +130,7 @@ public static class ConfigurationCodec
 
         public byte Byte()
         {
-            var taken = Take(1);
+            var taken = ReadBytes(1);
             return taken.IsEmpty ? (byte)0 : taken[0];
         }
 
@@ -144,7 +144,7 @@ public static class ConfigurationCodec
                 var role = (MemberRole)Byte();
                 var kind = (MemberKind)Byte();
                 var priority = Byte();
-                var address = Encoding.UTF8.GetString(Take(Long()));
+                var address = Encoding.UTF8.GetString(ReadBytes(Long()));
                 members.Add(new Member(identity, role, kind, priority, address));
             }
 
@@ -172,11 +172,11 @@ public static class ConfigurationCodec
 
         private long Long()
         {
-            var taken = Take(sizeof(long));
+            var taken = ReadBytes(sizeof(long));
             return taken.IsEmpty ? 0 : BinaryPrimitives.ReadInt64LittleEndian(taken);
         }
 
-        private ReadOnlySpan<byte> Take(long count)
+        private ReadOnlySpan<byte> ReadBytes(long count)
         {
             if (count < 0 || count > _rest.Length)
             {

@@ -60,11 +60,11 @@ internal static class MembershipChange
     }
 
     /// <summary>Returns the first configuration of a change.</summary>
-    public static Configuration Begin(Configuration current, MembershipIntent intent)
+    public static Configuration FirstConfiguration(Configuration current, MembershipIntent intent)
     {
         if (HasSameVoters(current, intent))
             return Configuration.Create(intent.Members, intent.Lease, sessions: intent.Sessions ?? current.Sessions);
-        return NeedsLearning(current, intent) ? Learning(current, intent) : Joint(current, intent);
+        return NeedsLearners(current, intent) ? WithLearners(current, intent) : Joint(current, intent);
     }
 
     /// <summary>Returns the joint configuration of the current and the intended voters (§4.3).</summary>
@@ -89,7 +89,7 @@ internal static class MembershipChange
     /// <summary>
     /// Leaves the joint configuration for the intended one. A voter that is demoted becomes a learner only at this point.
     /// </summary>
-    public static Configuration Leave(Configuration joint) =>
+    public static Configuration LeaveJoint(Configuration joint) =>
         Configuration.Create(joint.Intent!.Members, joint.Intent.Lease, sessions: joint.Intent.Sessions ?? joint.Sessions);
 
     /// <summary>True if the member must catch up before the change continues.</summary>
@@ -103,7 +103,7 @@ internal static class MembershipChange
     private static bool AreAllowed(SessionOptions? current, SessionOptions? intended) =>
         intended is null || (intended.AreValid && intended.MaxNameBytes >= (current?.MaxNameBytes ?? 0));
 
-    private static Configuration Learning(Configuration current, MembershipIntent intent)
+    private static Configuration WithLearners(Configuration current, MembershipIntent intent)
     {
         var members = new List<Member>();
         foreach (var member in current.Members)
@@ -122,7 +122,7 @@ internal static class MembershipChange
         return Configuration.Create(members, current.Lease, intent, current.Sessions);
     }
 
-    private static bool NeedsLearning(Configuration current, MembershipIntent intent)
+    private static bool NeedsLearners(Configuration current, MembershipIntent intent)
     {
         foreach (var member in intent.Members)
         {

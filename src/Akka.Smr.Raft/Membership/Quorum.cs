@@ -48,14 +48,14 @@ internal sealed class Quorum
         foreach (var slot in half)
         {
             var value = bySlot[slot];
-            var place = count++;
-            while (place > 0 && sorted[place - 1] < value)
+            var position = count++;
+            while (position > 0 && sorted[position - 1] < value)
             {
-                sorted[place] = sorted[place - 1];
-                place--;
+                sorted[position] = sorted[position - 1];
+                position--;
             }
 
-            sorted[place] = value;
+            sorted[position] = value;
         }
 
         return sorted[half.Length / 2];

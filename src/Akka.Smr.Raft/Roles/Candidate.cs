@@ -25,7 +25,7 @@ internal sealed class Candidate : Role
     {
         state.EnterTerm(state.Term.Next, state.Self);
         var role = new Candidate(state, new Ballot(state.Quorum!), state.Now.Monotonic + Campaign.Timeout(state));
-        Campaign.Ask(state, state.Term, new RequestVote(state.Log.Last, force));
+        Campaign.RequestVotes(state, state.Term, new RequestVote(state.Log.Last, force));
         return role;
     }
 

@@ -22,13 +22,13 @@ internal sealed class Follower : Role
     private LogIndex _acknowledged;
 
     // The time at which the follower quiesced along with its leader, or null while active. A quiesced follower has no deadline.
-    private TimeSpan? _sleepsSince;
+    private TimeSpan? _quiescedSince;
 
     public Follower(RaftState state)
         : base(state)
     {
         _reads = new ForwardedReads(state);
-        Rearm();
+        ResetElectionTimer();
     }
 
     private Follower(Follower other, RaftState state)
@@ -39,7 +39,7 @@ internal sealed class Follower : Role
         _verified = other._verified;
         _session = other._session;
         _acknowledged = other._acknowledged;
-        _sleepsSince = other._sleepsSince;
+        _quiescedSince = other._quiescedSince;
     }
 
     /// <summary>
@@ -58,7 +58,7 @@ internal sealed class Follower : Role
 
     public override TimeSpan Deadline => _reads.Deadline < _deadline ? _reads.Deadline : _deadline;
 
-    public override bool IsAsleep => _sleepsSince is not null;
+    public override bool IsQuiesced => _quiescedSince is not null;
 
     /// <summary>The verified index. Committed entries are the same in every leader's log, so they count as verified (§3.6.3).</summary>
     public LogIndex Verified => LogIndex.Max(_verified, State.Commit);
@@ -67,13 +67,13 @@ internal sealed class Follower : Role
     /// Wakes up on activity that does not come from the leader, and whose source may not know that the group is quiesced. The leader gets
     /// the minimum election timeout to show that it is alive.
     /// </summary>
-    public override void OnCalled()
+    public override void OnActivity()
     {
-        if (!IsAsleep)
+        if (!IsQuiesced)
             return;
-        CountSleep();
-        State.HearLeader(State.Leader);
-        Rearm();
+        AccountForQuiescence();
+        State.OnLeaderContact(State.Leader);
+        ResetElectionTimer();
     }
 
     public override Role OnTimer()
@@ -85,7 +85,7 @@ internal sealed class Follower : Role
         // The whole process was most likely paused. First process what the leader has sent in the meantime.
         if (State.Now.Monotonic - _deadline >= State.Options.ElectionTimeoutMax)
         {
-            Rearm();
+            ResetElectionTimer();
             return this;
         }
 
@@ -97,7 +97,7 @@ internal sealed class Follower : Role
 
         State.ForgetLeader();
         _reads.FailAll();
-        Rearm();
+        ResetElectionTimer();
         return this;
     }
 
@@ -111,7 +111,7 @@ internal sealed class Follower : Role
 
     public override Role OnPersisted()
     {
-        AcknowledgeNews();
+        AcknowledgeNewEntries();
         return this;
     }
 
@@ -120,8 +120,8 @@ internal sealed class Follower : Role
         if (State.Staging is { } meta && meta.Transfer == transfer)
         {
             State.Staging = null;
-            SnapshotInstallation.Take(State, meta);
-            AcknowledgeNews();
+            SnapshotInstallation.TryInstall(State, meta);
+            AcknowledgeNewEntries();
         }
 
         return this;
@@ -130,26 +130,26 @@ internal sealed class Follower : Role
     public override Role OnPeerHint(MemberId member, PeerHintKind kind)
     {
         // A hint only ends this member's stickiness and shortens its wait. A promised lease remains in effect.
-        var followed = VoteRule.AwaitsItsCandidate(State) ? State.Hard.Vote : State.Leader;
+        var followed = VoteRule.HasJustVoted(State) ? State.Hard.Vote : State.Leader;
         if (kind != PeerHintKind.Lost || member != followed.Member || followed == Identity.None)
             return this;
 
-        OnCalled();
+        OnActivity();
         if (State.Lease is not null)
             return this;
-        State.StopSticking();
-        CampaignIn(ElectionTimeout.AfterHint(State.Options, State.Turn, State.Self.Member, State.Term, State.Attempt));
+        State.EndStickiness();
+        CampaignIn(ElectionTimeout.AfterHint(State.Options, State.Order, State.Self.Member, State.Term, State.Attempt));
         return this;
     }
 
     /// <summary>
     /// Shortens the first election timeout, because the other members may have just started too and there may be no leader.
     /// </summary>
-    public void OnStartedWithOthers() => CampaignIn(ElectionTimeout.AfterStart(State.Options, State.Turn, State.Self.Member, State.Term));
+    public void OnStartedWithOthers() => CampaignIn(ElectionTimeout.AfterStart(State.Options, State.Order, State.Self.Member, State.Term));
 
-    public override void OnLeft()
+    public override void OnExit()
     {
-        CountSleep();
+        AccountForQuiescence();
         _reads.FailAll();
     }
 
@@ -157,7 +157,7 @@ internal sealed class Follower : Role
 
     public override void Encode(IStateWriter writer)
     {
-        writer.Write((_deadline <= State.Now.Monotonic ? 1 : 0) + (IsAsleep ? 2 : 0));
+        writer.Write((_deadline <= State.Now.Monotonic ? 1 : 0) + (IsQuiesced ? 2 : 0));
         writer.Write(_verified.Value);
         writer.Write(_session);
         writer.Write(_acknowledged.Value);
@@ -171,7 +171,7 @@ internal sealed class Follower : Role
 
         // After voting, give the candidate a full election timeout (§3.4).
         if (State.Hard.Vote != before)
-            Rearm();
+            ResetElectionTimer();
         return next;
     }
 
@@ -180,14 +180,14 @@ internal sealed class Follower : Role
 
     protected override Role OnHeartbeat(Identity from, Heartbeat message)
     {
-        Hear(from, message.Session);
-        State.HearClusterTime(message.ClusterTimeTicks, State.Term);
+        OnLeaderMessage(from, message.Session);
+        State.ObserveClusterTime(message.ClusterTimeTicks, State.Term);
 
         // A heartbeat's commit index never exceeds what this member has acknowledged to the sender in this term. A shorter log means data
         // loss (§3.8).
         if (message.Commit > State.Log.Last.Index)
         {
-            throw new DamageException(
+            throw new CorruptDataException(
                 $"The leader of term {State.Term} reports that this replica has acknowledged all entries up to {message.Commit}, but the local log ends at {State.Log.Last}: acknowledged entries are missing.");
         }
 
@@ -205,7 +205,7 @@ internal sealed class Follower : Role
 
         // A follower whose log is longer or shorter than the leader's commit index stays active, and eventually wakes the leader.
         if (message.Sleep && message.Commit == State.Log.Last.Index && State.Commit == message.Commit)
-            (_sleepsSince, _deadline) = (State.Now.Monotonic, TimeSpan.MaxValue);
+            (_quiescedSince, _deadline) = (State.Now.Monotonic, TimeSpan.MaxValue);
         return this;
     }
 
@@ -217,34 +217,34 @@ internal sealed class Follower : Role
             return this;
         }
 
-        Hear(from, message.Session);
+        OnLeaderMessage(from, message.Session);
         var previous = message.Previous;
         var entries = message.Entries;
         if (previous.Index < State.Commit)
         {
             // Committed entries match in every leader's log (§3.6.3). They may even be compacted here.
             var known = (int)Math.Min(entries.Length, State.Commit.Value - previous.Index.Value);
-            if (!LogMatching.HoldsRetained(State.Log, entries.Span[..known]))
+            if (!LogMatching.ContainsRetained(State.Log, entries.Span[..known]))
                 throw new InvariantException($"A committed entry after {previous} differs from that of the leader of term {State.Term}.");
             entries = entries[known..];
             previous = new EntryId(State.Commit, State.Log.TermAt(State.Commit) ?? throw new InvariantException($"Commit index {State.Commit} is not in the log."));
         }
 
-        if (!State.Log.Holds(previous))
+        if (!State.Log.Contains(previous))
         {
             if (!IsFull)
                 State.Send(from, new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous)));
             else
-                State.WantRoom();
+                State.FreeLogSpace();
             return this;
         }
 
-        var isNews = Take(previous, entries.Span);
+        var hasAppended = MergeEntries(previous, entries.Span);
         State.CommitTo(LogIndex.Min(message.Commit, _verified));
 
         // New entries are acknowledged once they are durable. An append without new entries is a probe and is answered immediately.
-        if (isNews)
-            AcknowledgeNews();
+        if (hasAppended)
+            AcknowledgeNewEntries();
         else if (!IsFull)
             Acknowledge(from);
         return this;
@@ -258,13 +258,13 @@ internal sealed class Follower : Role
             return this;
         }
 
-        Hear(from, message.Session);
-        switch (SnapshotInstallation.Consider(State, from, message.Meta))
+        OnLeaderMessage(from, message.Session);
+        switch (SnapshotInstallation.OnOffer(State, from, message.Meta))
         {
-            case SnapshotInstallation.Verdict.Awaited:
+            case SnapshotInstallation.OfferResult.Awaited:
                 State.Send(from, new InstallSnapshotResponse(message.Session, message.Meta.Transfer, false, Acknowledgeable));
                 break;
-            case SnapshotInstallation.Verdict.Covered:
+            case SnapshotInstallation.OfferResult.Covered:
                 State.Send(from, new InstallSnapshotResponse(message.Session, message.Meta.Transfer, Acknowledgeable >= message.Meta.Id.Index, Acknowledgeable));
                 break;
             default:
@@ -290,7 +290,7 @@ internal sealed class Follower : Role
     /// True if the log exceeds its size limit and a snapshot can free space. The follower then accepts no entries and does not respond to
     /// appends, because any response would make the leader send a full window of entries, only to be refused again.
     /// </summary>
-    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasNewsToSave;
+    private bool IsFull => State.Log.Bytes > State.Options.MaxLogBytes && State.HasUnsavedEntries;
 
     /// <summary>The highest index that may be acknowledged: verified against this leader, and durable (§10.2.1).</summary>
     private LogIndex Acknowledgeable => LogIndex.Min(Verified, State.Storage.Durable);
@@ -303,10 +303,10 @@ internal sealed class Follower : Role
         State.Lease is { } lease && State.Configurations.LatestIndex <= State.Storage.Durable ? lease.Duration.Ticks : 0;
 
     /// <summary>Makes the log match the leader's (§3.5). Returns true if entries were appended.</summary>
-    private bool Take(EntryId previous, ReadOnlySpan<Entry> entries)
+    private bool MergeEntries(EntryId previous, ReadOnlySpan<Entry> entries)
     {
-        var held = LogMatching.CountHeld(State.Log, entries, out var damaged);
-        if (damaged)
+        var held = LogMatching.CountContained(State.Log, entries, out var isCorrupt);
+        if (isCorrupt)
             throw new InvariantException($"Entry {entries[held].Id} from the leader differs from the local entry with the same index and term.");
 
         var fresh = entries[held..];
@@ -319,7 +319,7 @@ internal sealed class Follower : Role
 
         if (IsFull)
         {
-            State.WantRoom();
+            State.FreeLogSpace();
             fresh = default;
         }
 
@@ -329,16 +329,16 @@ internal sealed class Follower : Role
         return !fresh.IsEmpty;
     }
 
-    private void Hear(Identity leader, long session)
+    private void OnLeaderMessage(Identity leader, long session)
     {
-        State.HearLeader(leader);
+        State.OnLeaderContact(leader);
         if (session > _session)
         {
             _session = session;
             _acknowledged = LogIndex.Zero;
         }
 
-        Rearm();
+        ResetElectionTimer();
     }
 
     private void Acknowledge(Identity leader)
@@ -347,7 +347,7 @@ internal sealed class Follower : Role
         State.Send(leader, new AppendResponse(_session, true, Acknowledgeable, EntryId.Zero));
     }
 
-    private void AcknowledgeNews()
+    private void AcknowledgeNewEntries()
     {
         if (State.Leader != Identity.None && Acknowledgeable > _acknowledged)
             Acknowledge(State.Leader);
@@ -359,19 +359,19 @@ internal sealed class Follower : Role
             _deadline = State.Now.Monotonic + wait;
     }
 
-    private void Rearm()
+    private void ResetElectionTimer()
     {
-        _sleepsSince = null;
+        _quiescedSince = null;
         _deadline = State.Now.Monotonic + Campaign.Timeout(State);
     }
 
     /// <summary>
     /// Adds the quiesced period to cluster time: as far as is known, the leader kept its leadership during that period (§6.3).
     /// </summary>
-    private void CountSleep()
+    private void AccountForQuiescence()
     {
-        if (_sleepsSince is { } since)
-            State.PassClusterTime(State.Now.Monotonic - since);
-        _sleepsSince = null;
+        if (_quiescedSince is { } since)
+            State.AdvanceClusterTime(State.Now.Monotonic - since);
+        _quiescedSince = null;
     }
 }

@@ -10,7 +10,7 @@ namespace Akka.Smr.Raft.Roles;
 /// </summary>
 internal sealed class ForwardedReads(RaftState state)
 {
-    private readonly List<ReadOnlyMemory<long>> _asked = [];
+    private readonly List<ReadOnlyMemory<long>> _inFlight = [];
     private readonly List<ReadOnlyMemory<long>> _waiting = [];
     private bool _lease;
     private bool _waitingLease;
@@ -32,32 +32,32 @@ internal sealed class ForwardedReads(RaftState state)
         _waitingLease = mode == ReadMode.Lease && (_waiting.Count == 0 || _waitingLease);
         _waiting.Add(waiters);
         _count += waiters.Length;
-        if (_asked.Count == 0)
-            Ask();
+        if (_inFlight.Count == 0)
+            SendRequest();
     }
 
     public void OnResponse(ReadIndexResponse message)
     {
-        if (_asked.Count == 0 || message.Incarnation != state.Incarnation || message.Context != _context)
+        if (_inFlight.Count == 0 || message.Incarnation != state.Incarnation || message.Context != _context)
             return;
         if (message.Confirmed)
             Finish(message.Index);
         else
-            Fail(_asked, RefusalReason.NotLeader);
-        Ask();
+            Fail(_inFlight, RefusalReason.NotLeader);
+        SendRequest();
     }
 
     public void OnTimer()
     {
-        if (_asked.Count == 0 || state.Now.Monotonic < _deadline)
+        if (_inFlight.Count == 0 || state.Now.Monotonic < _deadline)
             return;
-        Fail(_asked, RefusalReason.TimedOut);
-        Ask();
+        Fail(_inFlight, RefusalReason.TimedOut);
+        SendRequest();
     }
 
     public void FailAll()
     {
-        Fail(_asked, RefusalReason.NotLeader);
+        Fail(_inFlight, RefusalReason.NotLeader);
         Fail(_waiting, RefusalReason.NotLeader);
         _deadline = TimeSpan.MaxValue;
     }
@@ -72,16 +72,16 @@ internal sealed class ForwardedReads(RaftState state)
             _deadline = _deadline,
             _count = _count,
         };
-        clone._asked.AddRange(_asked);
+        clone._inFlight.AddRange(_inFlight);
         clone._waiting.AddRange(_waiting);
         return clone;
     }
 
     public void Encode(IStateWriter writer)
     {
-        Encode(_asked, writer);
+        Encode(_inFlight, writer);
         Encode(_waiting, writer);
-        writer.Write(_asked.Count == 0 ? 0 : _context);
+        writer.Write(_inFlight.Count == 0 ? 0 : _context);
         writer.Write((_lease ? 1 : 0) + (_waiting.Count > 0 && _waitingLease ? 2 : 0));
         writer.Write(_deadline <= state.Now.Monotonic ? 1 : 0);
     }
@@ -96,13 +96,13 @@ internal sealed class ForwardedReads(RaftState state)
         }
     }
 
-    private void Ask()
+    private void SendRequest()
     {
         _deadline = TimeSpan.MaxValue;
         if (_waiting.Count == 0)
             return;
 
-        _asked.AddRange(_waiting);
+        _inFlight.AddRange(_waiting);
         _waiting.Clear();
         _lease = _waitingLease;
         _waitingLease = false;
@@ -113,13 +113,13 @@ internal sealed class ForwardedReads(RaftState state)
 
     private void Finish(LogIndex index)
     {
-        foreach (var waiters in _asked)
+        foreach (var waiters in _inFlight)
         {
             _count -= waiters.Length;
             state.Effects.Add(Effect.ReadReady(waiters, index));
         }
 
-        _asked.Clear();
+        _inFlight.Clear();
     }
 
     private void Fail(List<ReadOnlyMemory<long>> reads, RefusalReason reason)

@@ -9,17 +9,17 @@ internal sealed partial class Leader
 {
     protected override Role OnAppendResponse(Identity from, AppendResponse message)
     {
-        if (Hear(from, message.Session) is { } follower)
+        if (RecordContact(from, message.Session) is { } follower)
             _replication.OnAppendResponse(follower, message);
         return this;
     }
 
     protected override Role OnHeartbeatResponse(Identity from, HeartbeatResponse message)
     {
-        if (Hear(from, message.Session) is not { } follower || message.Round > _rounds.Current)
+        if (RecordContact(from, message.Session) is not { } follower || message.Round > _rounds.Current)
             return this;
         follower.SupportedVersion = message.SupportedVersion;
-        follower.MaySleep = message.MaySleep;
+        follower.MayQuiesce = message.MaySleep;
         if (message.Round > follower.AckedRound)
         {
             follower.AckedRound = message.Round;
@@ -33,7 +33,7 @@ internal sealed partial class Leader
 
     protected override Role OnInstallSnapshotResponse(Identity from, InstallSnapshotResponse message)
     {
-        if (Hear(from, message.Session) is { } follower)
+        if (RecordContact(from, message.Session) is { } follower)
             _replication.OnInstallSnapshotResponse(follower, message);
         return this;
     }
@@ -56,7 +56,7 @@ internal sealed partial class Leader
     /// Records contact with the sender and returns its progress. Returns null if the sender is not a member or the response belongs to
     /// another replication session.
     /// </summary>
-    private Progress? Hear(Identity from, long session)
+    private Progress? RecordContact(Identity from, long session)
     {
         if (_followers.Find(from) is not { IsSelf: false } follower || follower.Session != session)
             return null;

@@ -9,36 +9,36 @@ namespace Akka.Smr.Raft.Roles;
 internal sealed partial class Leader
 {
     // The time of the last request.
-    private TimeSpan _calledAt;
+    private TimeSpan _lastActivityAt;
 
     // The time at which the leader quiesced, or null while it is active.
-    private TimeSpan? _sleepsSince;
+    private TimeSpan? _quiescedSince;
 
-    public override bool IsAsleep => _sleepsSince is not null;
+    public override bool IsQuiesced => _quiescedSince is not null;
 
-    private bool HasRested => State.Now.Monotonic - _calledAt >= State.Options.SleepAfter;
+    private bool IsIdleLongEnough => State.Now.Monotonic - _lastActivityAt >= State.Options.SleepAfter;
 
     /// <summary>
     /// Wakes up and sends a heartbeat round immediately. The quorum gets its usual time to respond. Until then the leader assumes that it
     /// still leads, and serves nothing without a round of its own.
     /// </summary>
-    public override void OnCalled()
+    public override void OnActivity()
     {
-        _calledAt = State.Now.Monotonic;
-        if (_sleepsSince is not { } since)
+        _lastActivityAt = State.Now.Monotonic;
+        if (_quiescedSince is not { } since)
             return;
-        _sleepsSince = null;
-        _followers.HaveSlept(State.Now.Monotonic - since);
+        _quiescedSince = null;
+        _followers.DiscountQuiescence(State.Now.Monotonic - since);
         Tick();
     }
 
     /// <summary>Quiesces instead of sending another round, if the group has been idle long enough and nothing is in progress.</summary>
-    private bool FallsAsleep()
+    private bool TryQuiesce()
     {
-        if (!_isReady || !HasRested || _transfer.IsUnderWay || !_reads.IsIdle || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
+        if (!_isReady || !IsIdleLongEnough || _transfer.IsInProgress || !_reads.IsIdle || !QuiescenceRule.Allows(State, _followers, _rounds.Current))
             return false;
-        _sleepsSince = State.Now.Monotonic;
-        _rounds.End();
+        _quiescedSince = State.Now.Monotonic;
+        _rounds.AnnounceQuiescence();
         return true;
     }
 }

@@ -20,12 +20,12 @@ internal sealed partial class Leader : Role
     private readonly LeadershipTransfer _transfer;
     private readonly ChangeDriver _change;
     private readonly WaiterQueue _waiters;
-    private readonly Func<LogIndex, int, ReadOnlyMemory<long>> _takeWaiters;
+    private readonly Func<LogIndex, int, ReadOnlyMemory<long>> _dequeueWaiters;
     private readonly EntryId _noop;
     private TimeSpan _nextTick;
 
     // The time at which followers are sent a commit index that no append has carried. MaxValue while there is none to send.
-    private TimeSpan _newsDue = TimeSpan.MaxValue;
+    private TimeSpan _commitNotificationDue = TimeSpan.MaxValue;
     private long _uncommittedBytes;
     private bool _isReady;
 
@@ -35,7 +35,7 @@ internal sealed partial class Leader : Role
     private Leader(RaftState state)
         : base(state)
     {
-        state.Lead();
+        state.BecomeLeader();
         _followers = new Followers(state);
         _clock = new ClusterClock(state.ClusterTime, state.Now.Monotonic);
         _rounds = new HeartbeatRounds(state, _followers, _clock);
@@ -44,9 +44,9 @@ internal sealed partial class Leader : Role
         _transfer = new LeadershipTransfer(state, _followers);
         _change = new ChangeDriver(state, _followers);
         _noop = new EntryId(state.Log.Last.Index.Next, state.Term);
-        _calledAt = state.Now.Monotonic;
+        _lastActivityAt = state.Now.Monotonic;
         _waiters = new WaiterQueue(_noop.Index);
-        _takeWaiters = _waiters.Take;
+        _dequeueWaiters = _waiters.Dequeue;
         for (var index = state.Commit.Next; index <= state.Log.Last.Index; index = index.Next)
             _uncommittedBytes += state.Log[index].Size;
     }
@@ -62,29 +62,29 @@ internal sealed partial class Leader : Role
         _transfer = other._transfer.Clone(state, _followers);
         _change = other._change.Clone(state, _followers);
         _waiters = other._waiters.Clone();
-        _takeWaiters = _waiters.Take;
+        _dequeueWaiters = _waiters.Dequeue;
         _noop = other._noop;
         _nextTick = other._nextTick;
-        _newsDue = other._newsDue;
+        _commitNotificationDue = other._commitNotificationDue;
         _uncommittedBytes = other._uncommittedBytes;
         _isReady = other._isReady;
         _leaseAfterRound = other._leaseAfterRound;
-        _calledAt = other._calledAt;
-        _sleepsSince = other._sleepsSince;
+        _lastActivityAt = other._lastActivityAt;
+        _quiescedSince = other._quiescedSince;
     }
 
     public override RoleKind Kind => RoleKind.Leader;
 
-    public override TimeSpan Deadline => IsAsleep ? TimeSpan.MaxValue : _newsDue < _nextTick ? _newsDue : _nextTick;
+    public override TimeSpan Deadline => IsQuiesced ? TimeSpan.MaxValue : _commitNotificationDue < _nextTick ? _commitNotificationDue : _nextTick;
 
     /// <summary>A leader in contact with a quorum also ignores vote requests (§4.2.3).</summary>
-    public override bool Sticks => QuorumCheck.IsInContact(State, _followers) || base.Sticks;
+    public override bool IsSticky => QuorumCheck.IsInContact(State, _followers) || base.IsSticky;
 
     /// <summary>The followers' progress, for checkers.</summary>
     public Followers Followers => _followers;
 
     /// <summary>True if a lease read would be served now.</summary>
-    public bool HoldsLease => HasCommittedInTerm && LeaseRule.Holds(State, _followers, _transfer.HasInvited);
+    public bool HoldsLease => HasCommittedInTerm && LeaseRule.IsValid(State, _followers, _transfer.HasSentTimeoutNowInTerm);
 
     /// <summary>
     /// True if contact with the quorum is lost, even if no tick has noticed it yet. A process that was paused may receive commands before
@@ -107,7 +107,7 @@ internal sealed partial class Leader : Role
         ArgumentNullException.ThrowIfNull(ballot);
         var leader = new Leader(state);
         if (state.Configurations is { Latest: { Sessions: not null } founding, LatestIndex.Value: 0 })
-            leader.Configure(founding);
+            leader.AppendConfiguration(founding);
         else
             leader.Append(EntryKind.Noop, ReadOnlyMemory<byte>.Empty, waiter: null);
         leader.Tick();
@@ -116,12 +116,12 @@ internal sealed partial class Leader : Role
 
     public override Role OnTimer()
     {
-        if (IsAsleep)
+        if (IsQuiesced)
             return this;
-        if (_newsDue <= State.Now.Monotonic)
+        if (_commitNotificationDue <= State.Now.Monotonic)
         {
-            _newsDue = TimeSpan.MaxValue;
-            _rounds.TellCommit();
+            _commitNotificationDue = TimeSpan.MaxValue;
+            _rounds.NotifyCommit();
         }
 
         if (State.Now.Monotonic < _nextTick)
@@ -132,7 +132,7 @@ internal sealed partial class Leader : Role
             return StepDown();
 
         _reads.OnTick();
-        if (!FallsAsleep())
+        if (!TryQuiesce())
             Tick();
         _replication.OnTick();
         return this;
@@ -142,7 +142,7 @@ internal sealed partial class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnProposed(proposals);
-        if (_transfer.IsUnderWay)
+        if (_transfer.IsInProgress)
         {
             State.Effects.Add(Effect.Refused(proposals, RefusalReason.Transferring, State.Self));
             return this;
@@ -151,7 +151,7 @@ internal sealed partial class Leader : Role
         var start = 0;
         for (var i = 0; i < proposals.Length; i++)
         {
-            var reason = Judge(proposals.Span[i]);
+            var reason = Validate(proposals.Span[i]);
             if (reason == RefusalReason.None)
             {
                 Append(proposals.Span[i].Kind, proposals.Span[i].Payload, proposals.Span[i].Waiter);
@@ -185,9 +185,9 @@ internal sealed partial class Leader : Role
         if (HasLostQuorum)
             return StepDown().OnChangeRequested(waiter, intent, force);
         Configuration? next = null;
-        var reason = _transfer.IsUnderWay ? RefusalReason.Transferring : _change.Begin(waiter, intent, force, HasCommittedInTerm, out next);
+        var reason = _transfer.IsInProgress ? RefusalReason.Transferring : _change.Start(waiter, intent, force, HasCommittedInTerm, out next);
         if (next is not null)
-            Configure(next);
+            AppendConfiguration(next);
         else
             State.Effects.Add(Effect.ChangeDone(waiter, ChangeOutcome.Refused, reason, State.Self));
         return this;
@@ -197,7 +197,7 @@ internal sealed partial class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnTransferRequested(waiter, to);
-        var reason = _transfer.Begin(waiter, to);
+        var reason = _transfer.Start(waiter, to);
         if (reason != RefusalReason.None)
             State.Effects.Add(Effect.TransferDone(waiter, ChangeOutcome.Refused, reason, State.Self));
         return this;
@@ -214,8 +214,8 @@ internal sealed partial class Leader : Role
 
     public override Role OnStorageStalled()
     {
-        OnCalled();
-        _transfer.InviteAnybody();
+        OnActivity();
+        _transfer.HandOverImmediately();
         return StepDown();
     }
 
@@ -238,15 +238,15 @@ internal sealed partial class Leader : Role
     /// </summary>
     public override Role OnSnapshotNotTaken()
     {
-        if (State.IsSnapshotDamaged && !_transfer.IsUnderWay && _transfer.MayReach(State.Snapshot!.Id.Index))
-            _transfer.Begin(null, MemberId.None);
+        if (State.IsSnapshotCorrupt && !_transfer.IsInProgress && _transfer.HasTargetWithEntry(State.Snapshot!.Id.Index))
+            _transfer.Start(null, MemberId.None);
         return this;
     }
 
     public override Role OnPeerHint(MemberId member, PeerHintKind kind)
     {
         if (kind == PeerHintKind.Back)
-            OnCalled();
+            OnActivity();
         else
             _replication.OnUnreachable(member);
         return this;
@@ -258,7 +258,7 @@ internal sealed partial class Leader : Role
         if (_change.Next(HasCommittedInTerm) is { } next)
         {
             // On leaving the joint configuration, the new half may already have entries that the old half had not acknowledged (§4.3).
-            Configure(next);
+            AppendConfiguration(next);
             AdvanceCommit();
         }
 
@@ -269,24 +269,24 @@ internal sealed partial class Leader : Role
         _reads.Advance(HasCommittedInTerm);
         _replication.PushAll();
         if (State.Options.CommitNewsDelay == TimeSpan.Zero)
-            _rounds.TellCommit();
-        else if (!_rounds.OwesCommit())
-            _newsDue = TimeSpan.MaxValue;
-        else if (_newsDue == TimeSpan.MaxValue)
-            _newsDue = State.Now.Monotonic + State.Options.CommitNewsDelay;
+            _rounds.NotifyCommit();
+        else if (!_rounds.HasUnsentCommit())
+            _commitNotificationDue = TimeSpan.MaxValue;
+        else if (_commitNotificationDue == TimeSpan.MaxValue)
+            _commitNotificationDue = State.Now.Monotonic + State.Options.CommitNewsDelay;
         return this;
     }
 
-    public override void OnLeft()
+    public override void OnExit()
     {
-        _waiters.LoseAll(State.Effects, _noop.Term);
+        _waiters.ReportAllLost(State.Effects, _noop.Term);
         _reads.FailAll();
-        _change.OnLeft();
-        _transfer.OnLeft(_noop.Term);
+        _change.OnLeadershipLost();
+        _transfer.OnLeadershipLost(_noop.Term);
         foreach (var follower in _followers.All)
             _replication.Stop(follower);
         State.PinnedAt = null;
-        State.HearClusterTime(_clock.Read(State.Now), _noop.Term);
+        State.ObserveClusterTime(_clock.Read(State.Now), _noop.Term);
         if (_isReady)
             State.Effects.Add(Effect.LeadershipLost(_noop.Term));
     }
@@ -296,7 +296,7 @@ internal sealed partial class Leader : Role
     public override void Encode(IStateWriter writer)
     {
         writer.Write(_noop.Index.Value);
-        writer.Write((_isReady ? 1 : 0) + (_nextTick <= State.Now.Monotonic ? 2 : 0) + (_newsDue <= State.Now.Monotonic ? 4 : 0) + (_newsDue < TimeSpan.MaxValue ? 8 : 0) + (IsAsleep ? 16 : 0) + (HasRested ? 32 : 0));
+        writer.Write((_isReady ? 1 : 0) + (_nextTick <= State.Now.Monotonic ? 2 : 0) + (_commitNotificationDue <= State.Now.Monotonic ? 4 : 0) + (_commitNotificationDue < TimeSpan.MaxValue ? 8 : 0) + (IsQuiesced ? 16 : 0) + (IsIdleLongEnough ? 32 : 0));
         writer.Write(_rounds.Current);
         writer.Write(_leaseAfterRound);
         foreach (var follower in _followers.All)
@@ -307,7 +307,7 @@ internal sealed partial class Leader : Role
         _waiters.Encode(writer);
     }
 
-    private RefusalReason Judge(in Proposal proposal)
+    private RefusalReason Validate(in Proposal proposal)
     {
         if (proposal.Kind == EntryKind.Noop || proposal.Kind == EntryKind.Configuration || !VersionRule.Allows(proposal.Kind, State, _followers))
             return RefusalReason.Invalid;
@@ -320,7 +320,7 @@ internal sealed partial class Leader : Role
             return RefusalReason.Overloaded;
         if (State.Log.Bytes == 0 || State.Log.Bytes + bytes <= State.Options.MaxLogBytes)
             return RefusalReason.None;
-        State.WantRoom();
+        State.FreeLogSpace();
         return RefusalReason.Overloaded;
     }
 
@@ -342,7 +342,7 @@ internal sealed partial class Leader : Role
     }
 
     /// <summary>Appends a configuration, which becomes active immediately (§4.1).</summary>
-    private void Configure(Configuration configuration)
+    private void AppendConfiguration(Configuration configuration)
     {
         foreach (var follower in _followers.All)
         {
@@ -359,9 +359,9 @@ internal sealed partial class Leader : Role
         }
 
         Append(EntryKind.Configuration, ConfigurationCodec.Encode(configuration), waiter: null);
-        _followers.Adopt();
-        _change.Await();
-        _replication.Pin();
+        _followers.ApplyConfiguration();
+        _change.RestartCatchUp();
+        _replication.PinLog();
     }
 
     private void AdvanceCommit()
@@ -370,16 +370,16 @@ internal sealed partial class Leader : Role
         for (var index = State.Commit.Next; index <= commit; index = index.Next)
             _uncommittedBytes -= State.Log[index].Size;
         State.CommitTo(commit);
-        State.IssueApplies(_takeWaiters);
+        State.IssueApplies(_dequeueWaiters);
     }
 
     /// <summary>Transfers leadership before a leader that has removed itself steps down (§4.2.2).</summary>
     private Follower? HandOver()
     {
-        if (!_transfer.IsUnderWay && _transfer.Begin(null, MemberId.None) != RefusalReason.None)
+        if (!_transfer.IsInProgress && _transfer.Start(null, MemberId.None) != RefusalReason.None)
             return StepDown();
         _transfer.Advance();
-        return _transfer.IsInvited ? StepDown() : null;
+        return _transfer.IsTimeoutNowSent ? StepDown() : null;
     }
 
     private void Tick()

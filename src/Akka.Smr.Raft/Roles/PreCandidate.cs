@@ -22,13 +22,13 @@ internal sealed class PreCandidate : Role
 
     public override TimeSpan Deadline => _deadline;
 
-    private Term Asked => State.Term.Next;
+    private Term RequestedTerm => State.Term.Next;
 
     public static Role Start(RaftState state)
     {
         state.ForgetLeader();
         var role = new PreCandidate(state, new Ballot(state.Quorum!), state.Now.Monotonic + Campaign.Timeout(state));
-        Campaign.Ask(state, role.Asked, new PreVote(state.Log.Last));
+        Campaign.RequestVotes(state, role.RequestedTerm, new PreVote(state.Log.Last));
         return role.Count(state.Self, granted: true);
     }
 
@@ -62,7 +62,7 @@ internal sealed class PreCandidate : Role
     protected override Role OnPreVoteResponse(Identity from, Term term, PreVoteResponse message)
     {
         // Only a response to this pre-vote counts. One for an earlier term is stale.
-        if (message.Granted && term != Asked)
+        if (message.Granted && term != RequestedTerm)
             return this;
         return Count(from, message.Granted);
     }

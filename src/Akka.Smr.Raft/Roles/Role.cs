@@ -19,15 +19,15 @@ internal abstract class Role(RaftState state)
     public abstract TimeSpan Deadline { get; }
 
     /// <summary>True if pre-votes and votes are refused because the leader is alive (§4.2.3).</summary>
-    public virtual bool Sticks => VoteRule.Sticks(State);
+    public virtual bool IsSticky => VoteRule.IsSticky(State);
 
-    /// <summary>True if the replica is quiesced: it sends no messages and expects none until <see cref="OnCalled"/>.</summary>
-    public virtual bool IsAsleep => false;
+    /// <summary>True if the replica is quiesced: it sends no messages and expects none until <see cref="OnActivity"/>.</summary>
+    public virtual bool IsQuiesced => false;
 
     protected RaftState State { get; } = state;
 
     /// <summary>Called before a request to the group is handled. Ends or postpones quiescence.</summary>
-    public virtual void OnCalled()
+    public virtual void OnActivity()
     {
     }
 
@@ -97,7 +97,7 @@ internal abstract class Role(RaftState state)
             return this;
 
         State.Staging = null;
-        return SnapshotInstallation.Take(State, meta) ? new Follower(State) : this;
+        return SnapshotInstallation.TryInstall(State, meta) ? new Follower(State) : this;
     }
 
     /// <summary>Called at the end of every step after which this role is still current.</summary>
@@ -108,7 +108,7 @@ internal abstract class Role(RaftState state)
     }
 
     /// <summary>Called when another role replaces this one. Notifies this role's waiters.</summary>
-    public virtual void OnLeft()
+    public virtual void OnExit()
     {
     }
 
@@ -153,11 +153,11 @@ internal abstract class Role(RaftState state)
 
     protected virtual Role OnReadIndexResponse(Identity from, ReadIndexResponse message) => this;
 
-    private Role OnPreVote(Identity from, Term asked, PreVote message)
+    private Role OnPreVote(Identity from, Term requestedTerm, PreVote message)
     {
         // A grant echoes the requested term. A refusal carries the current term, which the sender adopts (§9.6).
-        if (VoteRule.WouldGrant(State, asked, message.Last, Sticks))
-            State.Send(from, asked, new PreVoteResponse(true));
+        if (VoteRule.WouldGrant(State, requestedTerm, message.Last, IsSticky))
+            State.Send(from, requestedTerm, new PreVoteResponse(true));
         else
             State.Send(from, new PreVoteResponse(false));
         return this;

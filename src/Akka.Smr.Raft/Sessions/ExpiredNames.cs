@@ -5,9 +5,9 @@ namespace Akka.Smr.Raft.Sessions;
 /// limited number is kept, as 128-bit hashes. A hash collision would make a new name look expired; the caller can recover by choosing
 /// another name.
 /// </summary>
-internal sealed class ExpiredNames(int most)
+internal sealed class ExpiredNames(int maxCount)
 {
-    private int _most = most;
+    private int _maxCount = maxCount;
     private readonly HashSet<UInt128> _hashes = [];
 
     // Oldest first. The set is used only for lookups, because its enumeration order differs between processes.
@@ -28,13 +28,13 @@ internal sealed class ExpiredNames(int most)
         if (!_hashes.Add(hash))
             return;
         _byAge.Enqueue(hash);
-        Bound(_most);
+        SetLimit(_maxCount);
     }
 
     /// <summary>Sets a new limit and evicts the oldest names that exceed it.</summary>
-    public void Bound(int names)
+    public void SetLimit(int names)
     {
-        _most = names;
+        _maxCount = names;
         while (_byAge.Count > names)
             _hashes.Remove(_byAge.Dequeue());
     }

@@ -4,11 +4,11 @@ namespace Akka.Smr.Raft.Sessions;
 /// The replies of all sessions, in the order in which they were recorded, which is log order. When the limit is exceeded, the oldest
 /// replies are evicted. Their sessions still keep the outcomes of those commands.
 /// </summary>
-internal sealed class RecordedReplies(int mostBytes)
+internal sealed class RecordedReplies(int maxBytes)
 {
-    private int _mostBytes = mostBytes;
+    private int _maxBytes = maxBytes;
 
-    private const int MostSpares = 64;
+    private const int MaxSpares = 64;
 
     private readonly LinkedList<RecordedReply> _byAge = new();
 
@@ -22,11 +22,11 @@ internal sealed class RecordedReplies(int mostBytes)
     public long Bytes { get; private set; }
 
     /// <summary>Sets a new limit and evicts the oldest replies that exceed it.</summary>
-    public void Bound(int bytes)
+    public void SetLimit(int bytes)
     {
-        _mostBytes = bytes;
+        _maxBytes = bytes;
         while (Bytes > bytes)
-            ForgetOldest();
+            EvictOldest();
     }
 
     /// <summary>
@@ -35,16 +35,16 @@ internal sealed class RecordedReplies(int mostBytes)
     /// </summary>
     public void Add(in RecordedReply reply)
     {
-        if (reply.Cost > _mostBytes)
+        if (reply.Cost > _maxBytes)
         {
-            reply.Session.Forget(reply.Sequence, reply.Ending);
+            reply.Session.EvictReply(reply.Sequence, reply.Outcome);
             return;
         }
 
-        while (Bytes + reply.Cost > _mostBytes)
-            ForgetOldest();
+        while (Bytes + reply.Cost > _maxBytes)
+            EvictOldest();
         Bytes += reply.Cost;
-        reply.Session.Remember(AddLast(reply));
+        reply.Session.AddReply(AddLast(reply));
     }
 
     /// <summary>Removes a reply that will not be requested again. Its session must drop the node, which may be reused.</summary>
@@ -53,14 +53,14 @@ internal sealed class RecordedReplies(int mostBytes)
         Bytes -= node.ValueRef.Cost;
         _byAge.Remove(node);
         node.ValueRef = default;
-        if (_spares.Count < MostSpares)
+        if (_spares.Count < MaxSpares)
             _spares.AddLast(node);
     }
 
-    private void ForgetOldest()
+    private void EvictOldest()
     {
         var oldest = _byAge.First!;
-        oldest.ValueRef.Session.Forget(oldest.ValueRef.Sequence, oldest.ValueRef.Ending);
+        oldest.ValueRef.Session.EvictReply(oldest.ValueRef.Sequence, oldest.ValueRef.Outcome);
         Remove(oldest);
     }
 

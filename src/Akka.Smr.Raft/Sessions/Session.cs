@@ -5,15 +5,15 @@ namespace Akka.Smr.Raft.Sessions;
 /// </summary>
 internal sealed class Session(long id, string name)
 {
-    private const int MostIdlePlaces = 64;
+    private const int MaxIdleCapacity = 64;
 
     // Sorted by sequence number; the nodes also belong to the table's list by age. Replies are mostly added and removed in order. Leading
     // slots that are obsolete are removed only when they are as many as the rest, so that each element is moved at most once.
     private readonly List<LinkedListNode<RecordedReply>> _replies = [];
-    private int _gone;
+    private int _obsolete;
 
     // Created lazily: most sessions never lose a reply that could still be requested.
-    private EvictedOutcomes? _remnants;
+    private EvictedOutcomes? _evicted;
 
     public long Id { get; } = id;
 
@@ -27,32 +27,32 @@ internal sealed class Session(long id, string name)
     public long ActiveAtTicks { get; set; }
 
     /// <summary>The outcomes of the commands whose replies were evicted, starting after the low-water mark.</summary>
-    public ReadOnlySpan<byte> Remnants => _remnants is null ? [] : _remnants.Above(LowWater);
+    public ReadOnlySpan<byte> EvictedOutcomeBytes => _evicted is null ? [] : _evicted.Above(LowWater);
 
     /// <summary>
     /// Returns the outcome of a command above the low-water mark, and outputs its reply, or null if the reply was evicted.
     /// </summary>
-    public CommandOutcome EndingOf(long sequence, out LinkedListNode<RecordedReply>? reply)
+    public CommandOutcome OutcomeOf(long sequence, out LinkedListNode<RecordedReply>? reply)
     {
-        var place = PlaceOf(sequence);
-        reply = place >= 0 ? _replies[place] : null;
-        return reply?.ValueRef.Ending ?? _remnants?[sequence] ?? CommandOutcome.NotRun;
+        var position = PositionOf(sequence);
+        reply = position >= 0 ? _replies[position] : null;
+        return reply?.ValueRef.Outcome ?? _evicted?[sequence] ?? CommandOutcome.NotRun;
     }
 
     /// <summary>Adds the reply of a command that the session has not recorded yet.</summary>
-    public void Remember(LinkedListNode<RecordedReply> reply) => _replies.Insert(~PlaceOf(reply.ValueRef.Sequence), reply);
+    public void AddReply(LinkedListNode<RecordedReply> reply) => _replies.Insert(~PositionOf(reply.ValueRef.Sequence), reply);
 
     /// <summary>Keeps the outcome of a command without its reply.</summary>
-    public void Forget(long sequence, CommandOutcome ending)
+    public void EvictReply(long sequence, CommandOutcome outcome)
     {
-        var place = PlaceOf(sequence);
-        if (place == _gone)
-            LetGoOfFirst();
-        else if (place > _gone)
-            _replies.RemoveAt(place);
-        CloseGap();
-        _remnants ??= new EvictedOutcomes();
-        _remnants.Add(sequence, ending, LowWater);
+        var position = PositionOf(sequence);
+        if (position == _obsolete)
+            ReleaseFirst();
+        else if (position > _obsolete)
+            _replies.RemoveAt(position);
+        CompactList();
+        _evicted ??= new EvictedOutcomes();
+        _evicted.Add(sequence, outcome, LowWater);
     }
 
     public void RaiseLowWater(long to, RecordedReplies all)
@@ -60,47 +60,47 @@ internal sealed class Session(long id, string name)
         if (to <= LowWater)
             return;
         LowWater = to;
-        while (_gone < _replies.Count && _replies[_gone].ValueRef.Sequence <= to)
+        while (_obsolete < _replies.Count && _replies[_obsolete].ValueRef.Sequence <= to)
         {
-            all.Remove(_replies[_gone]);
-            LetGoOfFirst();
+            all.Remove(_replies[_obsolete]);
+            ReleaseFirst();
         }
 
-        CloseGap();
-        _remnants?.RaiseLowWater(to);
-        if (_remnants is { IsEmpty: true })
-            _remnants = null;
+        CompactList();
+        _evicted?.RaiseLowWater(to);
+        if (_evicted is { IsEmpty: true })
+            _evicted = null;
     }
 
     /// <summary>Releases all replies because the session has ended.</summary>
-    public void End(RecordedReplies all)
+    public void ReleaseReplies(RecordedReplies all)
     {
-        for (; _gone < _replies.Count; _gone++)
-            all.Remove(_replies[_gone]);
+        for (; _obsolete < _replies.Count; _obsolete++)
+            all.Remove(_replies[_obsolete]);
     }
 
-    private void LetGoOfFirst() => _replies[_gone++] = null!;
+    private void ReleaseFirst() => _replies[_obsolete++] = null!;
 
-    private void CloseGap()
+    private void CompactList()
     {
-        if (2 * _gone < _replies.Count)
+        if (2 * _obsolete < _replies.Count)
             return;
-        _replies.RemoveRange(0, _gone);
-        _gone = 0;
+        _replies.RemoveRange(0, _obsolete);
+        _obsolete = 0;
 
         // Shrink a list that once held a full window. Otherwise many such sessions would use more memory than the limit on replies accounts
         // for.
-        if (_replies.Capacity > Math.Max(MostIdlePlaces, 4 * _replies.Count))
-            _replies.Capacity = Math.Max(MostIdlePlaces, 2 * _replies.Count);
+        if (_replies.Capacity > Math.Max(MaxIdleCapacity, 4 * _replies.Count))
+            _replies.Capacity = Math.Max(MaxIdleCapacity, 2 * _replies.Count);
     }
 
     /// <summary>Returns the position of a sequence number, or the bitwise complement of its insertion point.</summary>
-    private int PlaceOf(long sequence)
+    private int PositionOf(long sequence)
     {
         // Fast path: almost every number is the highest so far.
-        if (_gone == _replies.Count || _replies[^1].ValueRef.Sequence < sequence)
+        if (_obsolete == _replies.Count || _replies[^1].ValueRef.Sequence < sequence)
             return ~_replies.Count;
-        var (low, high) = (_gone, _replies.Count - 1);
+        var (low, high) = (_obsolete, _replies.Count - 1);
         while (low <= high)
         {
             var middle = (low + high) / 2;

@@ -26,7 +26,7 @@ internal static class SessionCodec
             WriteBytes(destination, Encoding.ASCII.GetBytes(session.Name));
             WriteLong(destination, session.LowWater);
             WriteLong(destination, session.ActiveAtTicks);
-            WriteBytes(destination, session.Remnants);
+            WriteBytes(destination, session.EvictedOutcomeBytes);
         }
 
         WriteLong(destination, replies.Count);
@@ -34,7 +34,7 @@ internal static class SessionCodec
         {
             WriteLong(destination, reply.Session.Id);
             WriteLong(destination, reply.Sequence);
-            destination.Write([(byte)reply.Ending]);
+            destination.Write([(byte)reply.Outcome]);
             WriteBytes(destination, reply.Bytes.Span);
         }
 
@@ -80,11 +80,11 @@ internal static class SessionCodec
         session.RaiseLowWater(ReadLong(ref rest), replies);
         session.ActiveAtTicks = ReadLong(ref rest);
         var sequence = session.LowWater;
-        foreach (var ending in ReadBytes(ref rest))
+        foreach (var outcome in ReadBytes(ref rest))
         {
             sequence++;
-            if (ending != (byte)CommandOutcome.NotRun)
-                session.Forget(sequence, EndingOf(ending));
+            if (outcome != (byte)CommandOutcome.NotRun)
+                session.EvictReply(sequence, ParseOutcome(outcome));
         }
 
         return session;
@@ -101,12 +101,12 @@ internal static class SessionCodec
                 $"The session table has reply {sequence}, more than {MaxWindowCommands} above the low-water mark {session.LowWater}.");
         }
 
-        if (sequence <= session.LowWater || session.EndingOf(sequence, out _) != CommandOutcome.NotRun)
+        if (sequence <= session.LowWater || session.OutcomeOf(sequence, out _) != CommandOutcome.NotRun)
             throw new InvalidDataException("The session table contains a duplicate reply, or a reply at or below its session's low-water mark.");
-        return new RecordedReply(session, sequence, EndingOf(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
+        return new RecordedReply(session, sequence, ParseOutcome(ReadByte(ref rest)), ReadBytes(ref rest).ToArray());
     }
 
-    private static CommandOutcome EndingOf(byte value) =>
+    private static CommandOutcome ParseOutcome(byte value) =>
         (CommandOutcome)value is CommandOutcome.Done or CommandOutcome.Failed ? (CommandOutcome)value : throw new InvalidDataException("The session table contains an invalid command outcome.");
 
     private static void WriteLong(IBufferWriter<byte> destination, long value)

@@ -6,7 +6,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// </summary>
 public sealed record SessionOptions
 {
-    private const int MostReplyBytes = 1 << 30;
+    private const int MaxReplyBytesLimit = 1 << 30;
 
     /// <summary>The maximum number of sessions. A full table refuses to open another one.</summary>
     public int MaxSessions { get; init; } = 100_000;
@@ -37,7 +37,7 @@ public sealed record SessionOptions
 
     /// <summary>True if <see cref="Validate"/> would succeed.</summary>
     internal bool AreValid =>
-        MaxSessions > 0 && WindowCommands > 0 && MaxReplyBytes is > 0 and <= MostReplyBytes && MaxNameBytes > 0 && MaxExpiredNames > 0 && ExpireAfter > TimeSpan.Zero;
+        MaxSessions > 0 && WindowCommands > 0 && MaxReplyBytes is > 0 and <= MaxReplyBytesLimit && MaxNameBytes > 0 && MaxExpiredNames > 0 && ExpireAfter > TimeSpan.Zero;
 
     /// <summary>Throws <see cref="ArgumentException"/>, naming the option, when a limit is out of its range.</summary>
     public void Validate()
@@ -45,7 +45,7 @@ public sealed record SessionOptions
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxSessions);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(WindowCommands);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxReplyBytes);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxReplyBytes, MostReplyBytes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxReplyBytes, MaxReplyBytesLimit);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxNameBytes);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxExpiredNames);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(ExpireAfter, TimeSpan.Zero);

@@ -17,7 +17,7 @@ public sealed partial class SessionTable
     /// <param name="destination">Receives the bytes.</param>
     public void Export(Func<ReadOnlySpan<byte>, bool> goes, UInt128 mark, IBufferWriter<byte> destination)
     {
-        var sessions = Named(goes);
+        var sessions = SelectNamed(goes);
         var chosen = sessions.ToHashSet();
         UInt128[] ended = [.. _expiredNames.ByAge];
         SessionCodec.Write(sessions, [.. _replies.ByAge.Where(reply => chosen.Contains(reply.Session))], ended[(Array.LastIndexOf(ended, mark) + 1)..], destination);
@@ -37,19 +37,19 @@ public sealed partial class SessionTable
 
         // The imported ids are indexes of the other log. Negative ids cannot collide with this log's.
         var id = _byId.Keys.Append(0).Min();
-        foreach (var coming in sessions)
+        foreach (var imported in sessions)
         {
-            if (_byName.TryGetValue(coming.Name, out var known))
+            if (_byName.TryGetValue(imported.Name, out var known))
                 Touch(known, clusterTimeTicks);
             else
-                Add(new Session(--id, coming.Name) { ActiveAtTicks = clusterTimeTicks });
-            TakeEndings(coming, _byName[coming.Name].Value);
+                Add(new Session(--id, imported.Name) { ActiveAtTicks = clusterTimeTicks });
+            MergeOutcomes(imported, _byName[imported.Name].Value);
         }
 
         foreach (var reply in replies.ByAge)
         {
             var session = _byName[reply.Session.Name].Value;
-            if (IsNews(session, reply.Sequence))
+            if (IsUnrecorded(session, reply.Sequence))
                 _replies.Add(reply with { Session = session });
         }
 
@@ -65,26 +65,26 @@ public sealed partial class SessionTable
     /// <param name="isGone">Selects sessions by name.</param>
     public void Drop(Func<ReadOnlySpan<byte>, bool> isGone)
     {
-        foreach (var session in Named(isGone))
-            Unlist(_byId[session.Id]);
+        foreach (var session in SelectNamed(isGone))
+            Unlink(_byId[session.Id]);
     }
 
-    private static bool IsNews(Session session, long sequence) => sequence > session.LowWater && session.EndingOf(sequence, out _) == CommandOutcome.NotRun;
+    private static bool IsUnrecorded(Session session, long sequence) => sequence > session.LowWater && session.OutcomeOf(sequence, out _) == CommandOutcome.NotRun;
 
-    private void TakeEndings(Session from, Session to)
+    private void MergeOutcomes(Session from, Session to)
     {
         to.RaiseLowWater(from.LowWater, _replies);
         var sequence = from.LowWater;
-        foreach (var ending in from.Remnants)
+        foreach (var outcome in from.EvictedOutcomeBytes)
         {
-            if (IsNews(to, ++sequence) && ending != (byte)CommandOutcome.NotRun)
-                to.Forget(sequence, (CommandOutcome)ending);
+            if (IsUnrecorded(to, ++sequence) && outcome != (byte)CommandOutcome.NotRun)
+                to.EvictReply(sequence, (CommandOutcome)outcome);
         }
     }
 
-    private List<Session> Named(Func<ReadOnlySpan<byte>, bool> isMeant)
+    private List<Session> SelectNamed(Func<ReadOnlySpan<byte>, bool> predicate)
     {
-        ArgumentNullException.ThrowIfNull(isMeant);
-        return [.. _byActivity.Where(session => session.Name.Length > 0 && isMeant(Convert.FromHexString(session.Name)))];
+        ArgumentNullException.ThrowIfNull(predicate);
+        return [.. _byActivity.Where(session => session.Name.Length > 0 && predicate(Convert.FromHexString(session.Name)))];
     }
 }

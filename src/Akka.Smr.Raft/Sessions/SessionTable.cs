@@ -60,8 +60,8 @@ public sealed partial class SessionTable
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         _options = options;
-        _replies.Bound(options.MaxReplyBytes);
-        _expiredNames.Bound(options.MaxExpiredNames);
+        _replies.SetLimit(options.MaxReplyBytes);
+        _expiredNames.SetLimit(options.MaxExpiredNames);
     }
 
     /// <summary>
@@ -115,7 +115,7 @@ public sealed partial class SessionTable
         session.RaiseLowWater(command.LowWater, _replies);
         if (command.Sequence <= session.LowWater)
             return SessionVerdict.Stale;
-        return Remember(session, command.Sequence, out reply)
+        return LookUp(session, command.Sequence, out reply)
             ?? (command.Sequence - session.LowWater <= _options.WindowCommands ? SessionVerdict.Execute : SessionVerdict.OutsideWindow);
     }
 
@@ -127,7 +127,7 @@ public sealed partial class SessionTable
     {
         reply = default;
         if (Find(command)?.Value is { } session)
-            return command.Sequence <= session.LowWater ? SessionVerdict.Stale : Remember(session, command.Sequence, out reply);
+            return command.Sequence <= session.LowWater ? SessionVerdict.Stale : LookUp(session, command.Sequence, out reply);
         var isNew = command.SessionId == 0 && command.Sequence == 1 && !_expiredNames.Contains(Convert.ToHexString(command.Name.Span));
         return isNew ? null : SessionVerdict.Expired;
     }
@@ -140,7 +140,7 @@ public sealed partial class SessionTable
     public void Record(in SessionCommand command, ReadOnlyMemory<byte> reply, bool hasFailed = false)
     {
         var session = Find(command)?.Value ?? throw new InvalidOperationException("A reply was recorded without a session.");
-        if (session.EndingOf(command.Sequence, out _) != CommandOutcome.NotRun)
+        if (session.OutcomeOf(command.Sequence, out _) != CommandOutcome.NotRun)
             throw new InvalidOperationException("A reply was recorded twice.");
         _replies.Add(new RecordedReply(session, command.Sequence, hasFailed ? CommandOutcome.Failed : CommandOutcome.Done, reply));
     }
@@ -154,7 +154,7 @@ public sealed partial class SessionTable
         if (replyBytes <= _options.MaxReplyBytes)
             return false;
         var session = Find(command)?.Value ?? throw new InvalidOperationException("A reply was recorded without a session.");
-        session.Forget(command.Sequence, CommandOutcome.Done);
+        session.EvictReply(command.Sequence, CommandOutcome.Done);
         return true;
     }
 
@@ -170,11 +170,11 @@ public sealed partial class SessionTable
         return table;
     }
 
-    private static SessionVerdict? Remember(Session session, long sequence, out ReadOnlyMemory<byte> reply)
+    private static SessionVerdict? LookUp(Session session, long sequence, out ReadOnlyMemory<byte> reply)
     {
-        var ending = session.EndingOf(sequence, out var recorded);
+        var outcome = session.OutcomeOf(sequence, out var recorded);
         reply = recorded is null ? default : recorded.ValueRef.Bytes;
-        return ending switch
+        return outcome switch
         {
             CommandOutcome.NotRun => null,
             _ when recorded is not null => SessionVerdict.Replay,
@@ -224,14 +224,14 @@ public sealed partial class SessionTable
 
     private void Remove(LinkedListNode<Session> node)
     {
-        Unlist(node);
+        Unlink(node);
         if (node.Value.Name.Length > 0)
             _expiredNames.Add(node.Value.Name);
     }
 
-    private void Unlist(LinkedListNode<Session> node)
+    private void Unlink(LinkedListNode<Session> node)
     {
-        node.Value.End(_replies);
+        node.Value.ReleaseReplies(_replies);
         _byActivity.Remove(node);
         _byId.Remove(node.Value.Id);
         _byName.Remove(node.Value.Name);

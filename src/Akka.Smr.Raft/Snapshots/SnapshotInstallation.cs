@@ -5,7 +5,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// <summary>Handles a snapshot that a leader offers, and installs it once it has arrived (§5.3).</summary>
 internal static class SnapshotInstallation
 {
-    public enum Verdict
+    public enum OfferResult
     {
         /// <summary>The log already contains everything that the snapshot covers.</summary>
         Covered,
@@ -15,19 +15,19 @@ internal static class SnapshotInstallation
     }
 
     /// <summary>Handles an offer from the leader of the current term.</summary>
-    public static Verdict Consider(RaftState state, Identity from, SnapshotMeta meta)
+    public static OfferResult OnOffer(RaftState state, Identity from, SnapshotMeta meta)
     {
         if (IsCovered(state, meta))
         {
             CancelStaging(state, meta);
-            return Verdict.Covered;
+            return OfferResult.Covered;
         }
 
         // A witness has no state, so the offer is the whole snapshot.
         if (state.Kind == MemberKind.Witness)
         {
             state.InstallSnapshot(meta);
-            return Verdict.Covered;
+            return OfferResult.Covered;
         }
 
         // A new leader may offer the same snapshot. The host then keeps the chunks that it has.
@@ -39,11 +39,11 @@ internal static class SnapshotInstallation
             state.Effects.Add(Effect.StageSnapshot(from, meta));
         }
 
-        return Verdict.Awaited;
+        return OfferResult.Awaited;
     }
 
     /// <summary>Installs a locally durable snapshot unless the log already covers it. Returns true if the log was replaced.</summary>
-    public static bool Take(RaftState state, SnapshotMeta meta)
+    public static bool TryInstall(RaftState state, SnapshotMeta meta)
     {
         if (IsCovered(state, meta))
             return false;
@@ -59,7 +59,7 @@ internal static class SnapshotInstallation
     {
         if (meta.Id.Index <= state.Commit)
             return true;
-        if (!state.Log.Holds(meta.Id))
+        if (!state.Log.Contains(meta.Id))
             return false;
         state.CommitTo(meta.Id.Index);
         return true;

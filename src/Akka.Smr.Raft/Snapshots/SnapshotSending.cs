@@ -10,8 +10,8 @@ public sealed class SnapshotSending
     private readonly int _windowChunks;
     private readonly TimeSpan _retryAfter;
     private long _next;
-    private long _wentBackTo = -1;
-    private TimeSpan _movedAt;
+    private long _rewoundTo = -1;
+    private TimeSpan _lastProgressAt;
 
     /// <summary>Starts a transfer.</summary>
     /// <param name="transfer">The snapshot to send.</param>
@@ -28,7 +28,7 @@ public sealed class SnapshotSending
         _chunkBytes = chunkBytes;
         _windowChunks = windowChunks;
         _retryAfter = retryAfter;
-        _movedAt = now;
+        _lastProgressAt = now;
     }
 
     /// <summary>The snapshot being sent.</summary>
@@ -41,7 +41,7 @@ public sealed class SnapshotSending
     public bool IsDone => Acknowledged >= Transfer.Length;
 
     /// <summary>The time at which to call <see cref="OnTick"/> if there is no progress before then.</summary>
-    public TimeSpan Deadline => IsDone ? TimeSpan.MaxValue : _movedAt + _retryAfter;
+    public TimeSpan Deadline => IsDone ? TimeSpan.MaxValue : _lastProgressAt + _retryAfter;
 
     /// <summary>Gets the next chunk to send. Returns false if the window is full or all chunks are sent.</summary>
     public bool TryNext(out long offset, out int length)
@@ -68,15 +68,15 @@ public sealed class SnapshotSending
         {
             Acknowledged = received;
             _next = Math.Max(_next, received);
-            _movedAt = now;
+            _lastProgressAt = now;
         }
 
         // A lower offset comes from a receiver that lost its data or from a delayed acknowledgement. Only the timeout can tell them apart.
-        if (isGap && received == Acknowledged && _wentBackTo != received)
+        if (isGap && received == Acknowledged && _rewoundTo != received)
         {
-            _wentBackTo = received;
+            _rewoundTo = received;
             _next = received;
-            _movedAt = now;
+            _lastProgressAt = now;
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class SnapshotSending
         if (received is { } lower && lower >= 0 && lower < Acknowledged)
             Acknowledged = lower;
         _next = Acknowledged;
-        _wentBackTo = -1;
-        _movedAt = now;
+        _rewoundTo = -1;
+        _lastProgressAt = now;
     }
 }

@@ -20,9 +20,9 @@ internal sealed class RecordWriter
     private SnapshotMeta? _snapshot;
 
     // The contents of the record in flight.
-    private HardState? _flyingHard;
-    private SnapshotMeta? _flyingSnapshot;
-    private LogIndex _flyingClaim;
+    private HardState? _inFlightHard;
+    private SnapshotMeta? _inFlightSnapshot;
+    private LogIndex _inFlightLastIndex;
 
     public RecordWriter(long lastNumber, LogIndex durable, int maxEntries, long maxBytes)
     {
@@ -57,7 +57,7 @@ internal sealed class RecordWriter
             _written = from.Previous;
         }
 
-        LowerClaims(from.Previous);
+        LimitDurableTo(from.Previous);
     }
 
     /// <summary>Adds a locally taken snapshot to the next record, without changing the log.</summary>
@@ -73,7 +73,7 @@ internal sealed class RecordWriter
         _snapshot = installed;
         _truncateFrom = installed.Id.Index.Next;
         _written = installed.Id.Index;
-        LowerClaims(committed);
+        LimitDurableTo(committed);
     }
 
     /// <summary>Returns the next record, or null if there is nothing to write or a record is in flight.</summary>
@@ -95,9 +95,9 @@ internal sealed class RecordWriter
         var record = new StorageRecord(LastNumber, newHard, _snapshot, _truncateFrom, entries);
         _written = new LogIndex(_written.Value + entries.Length);
         _issuedHard = hard;
-        _flyingHard = hard;
-        _flyingSnapshot = _snapshot;
-        _flyingClaim = _written;
+        _inFlightHard = hard;
+        _inFlightSnapshot = _snapshot;
+        _inFlightLastIndex = _written;
         _snapshot = null;
         _truncateFrom = null;
         InFlight = LastNumber;
@@ -108,10 +108,10 @@ internal sealed class RecordWriter
     public SnapshotMeta? Complete()
     {
         InFlight = 0;
-        _durableHard = _flyingHard;
-        Durable = LogIndex.Max(Durable, _flyingClaim);
-        var snapshot = _flyingSnapshot;
-        _flyingSnapshot = null;
+        _durableHard = _inFlightHard;
+        Durable = LogIndex.Max(Durable, _inFlightLastIndex);
+        var snapshot = _inFlightSnapshot;
+        _inFlightSnapshot = null;
         return snapshot;
     }
 
@@ -123,13 +123,13 @@ internal sealed class RecordWriter
         writer.Write(InFlight == 0 ? 0 : 1);
         EncodeHard(writer, _durableHard);
         EncodeHard(writer, _issuedHard);
-        EncodeHard(writer, InFlight == 0 ? null : _flyingHard);
+        EncodeHard(writer, InFlight == 0 ? null : _inFlightHard);
         writer.Write(Durable.Value - origin.Value);
         writer.Write(_written.Value - origin.Value);
-        writer.Write(InFlight == 0 ? -1 : _flyingClaim.Value);
+        writer.Write(InFlight == 0 ? -1 : _inFlightLastIndex.Value);
         writer.Write(_truncateFrom?.Value ?? -1);
         writer.Write(_snapshot?.Id.Index.Value ?? -1);
-        writer.Write(_flyingSnapshot?.Id.Index.Value ?? -1);
+        writer.Write(_inFlightSnapshot?.Id.Index.Value ?? -1);
     }
 
     private static void EncodeHard(IStateWriter writer, HardState? hard)
@@ -138,9 +138,9 @@ internal sealed class RecordWriter
         writer.WriteMember(hard?.Vote ?? Identity.None);
     }
 
-    private void LowerClaims(LogIndex upTo)
+    private void LimitDurableTo(LogIndex upTo)
     {
         Durable = LogIndex.Min(Durable, upTo);
-        _flyingClaim = LogIndex.Min(_flyingClaim, upTo);
+        _inFlightLastIndex = LogIndex.Min(_inFlightLastIndex, upTo);
     }
 }

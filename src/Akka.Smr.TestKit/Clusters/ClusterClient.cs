@@ -11,11 +11,11 @@ namespace Akka.Smr.TestKit.Clusters;
 internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, string session)
 {
     // If the contacted node dies, no reply arrives. A retry is harmless.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ShortestRest = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMilliseconds(200);
 
-    private readonly SeededRandom _chance = world.RandomOf(session);
+    private readonly SeededRandom _random = world.RandomOf(session);
     private long _sequence;
     private long _attempt;
 
@@ -32,16 +32,16 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
         var attempt = ++_attempt;
         var running = group.Members.Where(node => world[node].State == NodeState.Running).ToList();
         if (running.Count > 0)
-            group.Ask(_chance.Pick(running), call.IsQuery ? call.Message : new SmrCommand(call.Message, call.Key.Session, call.Key.Sequence), Answered);
-        Later(running.Count > 0 ? Patience : LongestRest);
+            group.Ask(_random.Pick(running), call.IsQuery ? call.Message : new SmrCommand(call.Message, call.Key.Session, call.Key.Sequence), OnReply);
+        RetryAfter(running.Count > 0 ? AttemptTimeout : MaxBackoff);
 
-        void Answered(object answer)
+        void OnReply(object answer)
         {
             if (!call.IsOpen)
                 return;
-            if (Read(answer) is not { } outcome)
+            if (Classify(answer) is not { } outcome)
             {
-                Later(_chance.Next(ShortestRest, LongestRest));
+                RetryAfter(_random.Next(MinBackoff, MaxBackoff));
                 return;
             }
 
@@ -49,7 +49,7 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
             ended();
         }
 
-        void Later(TimeSpan rest) => world.After(rest, "client", () =>
+        void RetryAfter(TimeSpan delay) => world.After(delay, "client", () =>
         {
             if (attempt == _attempt)
                 Send(call, ended);
@@ -57,7 +57,7 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
     }
 
     /// <summary>Returns the final outcome that a reply reports, or null if the call should be retried.</summary>
-    private static (Outcome Outcome, Answer Answer, Exception? Failure)? Read(object answer) => answer switch
+    private static (Outcome Outcome, Answer Answer, Exception? Failure)? Classify(object answer) => answer switch
     {
         Status.Failure { Cause: SmrCommandFailedException failed } => (Outcome.Done, Answer.Failure(failed.Message), failed),
         Status.Failure { Cause: SmrRejectedException { Reason: SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.NotHandled } misuse } =>

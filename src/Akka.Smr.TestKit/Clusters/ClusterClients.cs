@@ -4,9 +4,9 @@ using Akka.Smr.TestKit.StateMachines;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>All clients of a cluster and the calls that they have made.</summary>
-internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, InMemoryStateMachine alone)
+internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group, InMemoryStateMachine reference)
 {
-    private static readonly TimeSpan LongestThought = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxThinkTime = TimeSpan.FromMilliseconds(200);
 
     private readonly Stack<ClusterClient> _idle = [];
     private readonly List<ClusterCall> _calls = [];
@@ -27,13 +27,13 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
     /// <summary>Starts a client that keeps sending calls.</summary>
     public void Start(Func<SeededRandom, object> next)
     {
-        var (client, chance, generation) = (NewClient(), world.RandomOf($"client {_clients}"), _generation);
-        Think();
+        var (client, random, generation) = (NewClient(), world.RandomOf($"client {_clients}"), _generation);
+        ScheduleNext();
 
-        void Think() => world.After(chance.Next(TimeSpan.FromMilliseconds(1), LongestThought), "client", () =>
+        void ScheduleNext() => world.After(random.Next(TimeSpan.FromMilliseconds(1), MaxThinkTime), "client", () =>
         {
             if (generation == _generation)
-                Send(client, next(chance), Think);
+                Send(client, next(random), ScheduleNext);
         });
     }
 
@@ -42,7 +42,7 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
 
     private ClusterCall Send(ClusterClient client, object message, Action ended)
     {
-        var isQuery = alone.TakesAsQuery(message);
+        var isQuery = reference.IsQuery(message);
         var call = new ClusterCall
         {
             Message = message,

@@ -5,12 +5,12 @@ namespace Akka.Smr.TestKit.Clusters;
 /// <summary>Injects faults into the nodes one after another, as the seed decides. Each fault ends by itself.</summary>
 internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @operator)
 {
-    private static readonly TimeSpan ShortestRest = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LongestRest = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ShortestTrouble = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestTrouble = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinFaultDuration = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxFaultDuration = TimeSpan.FromSeconds(2);
 
-    private readonly SeededRandom _chance = world.RandomOf("nemesis");
+    private readonly SeededRandom _random = world.RandomOf("nemesis");
     private readonly List<Action<SimulatedNode, SimulatedNode>> _deck = [];
     private Troubles _troubles;
     private long _generation;
@@ -21,38 +21,38 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
         _deck.Clear();
         _troubles = troubles;
         if (troubles != Troubles.None)
-            Rest();
+            ScheduleNext();
     }
 
     public void Stop() => _generation++;
 
-    private void Rest()
+    private void ScheduleNext()
     {
         var generation = _generation;
-        world.After(_chance.Next(ShortestRest, LongestRest), "nemesis", () =>
+        world.After(_random.Next(MinInterval, MaxInterval), "nemesis", () =>
         {
             if (generation != _generation)
                 return;
-            Strike();
-            Rest();
+            InjectFault();
+            ScheduleNext();
         });
     }
 
-    private void Strike()
+    private void InjectFault()
     {
         // Draws without replacement, like from a deck of cards: every fault occurs once before any occurs again.
         if (_deck.Count == 0)
-            _deck.AddRange(Cards().Where(card => _troubles.HasFlag(card.Kind)).Select(card => card.Inject));
-        var node = _chance.Pick(world.Nodes);
-        var other = _chance.Pick(world.Nodes);
+            _deck.AddRange(FaultCatalog().Where(card => _troubles.HasFlag(card.Kind)).Select(card => card.Inject));
+        var node = _random.Pick(world.Nodes);
+        var other = _random.Pick(world.Nodes);
         if (node.State != NodeState.Running)
             return;
-        var trouble = _chance.Pick(_deck);
-        _deck.Remove(trouble);
-        trouble(node, other);
+        var fault = _random.Pick(_deck);
+        _deck.Remove(fault);
+        fault(node, other);
     }
 
-    private IEnumerable<(Troubles Kind, Action<SimulatedNode, SimulatedNode> Inject)> Cards() =>
+    private IEnumerable<(Troubles Kind, Action<SimulatedNode, SimulatedNode> Inject)> FaultCatalog() =>
     [
         (Troubles.Kills, (node, _) => Down(node, node.Kill)),
         (Troubles.Kills, (node, _) => Down(node, node.Kill)),
@@ -60,33 +60,33 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
         (Troubles.Kills, (_, _) => All(static node => node.Kill())),
         (Troubles.PowerCuts, (node, _) => Down(node, node.Crash)),
         (Troubles.PowerCuts, (_, _) => All(static node => node.Crash())),
-        (Troubles.Pauses, (node, _) => Passing(node.Pause, () => Resume(node))),
+        (Troubles.Pauses, (node, _) => InjectTemporarily(node.Pause, () => Resume(node))),
         (Troubles.Partitions, (node, _) => Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
         (Troubles.Partitions, (node, _) => Links(world.Network.Around(node.Name), static links => links.Partition(), static links => links.Heal())),
         (Troubles.Partitions, (node, other) => Pair(node, other, static links => links.Partition(), static links => links.Heal())),
         (Troubles.BadNetwork, (node, other) => Pair(node, other, static links => links.Reset(), static _ => { })),
         (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), static links => links.Loss(0.2), static links => links.Loss(0))),
         (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), static links => links.Duplication(0.5), static links => links.Duplication(0))),
-        (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), Slow(_chance.Next(40)), Slow(0))),
-        (Troubles.BadDisks, (node, _) => Passing(node.Disk.Stall, node.Disk.Resume)),
-        (Troubles.BadDisks, (node, _) => Passing(node.Disk.Fill, node.Disk.Free)),
+        (Troubles.BadNetwork, (node, _) => Links(world.Network.Around(node.Name), Slow(_random.Next(40)), Slow(0))),
+        (Troubles.BadDisks, (node, _) => InjectTemporarily(node.Disk.Stall, node.Disk.Resume)),
+        (Troubles.BadDisks, (node, _) => InjectTemporarily(node.Disk.Fill, node.Disk.Free)),
         (Troubles.BadDisks, (node, _) => node.Disk.FailNextWrite()),
         (Troubles.BadDisks, (node, _) => node.Disk.FailNextWrite(WriteFault.Unknown)),
         (Troubles.BadDisks, (node, _) => node.Disk.FailNextRead()),
         (Troubles.LostDisks, (node, _) => LoseDisk(node)),
-        (Troubles.Clocks, (node, _) => node.Clock.Jump(_chance.Next(TimeSpan.FromHours(-2), TimeSpan.FromHours(2)))),
-        (Troubles.Clocks, (node, _) => node.Clock.Drift(_chance.Next(4000) - 2000)),
+        (Troubles.Clocks, (node, _) => node.Clock.Jump(_random.Next(TimeSpan.FromHours(-2), TimeSpan.FromHours(2)))),
+        (Troubles.Clocks, (node, _) => node.Clock.Drift(_random.Next(4000) - 2000)),
         (Troubles.Operators, (node, other) => @operator.Tell(node, new TransferLeadership(other.Name))),
         (Troubles.Operators, (node, _) => @operator.Tell(node, DemandSnapshot.Instance)),
     ];
 
-    private void Passing(Action begin, Action end)
+    private void InjectTemporarily(Action begin, Action end)
     {
         begin();
-        world.After(_chance.Next(ShortestTrouble, LongestTrouble), "nemesis", end);
+        world.After(_random.Next(MinFaultDuration, MaxFaultDuration), "nemesis", end);
     }
 
-    private void Down(SimulatedNode node, Action end) => Passing(end, () => Revive(node));
+    private void Down(SimulatedNode node, Action end) => InjectTemporarily(end, () => RestartIfDown(node));
 
     private void All(Action<SimulatedNode> end)
     {
@@ -100,7 +100,7 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
             @operator.LoseDisk(node);
     }
 
-    private void Links(Links links, Action<Links> begin, Action<Links> end) => Passing(() => begin(links), () => end(links));
+    private void Links(Links links, Action<Links> begin, Action<Links> end) => InjectTemporarily(() => begin(links), () => end(links));
 
     private void Pair(SimulatedNode node, SimulatedNode other, Action<Links> begin, Action<Links> end)
     {
@@ -108,7 +108,7 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
             Links(world.Network.OneWay(node.Name, other.Name), begin, end);
     }
 
-    private void Revive(SimulatedNode node)
+    private void RestartIfDown(SimulatedNode node)
     {
         if (node.State == NodeState.Down)
             @operator.Start(node);

@@ -11,15 +11,15 @@ namespace Akka.Smr.TestKit.Clusters;
 /// </summary>
 internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group)
 {
-    private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     // An active configuration may not be committed yet, so a second disk is lost only once the first loss is certainly repaired.
-    private static readonly TimeSpan RestAfterLoss = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DelayAfterLoss = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, SmrRoleChanged> _roles = new(StringComparer.Ordinal);
     private readonly HashSet<ActorSystem> _leaving = [];
     private string? _lost;
-    private bool _isStranger;
+    private bool _isUnknownMember;
     private TimeSpan _nextLoss;
 
     /// <summary>The leader according to the events of the running nodes, or null if there is none.</summary>
@@ -36,7 +36,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
     public bool HasDiverged { get; private set; }
 
     /// <summary>The first unexpected replica fault, or null if there was none.</summary>
-    public string? Complaint { get; private set; }
+    public string? UnexpectedFault { get; private set; }
 
     /// <summary>Starts a node's process, killing it first if it is running.</summary>
     public void Start(SimulatedNode node)
@@ -45,7 +45,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
             node.Kill();
         _roles.Remove(node.Name);
         group.Start(node.Name);
-        var listener = node.System.ActorOf(Props.Create(() => new Listener(node, Hear)));
+        var listener = node.System.ActorOf(Props.Create(() => new Listener(node, OnEvent)));
         node.System.EventStream.Subscribe(listener, typeof(SmrEvent));
         node.System.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
     }
@@ -60,7 +60,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
     /// <summary>Gives a node an empty disk and adds it back to the group.</summary>
     public void LoseDisk(SimulatedNode node)
     {
-        (_lost, _isStranger) = (node.Name, true);
+        (_lost, _isUnknownMember) = (node.Name, true);
         if (node.State != NodeState.Down)
             node.Kill();
         node.Disk.Wipe();
@@ -97,25 +97,25 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
             return;
         foreach (var node in world.Nodes)
             Tell(node, new ChangeMembership(MembershipStep.Add, lost, SimulatedGroup.AddressOf(lost)));
-        world.After(Round, "operator", AddLost);
+        world.After(RetryInterval, "operator", AddLost);
     }
 
-    private void Hear(SimulatedNode node, object notification)
+    private void OnEvent(SimulatedNode node, object notification)
     {
         switch (notification)
         {
             case SmrRoleChanged role:
                 _roles[node.Name] = role;
                 break;
-            case SmrMembershipChanged changed when node.Name == _lost && !_isStranger:
+            case SmrMembershipChanged changed when node.Name == _lost && !_isUnknownMember:
                 if (changed.Members.Count == group.Members.Count && changed.Members.All(member => member.Kind == "voter"))
-                    (_lost, _nextLoss) = (null, world.Now + RestAfterLoss);
+                    (_lost, _nextLoss) = (null, world.Now + DelayAfterLoss);
                 break;
             case SmrReplicaRecovered when node.Name == _lost:
-                _isStranger = false;
+                _isUnknownMember = false;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.NotAMember } when node.Name == _lost:
-                _isStranger = true;
+                _isUnknownMember = true;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged } when node.Disk.IsDamaged:
                 break;
@@ -123,12 +123,12 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
                 HasDiverged = true;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups } fault:
-                Complaint ??= $"the replica on {node.Name} has stopped ({fault.Kind}): {fault.Detail}";
+                UnexpectedFault ??= $"the replica on {node.Name} has stopped ({fault.Kind}): {fault.Detail}";
                 break;
             case ThisActorSystemQuarantinedEvent:
                 // The process must be restarted, because its peers ignore it now. Do that later, not while it is publishing this event.
                 var system = node.System;
-                world.After(Round, "operator", () =>
+                world.After(RetryInterval, "operator", () =>
                 {
                     if (node.System == system && node.State == NodeState.Running)
                         Start(node);
@@ -139,8 +139,8 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         }
     }
 
-    private sealed class Listener(SimulatedNode node, Action<SimulatedNode, object> heard) : UntypedActor
+    private sealed class Listener(SimulatedNode node, Action<SimulatedNode, object> onEvent) : UntypedActor
     {
-        protected override void OnReceive(object message) => heard(node, message);
+        protected override void OnReceive(object message) => onEvent(node, message);
     }
 }

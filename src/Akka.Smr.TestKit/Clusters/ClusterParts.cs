@@ -8,30 +8,30 @@ internal sealed class ClusterParts
     public const string GroupName = "simulated";
 
     /// <summary>The virtual time limit for operations that should complete quickly.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(1);
 
     public ClusterParts(ulong seed, SimulatedClusterSettings settings)
     {
         World = new SimulatedWorld(seed);
-        Chance = World.RandomOf("script");
-        Alone = new InMemoryStateMachine(settings.StateMachine!, settings.Config);
+        Random = World.RandomOf("script");
+        Reference = new InMemoryStateMachine(settings.StateMachine!, settings.Config);
         var members = Enumerable.Range(1, settings.Nodes).Select(number => $"n{number}").ToArray();
-        Group = new SimulatedGroup(World, GroupName, Witness.Watch(settings.StateMachine!), members, ClusterSettings.For(settings.Config)) { Effects = settings.Effects };
+        Group = new SimulatedGroup(World, GroupName, Recorder.Watch(settings.StateMachine!), members, ClusterSettings.For(settings.Config)) { Effects = settings.Effects };
         Operator = new ClusterOperator(World, Group);
         Nemesis = new ClusterNemesis(World, Operator);
-        Clients = new ClusterClients(World, Group, Alone);
+        Clients = new ClusterClients(World, Group, Reference);
     }
 
     public SimulatedWorld World { get; }
 
-    public SeededRandom Chance { get; }
+    public SeededRandom Random { get; }
 
     public SimulatedGroup Group { get; }
 
     /// <summary>One unreplicated copy of the state machine.</summary>
-    public InMemoryStateMachine Alone { get; }
+    public InMemoryStateMachine Reference { get; }
 
-    public ExecutionRecorder Witness { get; } = new();
+    public ExecutionRecorder Recorder { get; } = new();
 
     public ClusterOperator Operator { get; }
 
@@ -43,17 +43,17 @@ internal sealed class ClusterParts
     public List<ClusterReader> Readers { get; } = [];
 
     /// <summary>A hint for failure messages on how to diagnose a non-deterministic state machine.</summary>
-    public string Hint => $"If {Alone.Name} depends on anything besides its commands, or its snapshot omits part of the state, DeterminismCheck.Of<{Alone.Name}>(commands) can find the cause.";
+    public string Hint => $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, DeterminismCheck.Of<{Reference.Name}>(commands) can find the cause.";
 
     /// <summary>Throws if the replicas have diverged or an unexpected fault was recorded.</summary>
-    public void Complain()
+    public void ThrowIfFailed()
     {
         if (Operator.HasDiverged)
-            throw Differing();
-        if ((Operator.Complaint ?? Witness.Contradiction) is { } complaint)
-            throw new SimulationException(complaint);
+            throw DivergenceError();
+        if ((Operator.UnexpectedFault ?? Recorder.Contradiction) is { } problem)
+            throw new SimulationException(problem);
     }
 
     /// <summary>Creates the exception for diverged replicas.</summary>
-    public SimulationException Differing() => new($"its replicas have diverged although they executed the same commands. {Hint}");
+    public SimulationException DivergenceError() => new($"its replicas have diverged although they executed the same commands. {Hint}");
 }

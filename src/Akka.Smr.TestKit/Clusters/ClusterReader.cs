@@ -11,10 +11,10 @@ namespace Akka.Smr.TestKit.Clusters;
 /// </summary>
 internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, string name)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LongestRest = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxPollDelay = TimeSpan.FromMilliseconds(200);
 
-    private readonly SeededRandom _chance = world.RandomOf(name);
+    private readonly SeededRandom _random = world.RandomOf(name);
     private readonly List<(long Sequence, byte[]? Event)> _read = [];
     private long _attempt;
 
@@ -29,39 +29,39 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
     public long Last { get; private set; }
 
     /// <summary>Keeps reading indefinitely.</summary>
-    public void Go()
+    public void Poll()
     {
         var running = group.Members.Where(node => world[node].State == NodeState.Running).ToList();
 
         // If the contacted node dies, no reply arrives.
-        var attempt = Later(running.Count > 0 ? Patience : LongestRest);
+        var attempt = PollAfter(running.Count > 0 ? AttemptTimeout : MaxPollDelay);
         if (running.Count > 0)
-            group[_chance.Pick(running)].Tell(new EventsRequest(Last, new Answered(Hear)), ActorRefs.NoSender);
+            group[_random.Pick(running)].Tell(new EventsRequest(Last, new CallbackCompletion(OnResult)), ActorRefs.NoSender);
 
-        void Hear(SmrResult<object?> result)
+        void OnResult(SmrResult<object?> result)
         {
             if (attempt != _attempt)
                 return;
             if (result.Value is EventsPage page)
-                Take(page);
-            Later(_chance.Next(TimeSpan.FromMilliseconds(1), LongestRest));
+                RecordPage(page);
+            PollAfter(_random.Next(TimeSpan.FromMilliseconds(1), MaxPollDelay));
         }
 
     }
 
     /// <summary>Schedules the next read, which is skipped if another one has been scheduled by then.</summary>
-    private long Later(TimeSpan rest)
+    private long PollAfter(TimeSpan rest)
     {
         var attempt = ++_attempt;
         world.After(rest, "reader", () =>
         {
             if (attempt == _attempt)
-                Go();
+                Poll();
         });
         return attempt;
     }
 
-    private void Take(EventsPage page)
+    private void RecordPage(EventsPage page)
     {
         // This reader's position is always valid. A refusal is recorded as a step backwards, which the feed checker reports.
         if (page.Kind is EventsAnswer.Trimmed or EventsAnswer.BeyondEnd)
@@ -75,8 +75,8 @@ internal sealed class ClusterReader(SimulatedWorld world, SimulatedGroup group, 
             _read.Add((Last = sequence++, before[..^rest.Length].ToArray()));
     }
 
-    private sealed class Answered(Action<SmrResult<object?>> take) : RequestCompletion
+    private sealed class CallbackCompletion(Action<SmrResult<object?>> onResult) : RequestCompletion
     {
-        public override void Answer(in SmrResult<object?> result) => take(result);
+        public override void Answer(in SmrResult<object?> result) => onResult(result);
     }
 }

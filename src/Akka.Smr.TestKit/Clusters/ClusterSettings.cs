@@ -8,12 +8,12 @@ namespace Akka.Smr.TestKit.Clusters;
 /// </summary>
 internal static class ClusterSettings
 {
-    private static readonly Config Hasty = ConfigurationFactory.ParseString("""
+    private static readonly Config LowThresholds = ConfigurationFactory.ParseString("""
         akka.smr.group {
           raft { snapshot-after-entries = 60, trailing-entries = 10 }
           digest-interval-entries = 100
         }
         """);
 
-    public static Config For(Config? users) => (users ?? Config.Empty).WithFallback(Hasty);
+    public static Config For(Config? userConfig) => (userConfig ?? Config.Empty).WithFallback(LowThresholds);
 }

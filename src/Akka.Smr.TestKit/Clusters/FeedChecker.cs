@@ -9,25 +9,25 @@ namespace Akka.Smr.TestKit.Clusters;
 /// Checks that readers received exactly the events that the unreplicated state machine published: each once, in order and unchanged. Also
 /// checks that every replica has all retained events, whatever happened to its disk.
 /// </summary>
-internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone)
+internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine reference)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly List<byte[]> _published = alone.Published();
+    private readonly List<byte[]> _published = reference.Published();
 
     /// <summary>Throws for the first event that is missing or differs.</summary>
-    public void Judge()
+    public void Check()
     {
         if (_published.Count == 0)
             return;
         foreach (var reader in parts.Readers)
-            Judge(reader);
+            Check(reader);
         foreach (var member in parts.Group.Members)
-            JudgeReplica(member);
+            CheckReplica(member);
     }
 
-    private void Judge(ClusterReader reader)
+    private void Check(ClusterReader reader)
     {
         Await(() => reader.Last >= _published.Count, () => $"{reader.Name} is stuck at event {reader.Last} of {_published.Count}");
         var last = 0L;
@@ -41,14 +41,14 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
         }
     }
 
-    private void JudgeReplica(string member)
+    private void CheckReplica(string member)
     {
-        var after = ReadEvents.FromFirstLeft;
+        var after = ReadEvents.FromOldest;
         while (after < _published.Count)
         {
             EventsPage? page = null;
             Await(() => (page = Ask(member, after)).Kind != EventsAnswer.NotHere, () => $"{member} did not obtain the events after {after} in time");
-            if (page!.Kind == EventsAnswer.Trimmed || page.Events.IsEmpty || (after != ReadEvents.FromFirstLeft && page.First != after + 1))
+            if (page!.Kind == EventsAnswer.Trimmed || page.Events.IsEmpty || (after != ReadEvents.FromOldest && page.First != after + 1))
                 throw new SimulationException($"{member} was asked for the events after {after}, but returned {page.Kind} starting at {page.First}.");
             var rest = page.Events;
             after = page.First - 1;
@@ -58,20 +58,20 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine alone
     }
 
     private EventsPage Ask(string member, long after) =>
-        parts.World.RunUntil(parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.Patience);
+        parts.World.RunUntil(parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.DefaultTimeout);
 
-    private void Compare(string who, long sequence, ReadOnlySpan<byte> read)
+    private void Compare(string source, long sequence, ReadOnlySpan<byte> read)
     {
         if (sequence > _published.Count || !read.SequenceEqual(_published[(int)sequence - 1]))
-            throw new SimulationException($"event {sequence} from {who} differs from the one that an unreplicated {alone.Name} published. {parts.Hint}");
+            throw new SimulationException($"event {sequence} from {source} differs from the one that an unreplicated {reference.Name} published. {parts.Hint}");
     }
 
-    private void Await(Func<bool> condition, Func<string> otherwise)
+    private void Await(Func<bool> condition, Func<string> failureMessage)
     {
-        for (var deadline = parts.World.Now + Patience; !condition(); parts.World.RunFor(Round))
+        for (var deadline = parts.World.Now + CheckTimeout; !condition(); parts.World.RunFor(PollInterval))
         {
             if (parts.World.Now > deadline)
-                throw new SimulationException($"{otherwise()}.");
+                throw new SimulationException($"{failureMessage()}.");
         }
     }
 }

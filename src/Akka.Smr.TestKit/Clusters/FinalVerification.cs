@@ -11,14 +11,14 @@ namespace Akka.Smr.TestKit.Clusters;
 /// </summary>
 internal sealed class FinalVerification(ClusterParts parts)
 {
-    private static readonly TimeSpan Convalescence = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly SimulatedWorld _world = parts.World;
 
     /// <summary>Throws for the first violated guarantee.</summary>
     /// <returns>The number of replies checked.</returns>
-    public long Judge(StateMachineModel? model)
+    public long Verify(StateMachineModel? model)
     {
         parts.Nemesis.Stop();
         parts.Clients.Stop();
@@ -26,22 +26,22 @@ internal sealed class FinalVerification(ClusterParts parts)
         Await(() => parts.Clients.Calls.All(static call => !call.IsOpen), "the group does not answer after all faults have ended");
         List<GroupStatus> statuses = [];
         Await(() => Agree(statuses = Statuses()), "the replicas do not converge after all faults have ended");
-        parts.Complain();
+        parts.ThrowIfFailed();
         AssertEqualDigests();
-        new HistoryChecker(parts, model).Judge();
-        new FeedChecker(parts, parts.Alone).Judge();
+        new HistoryChecker(parts, model).Check();
+        new FeedChecker(parts, parts.Reference).Check();
         return parts.Clients.Calls.Count(static call => call.Outcome == Outcome.Done);
     }
 
-    private void Await(Func<bool> condition, string otherwise)
+    private void Await(Func<bool> condition, string failureMessage)
     {
-        var deadline = _world.Now + Convalescence;
+        var deadline = _world.Now + RecoveryTimeout;
         while (!condition())
         {
-            parts.Complain();
+            parts.ThrowIfFailed();
             if (_world.Now > deadline)
-                throw new SimulationException($"{otherwise}:\n{Describe()}");
-            _world.RunFor(Round);
+                throw new SimulationException($"{failureMessage}:\n{Describe()}");
+            _world.RunFor(PollInterval);
         }
     }
 
@@ -52,12 +52,12 @@ internal sealed class FinalVerification(ClusterParts parts)
     {
         var digests = parts.Group.Members.Select(name => AskReplica<DigestAnswer>(name, GetDigest.Instance).Digest).ToList();
         if (digests.Select(static digest => (digest.Chain, digest.State)).Distinct().Count() > 1)
-            throw parts.Differing();
+            throw parts.DivergenceError();
     }
 
     private List<GroupStatus> Statuses() => [.. parts.Group.Members.Select(name => AskReplica<StatusReport>(name, GetStatus.Instance).Status)];
 
-    private T AskReplica<T>(string node, object question) => _world.RunUntil(parts.Group.Replica(node).Ask<T>(question), ClusterParts.Patience);
+    private T AskReplica<T>(string node, object request) => _world.RunUntil(parts.Group.Replica(node).Ask<T>(request), ClusterParts.DefaultTimeout);
 
     private string Describe()
     {

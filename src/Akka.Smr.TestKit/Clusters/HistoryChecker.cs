@@ -14,7 +14,7 @@ namespace Akka.Smr.TestKit.Clusters;
 internal sealed class HistoryChecker
 {
     private readonly ClusterParts _parts;
-    private readonly InMemoryStateMachine _alone;
+    private readonly InMemoryStateMachine _reference;
     private readonly Func<object, Answer>? _model;
     private readonly Dictionary<(string, long), ClusterCall> _commands;
     private readonly Dictionary<ClusterCall, long> _ranAt = [];
@@ -23,40 +23,40 @@ internal sealed class HistoryChecker
 
     public HistoryChecker(ClusterParts parts, StateMachineModel? model)
     {
-        (_parts, _alone, _model) = (parts, parts.Alone, model?.Begin());
+        (_parts, _reference, _model) = (parts, parts.Reference, model?.Start());
         _commands = parts.Clients.Calls.Where(static call => !call.IsQuery).ToDictionary(static call => call.Key);
         _queries = [.. parts.Clients.Calls.Where(static call => call.IsQuery && call.Outcome == Outcome.Done)];
         _replies = new Queue<ClusterCall>(_commands.Values.Where(static call => call.Outcome == Outcome.Done).OrderBy(static call => call.ReturnedAt));
     }
 
-    private string Expected => _model is null ? $"an unreplicated {_alone.Name}" : "the model";
+    private string Expected => _model is null ? $"an unreplicated {_reference.Name}" : "the model";
 
     /// <summary>Throws for the first wrong reply.</summary>
-    public void Judge()
+    public void Check()
     {
-        var positions = new Queue<Position>(_parts.Witness.Queries);
+        var positions = new Queue<Position>(_parts.Recorder.Queries);
         ClusterCall? latest = null;
-        foreach (var run in _parts.Witness.Commands)
+        foreach (var run in _parts.Recorder.Commands)
         {
-            AnswerQueries(positions, run.Entry.Index.Value);
+            MatchQueries(positions, run.Entry.Index.Value);
             var call = run.Session.Length > 0 ? _commands.GetValueOrDefault((run.Session, run.Sequence)) : null;
             if (call is not null)
             {
-                AssertFirst(call, run.Entry.Index.Value);
-                AssertInTime(call, latest);
+                AssertExecutedOnce(call, run.Entry.Index.Value);
+                AssertRealTimeOrder(call, latest);
                 if (latest is null || call.InvokedAt > latest.InvokedAt)
                     latest = call;
             }
 
-            _alone.SwitchTo(run.Version);
-            var answer = _alone.Run(run.Entry, run.Body);
+            _reference.SwitchTo(run.Version);
+            var answer = _reference.Run(run.Entry, run.Body);
             if (_model is not null && call is not null)
                 answer = _model(call.Message);
             if (call?.Outcome == Outcome.Done && !Agree(call.Answer, answer))
                 throw new SimulationException($"{call.Message} was answered with {call.Answer}, but {Expected} answers {answer}.{Hint}");
         }
 
-        AnswerQueries(positions, long.MaxValue);
+        MatchQueries(positions, long.MaxValue);
         if (_queries.Count > 0)
             throw Unexplained(_queries[0]);
         if (_commands.Values.FirstOrDefault(call => call.Outcome == Outcome.Done && !_ranAt.ContainsKey(call)) is { } lost)
@@ -65,7 +65,7 @@ internal sealed class HistoryChecker
 
     private string Hint => _model is null ? $" {_parts.Hint}" : "";
 
-    private void AssertFirst(ClusterCall call, long index)
+    private void AssertExecutedOnce(ClusterCall call, long index)
     {
         if (!_ranAt.TryAdd(call, index))
             throw new SimulationException($"{call} was executed twice: at index {_ranAt[call]} and at index {index} of the log.");
@@ -77,7 +77,7 @@ internal sealed class HistoryChecker
             throw Unexplained(late);
     }
 
-    private static void AssertInTime(ClusterCall call, ClusterCall? latest)
+    private static void AssertRealTimeOrder(ClusterCall call, ClusterCall? latest)
     {
         if (latest is not null && call.ReturnedAt < latest.InvokedAt)
             throw new SimulationException($"{call} returned before {latest} was invoked, but was executed after it.");
@@ -87,7 +87,7 @@ internal sealed class HistoryChecker
     /// Removes the queries that can have been answered before the next command: a replica served a query at this position, and the reply
     /// there matches the client's.
     /// </summary>
-    private void AnswerQueries(Queue<Position> positions, long next)
+    private void MatchQueries(Queue<Position> positions, long next)
     {
         while (positions.TryPeek(out var position) && position.At.Index.Value < next)
         {
@@ -95,7 +95,7 @@ internal sealed class HistoryChecker
 
             // Any call that returned before a query was invoked must precede it. That applies to commands and to other queries, which are
             // earlier in the list.
-            var limit = FirstReplyToCome();
+            var limit = EarliestPendingReturn();
             for (var i = 0; i < _queries.Count && _queries[i].InvokedAt < limit;)
             {
                 if (IsAnsweredHere(_queries[i], position))
@@ -107,7 +107,7 @@ internal sealed class HistoryChecker
     }
 
     /// <summary>Returns the earliest return time of a command that has not been executed yet.</summary>
-    private long FirstReplyToCome()
+    private long EarliestPendingReturn()
     {
         while (_replies.TryPeek(out var call) && _ranAt.ContainsKey(call))
             _replies.Dequeue();
@@ -115,7 +115,7 @@ internal sealed class HistoryChecker
     }
 
     private bool IsAnsweredHere(ClusterCall query, in Position position) =>
-        Agree(query.Answer, _model is not null ? _model(query.Message) : _alone.Ask(_alone.Encode(query.Message), position));
+        Agree(query.Answer, _model is not null ? _model(query.Message) : _reference.Ask(_reference.Encode(query.Message), position));
 
     private SimulationException Unexplained(ClusterCall query) => new(
         $"{query.Message} was answered with {query.Answer}, which was not correct at any moment between invocation and reply, according to {Expected}.{Hint}");
@@ -123,12 +123,12 @@ internal sealed class HistoryChecker
     /// <summary>
     /// True if the replies are equal as objects or as bytes; collections have no value equality. The text of a failure is not compared.
     /// </summary>
-    private bool Agree(in Answer told, in Answer expected)
+    private bool Agree(in Answer actual, in Answer expected)
     {
-        if (told.IsFailure || expected.IsFailure)
-            return told.IsFailure == expected.IsFailure;
-        return Equals(told.Value, expected.Value) || Bytes(told.Value).AsSpan().SequenceEqual(Bytes(expected.Value));
+        if (actual.IsFailure || expected.IsFailure)
+            return actual.IsFailure == expected.IsFailure;
+        return Equals(actual.Value, expected.Value) || Bytes(actual.Value).AsSpan().SequenceEqual(Bytes(expected.Value));
     }
 
-    private byte[] Bytes(object? reply) => UserPayload.Encode(_alone.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
+    private byte[] Bytes(object? reply) => UserPayload.Encode(_reference.System.Serialization, reply, PayloadUse.Reply, PayloadFormatVersion.Second);
 }

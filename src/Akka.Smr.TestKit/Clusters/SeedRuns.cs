@@ -27,7 +27,7 @@ internal sealed class SeedRuns
         (_settings, _script, _test) = (settings, script, test);
     }
 
-    public SimulatedClusterReport Play(int seeds)
+    public SimulatedClusterReport Run(int seeds)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(seeds);
         var first = _settings.FirstSeed;
@@ -39,7 +39,7 @@ internal sealed class SeedRuns
             seeds = 1;
         }
 
-        PlayAll(first, seeds);
+        RunAll(first, seeds);
         if (_answered == 0)
         {
             throw new SimulationException(
@@ -52,24 +52,24 @@ internal sealed class SeedRuns
     private string Name => _settings.StateMachine!.Type.Name;
 
     /// <summary>Uses dedicated threads, because other tests may be waiting for those of the thread pool.</summary>
-    private void PlayAll(ulong first, int seeds)
+    private void RunAll(ulong first, int seeds)
     {
-        var (begun, failures) = (0, new ConcurrentDictionary<int, ExceptionDispatchInfo>());
-        var players = Enumerable.Range(0, Math.Min(seeds, Environment.ProcessorCount)).Select(_ => new Thread(Play)).ToList();
-        players.ForEach(static player => player.Start());
-        players.ForEach(static player => player.Join());
+        var (started, failures) = (0, new ConcurrentDictionary<int, ExceptionDispatchInfo>());
+        var workers = Enumerable.Range(0, Math.Min(seeds, Environment.ProcessorCount)).Select(_ => new Thread(Run)).ToList();
+        workers.ForEach(static worker => worker.Start());
+        workers.ForEach(static worker => worker.Join());
 
         // Seeds start in order and each runs to completion, so the first failing seed is the same regardless of concurrency.
         if (!failures.IsEmpty)
             failures[failures.Keys.Min()].Throw();
 
-        void Play()
+        void Run()
         {
-            while (failures.IsEmpty && Interlocked.Increment(ref begun) is var number && number <= seeds)
+            while (failures.IsEmpty && Interlocked.Increment(ref started) is var number && number <= seeds)
             {
                 try
                 {
-                    this.Play(first + (ulong)number - 1);
+                    this.Run(first + (ulong)number - 1);
                 }
                 catch (Exception failure)
                 {
@@ -79,13 +79,13 @@ internal sealed class SeedRuns
         }
     }
 
-    private void Play(ulong seed) => SimulatedWorld.Run(() =>
+    private void Run(ulong seed) => SimulatedWorld.Run(() =>
     {
         // Outside the try block: a construction failure is the same for every seed.
         var parts = new ClusterParts(seed, _settings);
         try
         {
-            var answered = Play(parts);
+            var answered = Run(parts);
             lock (_faults)
             {
                 _answered += answered;
@@ -101,12 +101,12 @@ internal sealed class SeedRuns
         }
     });
 
-    private long Play(ClusterParts parts)
+    private long Run(ClusterParts parts)
     {
         foreach (var node in parts.World.Nodes)
             parts.Operator.Start(node);
         _script(new SimulatedCluster(parts));
-        return new FinalVerification(parts).Judge(_settings.Model);
+        return new FinalVerification(parts).Verify(_settings.Model);
     }
 
     private string Report(ulong seed, Exception failure)

@@ -14,7 +14,7 @@ internal static class CanonicalJson
 {
     private const byte Json = 2;
 
-    private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 2 * UserJson.MostDepth };
+    private static readonly JsonDocumentOptions DeepNesting = new() { MaxDepth = 2 * UserJson.MaxNestingDepth };
 
     /// <summary>Renders a reply. The text of a failure is ignored.</summary>
     public static string Of(InMemoryStateMachine machine, in Answer answer) =>
@@ -23,13 +23,13 @@ internal static class CanonicalJson
     /// <summary>Renders the state.</summary>
     public static string Of(InMemoryStateMachine machine)
     {
-        var parts = machine.Parts().Select(part => InOrder(Parse(TextOf(machine, part)))).Order(StringComparer.Ordinal).ToList();
+        var parts = machine.Parts().Select(part => Sorted(Parse(TextOf(machine, part)))).Order(StringComparer.Ordinal).ToList();
         return parts.Count == 1 ? parts[0] : $"[{string.Join(',', parts)}]";
     }
 
     public static JsonElement Parse(string text)
     {
-        using var document = JsonDocument.Parse(text, Deep);
+        using var document = JsonDocument.Parse(text, DeepNesting);
         return document.RootElement.Clone();
     }
 
@@ -57,12 +57,12 @@ internal static class CanonicalJson
         return JsonSerializer.Serialize($"{value} {Convert.ToHexStringLower(bytes)}");
     }
 
-    private static string InOrder(JsonElement value) => value.ValueKind switch
+    private static string Sorted(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => $"{{{string.Join(',', value.EnumerateObject()
             .OrderBy(static member => member.Name, StringComparer.Ordinal)
-            .Select(static member => $"{JsonSerializer.Serialize(member.Name)}:{InOrder(member.Value)}"))}}}",
-        JsonValueKind.Array => $"[{string.Join(',', value.EnumerateArray().Select(InOrder).Order(StringComparer.Ordinal))}]",
+            .Select(static member => $"{JsonSerializer.Serialize(member.Name)}:{Sorted(member.Value)}"))}}}",
+        JsonValueKind.Array => $"[{string.Join(',', value.EnumerateArray().Select(Sorted).Order(StringComparer.Ordinal))}]",
         _ => value.GetRawText(),
     };
 }

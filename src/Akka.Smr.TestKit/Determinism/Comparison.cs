@@ -7,7 +7,7 @@ namespace Akka.Smr.TestKit.Determinism;
 /// <summary>Runs the same commands on several copies of a state machine and compares each copy with the first.</summary>
 internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messages, Config? config)
 {
-    private const string Twice =
+    private const string NotRepeatable =
         "gives different results in two runs: it uses its own clock, random numbers or ids. Get them from Apply.UtcNow, Apply.ClusterTime, Apply.Random and Apply.NewGuid()";
 
     private const string Culture =
@@ -32,35 +32,35 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
     public bool Run()
     {
         var first = new InMemoryStateMachine(stateMachine, config);
-        _commands = [.. messages.Select(message => new Command(first.Encode(message), first.TakesAsQuery(message)))];
-        _expected = [.. new Copy(first, Perturbation.None).Do(_commands)];
+        _commands = [.. messages.Select(message => new Command(first.Encode(message), first.IsQuery(message)))];
+        _expected = [.. new PerturbedCopy(first, Perturbation.None).Execute(_commands)];
 
         // The other process takes a while to start, so compare the in-process copies in the meantime.
-        var order = CopySpec.Of(stateMachine, config, first, _commands);
-        using var elsewhere = OtherProcess.Start(order, inOtherZone: true);
-        Compare(Perturbation.None, Twice);
+        var spec = CopySpec.Of(stateMachine, config, first, _commands);
+        using var otherProcess = OtherProcess.Start(spec, inOtherZone: true);
+        Compare(Perturbation.None, NotRepeatable);
         Compare(Perturbation.OtherCulture, Culture);
         Compare(Perturbation.Restarts, Restart);
         Compare(Perturbation.Rollbacks, Rollback);
-        if (FirstDifference(elsewhere.Steps()) is not { } difference)
+        if (FirstDifference(otherProcess.Steps()) is not { } difference)
             return true;
 
         // That copy differs in several respects, including the time at which it ran. Copies that differ in fewer respects isolate the
         // cause.
-        Compare(Perturbation.None, Twice);
-        using var sameZone = OtherProcess.Start(order, inOtherZone: false);
-        throw Differ(difference, FirstDifference(sameZone.Steps()) is null ? Zone : Process);
+        Compare(Perturbation.None, NotRepeatable);
+        using var sameZone = OtherProcess.Start(spec, inOtherZone: false);
+        throw DifferenceError(difference, FirstDifference(sameZone.Steps()) is null ? Zone : Process);
     }
 
-    private void Compare(Perturbation treatment, string reason)
+    private void Compare(Perturbation perturbation, string reason)
     {
-        if (FirstDifference(new Copy(new InMemoryStateMachine(stateMachine, config), treatment).Do(_commands)) is not { } difference)
+        if (FirstDifference(new PerturbedCopy(new InMemoryStateMachine(stateMachine, config), perturbation).Execute(_commands)) is not { } difference)
             return;
 
         // A coarse clock may have ticked by now. In that case the perturbation is not the cause.
-        if (treatment != Perturbation.None)
-            Compare(Perturbation.None, Twice);
-        throw Differ(difference, reason);
+        if (perturbation != Perturbation.None)
+            Compare(Perturbation.None, NotRepeatable);
+        throw DifferenceError(difference, reason);
     }
 
     private (int Command, Step Step)? FirstDifference(IEnumerable<Step> steps)
@@ -75,7 +75,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
         return command == _expected.Count ? null : throw new InvalidOperationException($"A copy of the state machine stopped after {command} of {_expected.Count} commands.");
     }
 
-    private DeterminismException Differ((int Command, Step Step) difference, string reason)
+    private DeterminismException DifferenceError((int Command, Step Step) difference, string reason)
     {
         var (command, step) = difference;
         var expected = _expected[command - 1];

@@ -23,9 +23,9 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
 
     public static CopySpec Read(BinaryReader input) => new(
         input.ReadString(),
-        [.. Many(input, static input => input.ReadBytes(input.ReadInt32()))],
+        [.. ReadMany(input, static input => input.ReadBytes(input.ReadInt32()))],
         input.ReadString(),
-        [.. Many(input, static input => new Command(input.ReadBytes(input.ReadInt32()), input.ReadBoolean()))],
+        [.. ReadMany(input, static input => new Command(input.ReadBytes(input.ReadInt32()), input.ReadBoolean()))],
         input.ReadInt64());
 
     public void Write(BinaryWriter output)
@@ -51,10 +51,10 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
         {
             return UserPayload.Encode(system.Serialization, argument, PayloadUse.State, PayloadFormatVersion.Second);
         }
-        catch (Exception unfit)
+        catch (Exception error)
         {
             throw new ArgumentException(
-                $"{machine.Type.Name} cannot be created in another process: its constructor argument of type {argument?.GetType().Name} cannot be serialized as JSON. Pass plain values instead. {unfit.Message}", unfit);
+                $"{machine.Type.Name} cannot be created in another process: its constructor argument of type {argument?.GetType().Name} cannot be serialized as JSON. Pass plain values instead. {error.Message}", error);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed record CopySpec(string Machine, IReadOnlyList<byte[]> Arguments,
         output.Write(bytes);
     }
 
-    private static IEnumerable<T> Many<T>(BinaryReader input, Func<BinaryReader, T> read)
+    private static IEnumerable<T> ReadMany<T>(BinaryReader input, Func<BinaryReader, T> read)
     {
         for (var left = input.ReadInt32(); left > 0; left--)
             yield return read(input);

@@ -5,19 +5,19 @@ namespace Akka.Smr.TestKit.Determinism;
 /// <summary>Describes where two values differ and what each contains there.</summary>
 internal static class Difference
 {
-    private const int MostShown = 200;
+    private const int MaxShownChars = 200;
 
     /// <summary>Describes the difference between two unequal JSON texts.</summary>
     public static string Between(string one, string other) => Between(CanonicalJson.Parse(one), CanonicalJson.Parse(other), "");
 
-    private static string Between(JsonElement one, JsonElement other, string place)
+    private static string Between(JsonElement one, JsonElement other, string path)
     {
         if (one.ValueKind == JsonValueKind.Object && other.ValueKind == JsonValueKind.Object)
         {
             foreach (var member in one.EnumerateObject())
             {
-                if (!other.TryGetProperty(member.Name, out var its) || its.GetRawText() != member.Value.GetRawText())
-                    return Between(member.Value, its, $"{place}{(place.Length > 0 ? "." : "")}{member.Name}");
+                if (!other.TryGetProperty(member.Name, out var otherValue) || otherValue.GetRawText() != member.Value.GetRawText())
+                    return Between(member.Value, otherValue, $"{path}{(path.Length > 0 ? "." : "")}{member.Name}");
             }
         }
 
@@ -28,15 +28,15 @@ internal static class Difference
 
             // Exactly one item has changed, so descend into it.
             if (more.Count == 1 && less.Count == 1)
-                return Between(CanonicalJson.Parse(more[0]), CanonicalJson.Parse(less[0]), $"{place}[{items.IndexOf(more[0])}]");
+                return Between(CanonicalJson.Parse(more[0]), CanonicalJson.Parse(less[0]), $"{path}[{items.IndexOf(more[0])}]");
             if (more.Count + less.Count > 0)
-                return $"{Named(place)}one has {List(more)}, and the other {List(less)}";
+                return $"{PathPrefix(path)}one has {List(more)}, and the other {List(less)}";
         }
 
-        return $"{Named(place)}{Short(one)} and {Short(other)}";
+        return $"{PathPrefix(path)}{Short(one)} and {Short(other)}";
     }
 
-    private static string Named(string place) => place.Length > 0 ? $"{place}: " : "";
+    private static string PathPrefix(string path) => path.Length > 0 ? $"{path}: " : "";
 
     private static List<string> Items(JsonElement array) => [.. array.EnumerateArray().Select(static item => item.GetRawText())];
 
@@ -48,9 +48,9 @@ internal static class Difference
         return left;
     }
 
-    private static string List(List<string> items) => items.Count == 0 ? "nothing" : Cut(string.Join(", ", items));
+    private static string List(List<string> items) => items.Count == 0 ? "nothing" : Truncate(string.Join(", ", items));
 
-    private static string Short(JsonElement value) => value.ValueKind == JsonValueKind.Undefined ? "nothing" : Cut(value.GetRawText());
+    private static string Short(JsonElement value) => value.ValueKind == JsonValueKind.Undefined ? "nothing" : Truncate(value.GetRawText());
 
-    private static string Cut(string text) => text.Length <= MostShown ? text : $"{text[..MostShown]}...";
+    private static string Truncate(string text) => text.Length <= MaxShownChars ? text : $"{text[..MaxShownChars]}...";
 }

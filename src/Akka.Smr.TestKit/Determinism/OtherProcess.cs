@@ -13,19 +13,19 @@ internal sealed class OtherProcess : IDisposable
     private static readonly TimeSpan FarEast = TimeSpan.FromHours(8);
 
     private readonly Process _process;
-    private readonly StringBuilder _complaints = new();
+    private readonly StringBuilder _standardError = new();
 
     private OtherProcess(Process process)
     {
         _process = process;
-        process.ErrorDataReceived += (_, line) => _complaints.AppendLine(line.Data);
+        process.ErrorDataReceived += (_, line) => _standardError.AppendLine(line.Data);
         process.BeginErrorReadLine();
     }
 
     /// <summary>Starts the process and sends it the commands.</summary>
-    public static OtherProcess Start(CopySpec order, bool inOtherZone)
+    public static OtherProcess Start(CopySpec spec, bool inOtherZone)
     {
-        var (settings, dependencies) = Program();
+        var (settings, dependencies) = FindRuntimeFiles();
         var start = new ProcessStartInfo(
             Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"),
             ["exec", "--runtimeconfig", settings, "--depsfile", dependencies, typeof(OtherProcess).Assembly.Location])
@@ -41,7 +41,7 @@ internal sealed class OtherProcess : IDisposable
         start.Environment.Remove("DOTNET_STARTUP_HOOKS");
         var started = new OtherProcess(Process.Start(start)!);
         using (var input = new BinaryWriter(started._process.StandardInput.BaseStream))
-            order.Write(input);
+            spec.Write(input);
         return started;
     }
 
@@ -70,12 +70,12 @@ internal sealed class OtherProcess : IDisposable
         catch (EndOfStreamException)
         {
             _process.WaitForExit();
-            throw new InvalidOperationException($"The child process that runs a copy of the state machine exited prematurely with exit code {_process.ExitCode}:\n{_complaints}");
+            throw new InvalidOperationException($"The child process that runs a copy of the state machine exited prematurely with exit code {_process.ExitCode}:\n{_standardError}");
         }
     }
 
     /// <summary>Finds the runtime configuration file and the dependency file of the current program.</summary>
-    private static (string Settings, string Dependencies) Program()
+    private static (string Settings, string Dependencies) FindRuntimeFiles()
     {
         var known = (AppContext.GetData("APP_CONTEXT_DEPS_FILES") as string ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries);
         foreach (var dependencies in known.Concat(Directory.EnumerateFiles(AppContext.BaseDirectory, "*.deps.json")))

@@ -8,7 +8,7 @@ namespace Akka.Smr.TestKit.InProcess;
 /// <summary>The in-memory storage of the nodes in this process. It outlives their actor systems.</summary>
 internal static class KeptStorage
 {
-    private static readonly ConcurrentDictionary<(string Disk, Type Store), object> Kept = new();
+    private static readonly ConcurrentDictionary<(string Disk, Type Store), object> Stores = new();
     private static long _disks;
 
     public static string NewDisk() => $"disk-{Interlocked.Increment(ref _disks)}";
@@ -16,12 +16,12 @@ internal static class KeptStorage
     /// <summary>Returns the data of one kind of store on the disk that the configuration names.</summary>
     public static T Of<T>(Config config)
         where T : class, new() =>
-        (T)Kept.GetOrAdd((config.GetString("disk"), typeof(T)), static _ => new T());
+        (T)Stores.GetOrAdd((config.GetString("disk"), typeof(T)), static _ => new T());
 
-    public static void Forget(string disk)
+    public static void Delete(string disk)
     {
-        foreach (var key in Kept.Keys.Where(key => key.Disk == disk))
-            Kept.TryRemove(key, out _);
+        foreach (var key in Stores.Keys.Where(key => key.Disk == disk))
+            Stores.TryRemove(key, out _);
     }
 }
 

@@ -62,17 +62,17 @@ internal sealed class LocalNode : IDisposable
         }
     }
 
-    public Task Kill() => End(static system => system.Terminate());
+    public Task Kill() => Stop(static system => system.Terminate());
 
-    public Task Leave() => End(static async system =>
+    public Task Leave() => Stop(static async system =>
     {
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance).ConfigureAwait(false);
         await system.Terminate().ConfigureAwait(false);
     });
 
-    public void Dispose() => KeptStorage.Forget(_disk);
+    public void Dispose() => KeptStorage.Delete(_disk);
 
-    private async Task End(Func<ActorSystem, Task> end)
+    private async Task Stop(Func<ActorSystem, Task> end)
     {
         if (_system is not { } system)
             return;

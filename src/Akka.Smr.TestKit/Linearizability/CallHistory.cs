@@ -45,7 +45,7 @@ public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TS
 
     /// <summary>Checks whether the calls recorded so far are linearizable.</summary>
     /// <param name="budget">The maximum number of steps in each pass of the search for an order.</param>
-    public Verdict Judge(long budget = 20_000_000) => LinearizabilityChecker.Check(_calls, initial, budget);
+    public Verdict Check(long budget = 20_000_000) => LinearizabilityChecker.Check(_calls, initial, budget);
 
     private static Recorded Own(Call<TState> call) =>
         call as Recorded ?? throw new ArgumentException("The call does not belong to this history.", nameof(call));

@@ -14,15 +14,15 @@ internal sealed class OrderSearch<TState>
     private readonly Event _unknown;
     private readonly HashSet<(ulong First, ulong Second, TState State)> _tried = [];
     private readonly Stack<(Event Call, TState State, long Limit, int Run)> _taken = new();
-    private readonly int _longestRun;
+    private readonly int _maxUnknownRun;
     private int _unanswered;
 
     // The number of consecutive calls with an unknown outcome at the end of the current order.
     private int _run;
 
-    public OrderSearch(IEnumerable<Call<TState>> history, int longestRun)
+    public OrderSearch(IEnumerable<Call<TState>> history, int maxUnknownRun)
     {
-        _longestRun = longestRun;
+        _maxUnknownRun = maxUnknownRun;
         var (events, unknown) = (new List<Event>(), new List<Event>());
         foreach (var call in history)
         {
@@ -59,7 +59,7 @@ internal sealed class OrderSearch<TState>
             if (current is { IsInvocation: true })
             {
                 var with = Toggle(set, current.Call);
-                if (current.At < limit && current.Call.Allows(state, out var next) && !IsIdle(current, state, next) && _tried.Add((with.First, with.Second, next)))
+                if (current.At < limit && current.Call.Allows(state, out var next) && !CanSkip(current, state, next) && _tried.Add((with.First, with.Second, next)))
                 {
                     _taken.Push((current, state, limit, _run));
                     _run = current.Return is null ? _run + 1 : 0;
@@ -96,8 +96,8 @@ internal sealed class OrderSearch<TState>
     /// True for a choice that need not be tried: a call with an unknown outcome that changes nothing, or whose effect is overwritten before
     /// it is observed. Also true if the run of such calls would exceed this search's limit.
     /// </summary>
-    private bool IsIdle(Event invoked, TState state, TState next) =>
-        (invoked.Return is null && (_run == _longestRun || EqualityComparer<TState>.Default.Equals(next, state))) || (invoked.Call.IsBlind && _run > 0);
+    private bool CanSkip(Event invoked, TState state, TState next) =>
+        (invoked.Return is null && (_run == _maxUnknownRun || EqualityComparer<TState>.Default.Equals(next, state))) || (invoked.Call.IsBlind && _run > 0);
 
     private static Event Link(List<Event> events)
     {
@@ -115,12 +115,12 @@ internal sealed class OrderSearch<TState>
 
     private static (ulong First, ulong Second) Toggle((ulong First, ulong Second) set, Call<TState> call)
     {
-        var first = Spread((ulong)call.Id + 1);
-        return (set.First ^ first, set.Second ^ Spread(first + (ulong)call.Id));
+        var first = Mix((ulong)call.Id + 1);
+        return (set.First ^ first, set.Second ^ Mix(first + (ulong)call.Id));
     }
 
     /// <summary>Spreads every bit of a number over all bits of the result.</summary>
-    private static ulong Spread(ulong value)
+    private static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;

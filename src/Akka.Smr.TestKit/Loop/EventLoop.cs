@@ -12,10 +12,10 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly PriorityQueue<Turn, SchedulingPriority> _ready = new();
-    private PriorityQueue<LoopEvent, Moment> _later = new();
+    private PriorityQueue<LoopEvent, DueTime> _scheduled = new();
     private long _sequence;
     private long _stepsThisInstant;
-    private volatile SimulationException? _strayed;
+    private volatile SimulationException? _wrongThreadError;
 
     public ulong Seed => seed;
 
@@ -36,27 +36,27 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     public void Ready(Turn turn)
     {
         VerifyThread();
-        _ready.Enqueue(turn, new SchedulingPriority(turn.Lot, _sequence++));
+        _ready.Enqueue(turn, new SchedulingPriority(turn.Priority, _sequence++));
     }
 
-    /// <summary>Schedules <paramref name="happening"/> at <paramref name="time"/>, or now if that time has passed.</summary>
-    public void At(long time, LoopEvent happening)
+    /// <summary>Schedules <paramref name="loopEvent"/> at <paramref name="time"/>, or now if that time has passed.</summary>
+    public void At(long time, LoopEvent loopEvent)
     {
         VerifyThread();
-        _later.Enqueue(happening, new Moment(Math.Max(time, Now), _sequence++));
+        _scheduled.Enqueue(loopEvent, new DueTime(Math.Max(time, Now), _sequence++));
     }
 
     /// <summary>Changes the times of queued events, and drops those whose process is dead.</summary>
-    public void Reschedule(Func<LoopEvent, Moment, long> newTime)
+    public void Reschedule(Func<LoopEvent, DueTime, long> newTime)
     {
-        var kept = new PriorityQueue<LoopEvent, Moment>(_later.Count);
-        foreach (var (happening, moment) in _later.UnorderedItems)
+        var kept = new PriorityQueue<LoopEvent, DueTime>(_scheduled.Count);
+        foreach (var (loopEvent, due) in _scheduled.UnorderedItems)
         {
-            if (happening.Owner is not { State: NodeState.Down })
-                kept.Enqueue(happening, moment with { Time = Math.Max(newTime(happening, moment), Now) });
+            if (loopEvent.Owner is not { State: NodeState.Down })
+                kept.Enqueue(loopEvent, due with { Time = Math.Max(newTime(loopEvent, due), Now) });
         }
 
-        _later = kept;
+        _scheduled = kept;
     }
 
     /// <summary>
@@ -64,33 +64,33 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     /// </summary>
     public bool Step(long limit)
     {
-        if (_strayed is not null)
-            throw _strayed;
+        if (_wrongThreadError is not null)
+            throw _wrongThreadError;
         Trace.EndStep();
         if (_ready.TryDequeue(out var turn, out _))
         {
-            if (IsAwake(turn.Owner, turn))
+            if (CanRunOrPark(turn.Owner, turn))
             {
-                Count();
+                CountStep();
                 turn.Work.Run();
             }
 
             return true;
         }
 
-        if (!_later.TryPeek(out var happening, out var moment) || moment.Time > limit)
+        if (!_scheduled.TryPeek(out var loopEvent, out var due) || due.Time > limit)
         {
             MoveTo(limit);
             return false;
         }
 
-        _later.Dequeue();
-        MoveTo(moment.Time);
-        if (happening.Owner is null || IsAwake(happening.Owner, happening))
+        _scheduled.Dequeue();
+        MoveTo(due.Time);
+        if (loopEvent.Owner is null || CanRunOrPark(loopEvent.Owner, loopEvent))
         {
-            Count();
-            Record(happening.Kind, happening.Owner, happening.Detail, happening.Name);
-            happening.Execute();
+            CountStep();
+            Record(loopEvent.Kind, loopEvent.Owner, loopEvent.Detail, loopEvent.Name);
+            loopEvent.Execute();
         }
 
         return true;
@@ -103,7 +103,7 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
         Trace.Add(new TraceEvent(Now, kind, node?.Index ?? 0, node?.Name ?? "world", detail, what, message));
 
     /// <summary>Counts a fault that has taken effect, as opposed to one that was only injected.</summary>
-    public void Befell(string fault) => Faults[fault] = Faults.GetValueOrDefault(fault) + 1;
+    public void CountFault(string fault) => Faults[fault] = Faults.GetValueOrDefault(fault) + 1;
 
     /// <summary>
     /// Throws if called from another thread, because work on the thread pool makes a run depend on more than its seed. The caller may
@@ -113,23 +113,23 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     {
         if (Environment.CurrentManagedThreadId == _thread)
             return;
-        _strayed = new SimulationException(string.Create(
+        _wrongThreadError = new SimulationException(string.Create(
             CultureInfo.InvariantCulture,
             $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created it:\n{Environment.StackTrace}"));
-        throw _strayed;
+        throw _wrongThreadError;
     }
 
     /// <summary>
     /// True if the process is running. Work for a paused process is parked until it resumes, and work for a dead one is dropped.
     /// </summary>
-    private static bool IsAwake(Incarnation owner, object what)
+    private static bool CanRunOrPark(Incarnation owner, object what)
     {
         if (owner.State == NodeState.Paused)
             owner.Parked.Add(what);
         return owner.State == NodeState.Running;
     }
 
-    private void Count()
+    private void CountStep()
     {
         Steps++;
         if (++_stepsThisInstant > MaxStepsPerInstant)
@@ -144,7 +144,7 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
 }
 
 /// <summary>A turn of an actor: one run of its mailbox.</summary>
-internal readonly record struct Turn(Incarnation Owner, IRunnable Work, ulong Lot);
+internal readonly record struct Turn(Incarnation Owner, IRunnable Work, ulong Priority);
 
 /// <summary>The priority of a ready turn. The sequence number only breaks ties.</summary>
 internal readonly record struct SchedulingPriority(ulong Drawn, long Sequence) : IComparable<SchedulingPriority>
@@ -153,7 +153,7 @@ internal readonly record struct SchedulingPriority(ulong Drawn, long Sequence) :
 }
 
 /// <summary>The due time of an event. The sequence number keeps events with equal times in scheduling order.</summary>
-internal readonly record struct Moment(long Time, long Sequence) : IComparable<Moment>
+internal readonly record struct DueTime(long Time, long Sequence) : IComparable<DueTime>
 {
-    public int CompareTo(Moment other) => Time != other.Time ? Time.CompareTo(other.Time) : Sequence.CompareTo(other.Sequence);
+    public int CompareTo(DueTime other) => Time != other.Time ? Time.CompareTo(other.Time) : Sequence.CompareTo(other.Sequence);
 }

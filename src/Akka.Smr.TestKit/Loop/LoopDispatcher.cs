@@ -31,7 +31,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
 
     // Akka.NET passes the mailbox to run but not its actor. A mailbox is first scheduled right after a message was sent to its actor, so
     // remember the last recipient.
-    private Runner? _told;
+    private Runner? _lastRecipient;
 
     public LoopDispatcher(MessageDispatcherConfigurator configurator, string id, Incarnation process)
         : base(configurator)
@@ -47,7 +47,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
 
     public override void Attach(ActorCell cell)
     {
-        _told = RunnerOf(cell);
+        _lastRecipient = RunnerOf(cell);
         base.Attach(cell);
     }
 
@@ -60,11 +60,11 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
 
     public override void Dispatch(ActorCell cell, Envelope envelope)
     {
-        _told = RunnerOf(cell);
+        _lastRecipient = RunnerOf(cell);
         if (_process.State != NodeState.Down)
         {
             var type = envelope.Message.GetType();
-            _loop.Record(TraceKind.Tell, _process, StableHash.Add(_told.Hash, StableHash.Of(type)), _told.Name, type);
+            _loop.Record(TraceKind.Tell, _process, StableHash.Add(_lastRecipient.Hash, StableHash.Of(type)), _lastRecipient.Name, type);
         }
 
         base.Dispatch(cell, envelope);
@@ -72,7 +72,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
 
     public override void SystemDispatch(ActorCell cell, SystemMessage message)
     {
-        _told = RunnerOf(cell);
+        _lastRecipient = RunnerOf(cell);
         base.SystemDispatch(cell, message);
     }
 
@@ -89,7 +89,7 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
         }
 
         var turn = new Turn(_process, run, StableHash.Add(_loop.Seed ^ runner.Hash, ++runner.Turns));
-        var delay = _process.Node.Lateness(turn.Lot);
+        var delay = _process.Node.ThreadDelay(turn.Priority);
         if (delay == 0)
             _loop.Ready(turn);
         else
@@ -114,10 +114,10 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
     {
         if (_mailboxes.TryGetValue(run, out var runner))
             return runner;
-        if (run is not Mailbox || _told is null)
+        if (run is not Mailbox || _lastRecipient is null)
             return new Runner("", _process.Node.Index);
-        _told.Mailbox = run;
-        return _mailboxes[run] = _told;
+        _lastRecipient.Mailbox = run;
+        return _mailboxes[run] = _lastRecipient;
     }
 
     [GeneratedRegex(@"(/system/EventStreamUnsubscriber-|/akkaprotocolmanager\.tcp\.)\d+")]

@@ -33,7 +33,7 @@ internal sealed class Callback(TraceKind kind, Incarnation? owner, string name, 
 /// <summary>A turn that its thread starts late, so that timers and frames can overtake it.</summary>
 internal sealed class LateTurn(Turn turn) : LoopEvent(TraceKind.Run, turn.Owner)
 {
-    public override ulong Detail => turn.Lot;
+    public override ulong Detail => turn.Priority;
 
     public override string Name => "a late thread";
 

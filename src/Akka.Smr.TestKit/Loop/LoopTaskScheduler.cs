@@ -8,7 +8,7 @@ namespace Akka.Smr.TestKit.Loop;
 /// </summary>
 internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
 {
-    private static readonly object OfTimer = new();
+    private static readonly object TimerMarker = new();
 
     private ulong _turns;
 
@@ -20,8 +20,8 @@ internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
     /// Wraps a timer action that a task of the loop schedules, so that it also runs as such a task: a phase's timeout proceeds through a
     /// continuation. That task is not awaited, so an exception from it ends the run, as from any timer.
     /// </summary>
-    public static Action Keep(Action later) => Current is LoopTaskScheduler loop
-        ? () => Task.Factory.StartNew(_ => later(), OfTimer, CancellationToken.None, TaskCreationOptions.None, loop)
+    public static Action KeepInLoop(Action later) => Current is LoopTaskScheduler loop
+        ? () => Task.Factory.StartNew(_ => later(), TimerMarker, CancellationToken.None, TaskCreationOptions.None, loop)
         : later;
 
     protected override IEnumerable<Task> GetScheduledTasks() => [];
@@ -36,7 +36,7 @@ internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
         public void Run()
         {
             scheduler.TryExecuteTask(task);
-            if (task.AsyncState == OfTimer)
+            if (task.AsyncState == TimerMarker)
                 task.GetAwaiter().GetResult();
         }
 

@@ -27,7 +27,7 @@ internal readonly struct TraceEvent(long time, TraceKind kind, uint node, string
     public ulong Identity { get; } = kind == TraceKind.Log ? 0 : StableHash.Add(StableHash.Add((ulong)time, ((ulong)kind << 32) | node), detail);
 
     /// <summary>True if the event is included when traces are compared.</summary>
-    public bool Counts => Identity != 0;
+    public bool IsCompared => Identity != 0;
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,

@@ -11,11 +11,11 @@ internal sealed class TraceLogger : MinimalLogger
 
     protected override void Log(object message)
     {
-        if (message is not LogEvent happened || _process.State == NodeState.Down)
+        if (message is not LogEvent logEvent || _process.State == NodeState.Down)
             return;
 
-        var cause = happened.Cause is { } exception ? $" | {exception.GetType().Name}: {exception.Message}" : "";
-        var what = $"{happened.LogLevel()} {happened.LogSource} {happened.Message}{cause}";
+        var cause = logEvent.Cause is { } exception ? $" | {exception.GetType().Name}: {exception.Message}" : "";
+        var what = $"{logEvent.LogLevel()} {logEvent.LogSource} {logEvent.Message}{cause}";
         _process.Loop.Record(TraceKind.Log, _process, 0, what);
     }
 }

@@ -9,9 +9,9 @@ internal sealed class Connection
 {
     private readonly TaskCompletionSource<AssociationHandle> _opened = new();
 
-    public Connection(EventLoop loop, SimulatedNetwork network, SimulatedTransport client, SimulatedNode server, Place place, Address remote)
+    public Connection(EventLoop loop, SimulatedNetwork network, SimulatedTransport client, SimulatedNode server, SimulatedEndpoint endpoint, Address remote)
     {
-        (Loop, Network, Place) = (loop, network, place);
+        (Loop, Network, Endpoint) = (loop, network, endpoint);
         Number = network.Register(this);
         var (there, back) = (network.Find(client.Process.Node.Name, server.Name), network.Find(server.Name, client.Process.Node.Name));
         Client = new ConnectionEnd(this, new Pipe(this, there), client.Address, remote) { Transport = client };
@@ -26,7 +26,7 @@ internal sealed class Connection
     public SimulatedNetwork Network { get; }
 
     /// <summary>The endpoint that the client connects to.</summary>
-    public Place Place { get; }
+    public SimulatedEndpoint Endpoint { get; }
 
     public long Number { get; }
 
@@ -40,15 +40,15 @@ internal sealed class Connection
     public void Open() => _opened.TrySetResult(Client);
 
     /// <summary>Fails a connection that was never opened.</summary>
-    public void Fail(string cause) => _opened.TrySetException(new InvalidAssociationException($"{Place}: {cause}"));
+    public void Fail(string cause) => _opened.TrySetException(new InvalidAssociationException($"{Endpoint}: {cause}"));
 
     /// <summary>Resets the connection from outside. Frames in flight are lost, and both ends are notified.</summary>
     public void Reset(string cause)
     {
-        Loop.Befell("connection reset");
+        Loop.CountFault("connection reset");
         foreach (var end in (ReadOnlySpan<ConnectionEnd>)[Client, Server])
         {
-            end.Out.Break(repeats: true);
+            end.Out.Break(mayDuplicate: true);
             end.CloseAfter(end.Out.Link.Latency.Sample(end.Out.Link.Random), cause);
         }
     }
@@ -61,8 +61,8 @@ internal sealed class Connection
     {
         dead.Closed = true;
         dead.Out.Abort();
-        dead.Peer.Out.Break(repeats: false);
-        End();
+        dead.Peer.Out.Break(mayDuplicate: false);
+        RemoveIfClosed();
     }
 
     /// <summary>
@@ -75,9 +75,9 @@ internal sealed class Connection
     }
 
     /// <summary>Unregisters the connection once both ends are closed.</summary>
-    public void End()
+    public void RemoveIfClosed()
     {
         if (Client.Closed && Server.Closed)
-            Network.Forget(this);
+            Network.Unregister(this);
     }
 }

@@ -23,8 +23,8 @@ internal sealed class ConnectionEnd : AssociationHandle
             task =>
             {
                 _listener = task.Result;
-                while (_early.TryDequeue(out var happened))
-                    _listener.Notify(happened);
+                while (_early.TryDequeue(out var handleEvent))
+                    _listener.Notify(handleEvent);
             },
             CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously,
@@ -82,11 +82,11 @@ internal sealed class ConnectionEnd : AssociationHandle
         _closing = true;
 
         // As with TCP, closing with bytes unread resets the connection, and the reset may overtake what was sent.
-        if (Peer.Out.IsAnythingUnderWay && Out.Link.Random.Chance(0.5))
+        if (Peer.Out.HasSegmentsInFlight && Out.Link.Random.Chance(0.5))
             Out.Abort();
         else
             Out.Push(Segment.End);
-        Peer.Out.Break(repeats: false);
+        Peer.Out.Break(mayDuplicate: false);
         CloseAfter(0, "closed here");
     }
 
@@ -96,7 +96,7 @@ internal sealed class ConnectionEnd : AssociationHandle
         if (Closed)
             return;
         Out.Abort();
-        Peer.Out.Break(repeats: false);
+        Peer.Out.Break(mayDuplicate: false);
         CloseAfter(0, cause);
     }
 
@@ -114,7 +114,7 @@ internal sealed class ConnectionEnd : AssociationHandle
         if (Closed)
             return;
         Closed = true;
-        Connection.End();
+        Connection.RemoveIfClosed();
         if (this == Connection.Client && !_closing)
             Transport!.CloseGate(RemoteAddress);
         if (IsOpen)
@@ -123,11 +123,11 @@ internal sealed class ConnectionEnd : AssociationHandle
             Connection.Fail(cause);
     }
 
-    private void Notify(IHandleEvent happened)
+    private void Notify(IHandleEvent handleEvent)
     {
         if (_listener is null)
-            _early.Enqueue(happened);
+            _early.Enqueue(handleEvent);
         else
-            _listener.Notify(happened);
+            _listener.Notify(handleEvent);
     }
 }

@@ -22,17 +22,17 @@ internal sealed class Link(SimulatedNode from, SimulatedNode to, ulong seed)
     public double Duplication { get; set; }
 
     /// <summary>The time at which the link was partitioned, or null while it works.</summary>
-    public long? CutSince { get; set; }
+    public long? PartitionedSince { get; set; }
 
     /// <summary>Messages that were delivered on connections that were then reset, to be delivered again on the next connection.</summary>
-    public Queue<ArrivedFrame> Repeats { get; } = new();
+    public Queue<ArrivedFrame> Duplicates { get; } = new();
 }
 
 /// <summary>A message from another node as it was delivered.</summary>
 internal readonly record struct ArrivedFrame(Incarnation From, Incarnation To, ByteString Frame);
 
 /// <summary>A host and port on which a process can listen.</summary>
-internal readonly record struct Place(string Host, int Port)
+internal readonly record struct SimulatedEndpoint(string Host, int Port)
 {
     public override string ToString() => $"{Host}:{Port}";
 }

@@ -26,14 +26,14 @@ internal readonly record struct Segment(SegmentKind Kind, ByteString? Frame)
 internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKind.Frame, null)
 {
     private const int MaxLosses = 8;
-    private const int Remembered = 8;
+    private const int MaxRecentFrames = 8;
 
     // The first byte of an Akka.Remote frame that carries a message, as opposed to a control frame.
     private const byte MessageTag = 0x0A;
 
     private static readonly long RetransmissionDelay = TimeSpan.FromMilliseconds(200).Ticks;
 
-    private readonly Queue<(Segment Segment, long Arrival)> _underWay = new();
+    private readonly Queue<(Segment Segment, long Arrival)> _inFlight = new();
     private readonly Queue<ByteString> _arrived = new();
     private long _lastArrival;
     private long _stalls;
@@ -48,7 +48,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
 
     public ConnectionEnd Destination { get; set; } = null!;
 
-    public bool IsAnythingUnderWay => _underWay.Count > 0;
+    public bool HasSegmentsInFlight => _inFlight.Count > 0;
 
     public override TraceKind Kind => Head switch
     {
@@ -58,11 +58,11 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     };
 
     // The frames' content is excluded, because Akka.Cluster's heartbeats carry the real time.
-    public override ulong Detail => StableHash.Add((ulong)connection.Number, ((ulong)_underWay.Count << 8) | (ulong)(Head ?? 0));
+    public override ulong Detail => StableHash.Add((ulong)connection.Number, ((ulong)_inFlight.Count << 8) | (ulong)(Head ?? 0));
 
     public override string Name => link.Name;
 
-    private SegmentKind? Head => _underWay.TryPeek(out var next) ? next.Segment.Kind : null;
+    private SegmentKind? Head => _inFlight.TryPeek(out var next) ? next.Segment.Kind : null;
 
     private ConnectionEnd Source => Destination.Peer;
 
@@ -75,7 +75,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         var latency = link.Latency.Sample(link.Random);
         for (var losses = 1; link.Random.Chance(link.Loss); losses++)
         {
-            Loop.Befell("packet lost");
+            Loop.CountFault("packet lost");
             if (losses == MaxLosses)
             {
                 connection.Reset("too many packets were lost");
@@ -86,24 +86,24 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         }
 
         _lastArrival = Math.Max(_lastArrival, Loop.Now + latency);
-        _underWay.Enqueue((segment, _lastArrival));
-        if (_stalled && _underWay.Count == 1)
+        _inFlight.Enqueue((segment, _lastArrival));
+        if (_stalled && _inFlight.Count == 1)
             AwaitTimeout();
         Schedule();
     }
 
-    /// <summary>Holds all segments until <see cref="Thaw"/>.</summary>
+    /// <summary>Holds all segments until <see cref="Resume"/>.</summary>
     public void Stall()
     {
         if (_stalled)
             return;
         _stalled = true;
         _stalls++;
-        if (_underWay.Count > 0)
+        if (_inFlight.Count > 0)
             AwaitTimeout();
     }
 
-    public void Thaw(IReadOnlyList<Link> links)
+    public void Resume(IReadOnlyList<Link> links)
     {
         if (!_stalled || !links.Contains(link) || Destination is { Closed: true })
             return;
@@ -113,14 +113,14 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     }
 
     /// <summary>Drops the segments in flight. Recently delivered messages may be duplicated on another connection.</summary>
-    public void Break(bool repeats)
+    public void Break(bool mayDuplicate)
     {
         _broken = true;
-        _underWay.Clear();
-        while (repeats && _arrived.TryDequeue(out var frame))
+        _inFlight.Clear();
+        while (mayDuplicate && _arrived.TryDequeue(out var frame))
         {
             if (link.Random.Chance(link.Duplication))
-                link.Repeats.Enqueue(new ArrivedFrame(Source.Process!, Destination.Process!, frame));
+                link.Duplicates.Enqueue(new ArrivedFrame(Source.Process!, Destination.Process!, frame));
         }
     }
 
@@ -129,11 +129,11 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     {
         if (_broken)
             return;
-        var left = link.Random.Next(_underWay.Count + 1);
-        var arriving = _underWay.Take(left).ToList();
-        _underWay.Clear();
+        var left = link.Random.Next(_inFlight.Count + 1);
+        var arriving = _inFlight.Take(left).ToList();
+        _inFlight.Clear();
         foreach (var item in arriving)
-            _underWay.Enqueue(item);
+            _inFlight.Enqueue(item);
         Push(Segment.Reset);
         _broken = true;
     }
@@ -141,13 +141,13 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     public override void Execute()
     {
         _scheduled = false;
-        if (link.CutSince is not null && _underWay.Count > 0)
+        if (link.PartitionedSince is not null && _inFlight.Count > 0)
         {
-            Loop.Befell("frame held back");
+            Loop.CountFault("frame held back");
             Stall();
         }
 
-        if (_stalled || !_underWay.TryPeek(out var next))
+        if (_stalled || !_inFlight.TryPeek(out var next))
             return;
         if (next.Segment.Kind == SegmentKind.Open && Destination.Transport is null)
         {
@@ -155,7 +155,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
             return;
         }
 
-        _underWay.Dequeue();
+        _inFlight.Dequeue();
         Deliver(next.Segment);
         Schedule();
     }
@@ -167,7 +167,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         {
             Stall();
         }
-        else if (connection.Network.Listener(connection.Place) is { Listener: not null } listener)
+        else if (connection.Network.Listener(connection.Endpoint) is { Listener: not null } listener)
         {
             Destination.Transport = listener;
             _scheduled = true;
@@ -175,7 +175,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         }
         else
         {
-            Break(repeats: false);
+            Break(mayDuplicate: false);
             Destination.Closed = true;
             Source.CloseAfter(link.Latency.Sample(link.Random), "the connection was refused");
         }
@@ -193,10 +193,10 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
             case SegmentKind.Frame:
                 Destination.Receive(segment.Frame!);
                 if (segment.Frame!.Length > 0 && segment.Frame[0] == MessageTag)
-                    Remember(segment.Frame);
+                    OnMessageDelivered(segment.Frame);
                 break;
             case SegmentKind.End:
-                Destination.Out.Break(repeats: false);
+                Destination.Out.Break(mayDuplicate: false);
                 Destination.CloseNow("the peer closed the connection");
                 break;
             default:
@@ -206,21 +206,21 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     }
 
     /// <summary>Records a delivered message, and delivers any pending duplicates from an earlier connection.</summary>
-    private void Remember(ByteString message)
+    private void OnMessageDelivered(ByteString message)
     {
         if (link.Duplication > 0)
         {
-            if (_arrived.Count == Remembered)
+            if (_arrived.Count == MaxRecentFrames)
                 _arrived.Dequeue();
             _arrived.Enqueue(message);
         }
 
-        while (link.Repeats.TryDequeue(out var repeat))
+        while (link.Duplicates.TryDequeue(out var repeat))
         {
             // Drop duplicates whose sending or receiving process has died since.
             if (repeat.From != Source.Process || repeat.To != Destination.Process)
                 continue;
-            Loop.Befell("message repeated");
+            Loop.CountFault("message repeated");
             Destination.Receive(repeat.Frame);
         }
     }
@@ -229,7 +229,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
 
     private void Schedule(long earliest)
     {
-        if (_scheduled || _stalled || !_underWay.TryPeek(out var next))
+        if (_scheduled || _stalled || !_inFlight.TryPeek(out var next))
             return;
         _scheduled = true;
         Loop.At(Math.Max(earliest, next.Arrival), this);

@@ -13,7 +13,7 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
     // Akka.Remote's own gate uses the real clock and is disabled. This one uses virtual time.
     private readonly Dictionary<Address, long> _gates = [];
     private readonly TimeSpan _gate;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _connectTimeout;
 
     public SimulatedTransport(ActorSystem system, Config config)
     {
@@ -21,7 +21,7 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null) ?? 128_000;
         Process = SimulatedScheduler.ProcessOf(system);
         _gate = config.GetTimeSpan("simulated-gate");
-        _patience = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
+        _connectTimeout = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
         Address = Bind(Process.Node.Network, system.Name);
     }
 
@@ -45,17 +45,17 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
     public override Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var (loop, network) = (Process.Loop, Process.Node.Network);
-        var place = new Place(remoteAddress.Host, remoteAddress.Port ?? 0);
+        var endpoint = new SimulatedEndpoint(remoteAddress.Host, remoteAddress.Port ?? 0);
         if (_gates.TryGetValue(remoteAddress, out var until) && loop.Now < until)
             return FailAt(until, $"{remoteAddress} is gated.");
-        if (network.Machine(place) is not { } machine)
-            return FailAt(loop.Now, $"There is no route to {place}.");
+        if (network.Machine(endpoint) is not { } machine)
+            return FailAt(loop.Now, $"There is no route to {endpoint}.");
 
-        var connection = new Connection(loop, network, this, machine, place, remoteAddress);
-        loop.At(loop.Now + _patience.Ticks, new Callback(TraceKind.Close, Process, "connection timeout", (ulong)connection.Number, () =>
+        var connection = new Connection(loop, network, this, machine, endpoint, remoteAddress);
+        loop.At(loop.Now + _connectTimeout.Ticks, new Callback(TraceKind.Close, Process, "connection timeout", (ulong)connection.Number, () =>
         {
             if (!connection.Client.IsOpen)
-                connection.Client.Abort($"{place} did not answer within {_patience}");
+                connection.Client.Abort($"{endpoint} did not answer within {_connectTimeout}");
         }));
         return connection.Opened;
     }
@@ -86,23 +86,23 @@ internal sealed class SimulatedTransport : Remote.Transport.Transport
 
     private Address Bind(SimulatedNetwork network, string systemName)
     {
-        var (bound, told) = SimulatedConfiguration.Places(Process.Node.Name, Config);
+        var (bound, advertised) = SimulatedConfiguration.Endpoints(Process.Node.Name, Config);
         if (bound.Port == 0)
         {
             bound = bound with { Port = FirstEphemeralPort };
             while (network.Listener(bound) is not null)
                 bound = bound with { Port = bound.Port + 1 };
-            if (told.Port == 0)
-                told = told with { Port = bound.Port };
+            if (advertised.Port == 0)
+                advertised = advertised with { Port = bound.Port };
         }
 
-        foreach (var place in new HashSet<Place> { bound, told })
+        foreach (var endpoint in new HashSet<SimulatedEndpoint> { bound, advertised })
         {
-            if (!network.TryListen(place, this))
-                throw new IOException($"{place} is in use");
-            Process.Node.Places.Add(place);
+            if (!network.TryListen(endpoint, this))
+                throw new IOException($"{endpoint} is in use");
+            Process.Node.Endpoints.Add(endpoint);
         }
 
-        return new Address(SchemeIdentifier, systemName, told.Host, told.Port);
+        return new Address(SchemeIdentifier, systemName, advertised.Host, advertised.Port);
     }
 }

@@ -13,11 +13,11 @@ namespace Akka.Smr.TestKit.StateMachines;
 /// </summary>
 internal sealed class ExecutionRecorder
 {
-    private readonly SortedDictionary<long, RunCommand> _commands = [];
+    private readonly SortedDictionary<long, ExecutedCommand> _commands = [];
     private readonly SortedDictionary<long, Position> _queries = [];
 
     /// <summary>The executed commands, in log order.</summary>
-    public IEnumerable<RunCommand> Commands => _commands.Values;
+    public IEnumerable<ExecutedCommand> Commands => _commands.Values;
 
     /// <summary>The log positions at which replicas answered queries, in order.</summary>
     public IReadOnlyCollection<Position> Queries => _queries.Values;
@@ -28,17 +28,17 @@ internal sealed class ExecutionRecorder
     /// <summary>Wraps the state machine's props so that its executions are recorded.</summary>
     public Props Watch(Props machine) => Props.CreateBy(new Producer(machine, this)).WithDeploy(machine.Deploy);
 
-    private void Ran(Entry entry, int version)
+    private void OnCommand(Entry entry, int version)
     {
         if (!_commands.TryGetValue(entry.Index.Value, out var known))
-            _commands.Add(entry.Index.Value, RunCommand.Of(entry) with { Version = version });
+            _commands.Add(entry.Index.Value, ExecutedCommand.Of(entry) with { Version = version });
         else if (known.Entry.Hash != entry.Hash)
             Contradiction ??= $"two replicas have run different commands at index {entry.Index}";
     }
 
-    private void Asked(Position position) => _queries.TryAdd(position.At.Index.Value, position);
+    private void OnQuery(Position position) => _queries.TryAdd(position.At.Index.Value, position);
 
-    private sealed class Producer(Props machine, ExecutionRecorder witness) : IIndirectActorProducer
+    private sealed class Producer(Props machine, ExecutionRecorder recorder) : IIndirectActorProducer
     {
         public Type ActorType => machine.Type;
 
@@ -46,7 +46,7 @@ internal sealed class ExecutionRecorder
         {
             var made = machine.NewActor();
             if (made is StateMachineBase watched)
-                (watched.Apply.CommandEntered, watched.Apply.QueryEntered) = (witness.Ran, witness.Asked);
+                (watched.Apply.CommandEntered, watched.Apply.QueryEntered) = (recorder.OnCommand, recorder.OnQuery);
             return made;
         }
 
@@ -61,15 +61,15 @@ internal sealed class ExecutionRecorder
 /// <param name="Session">The name of the client's session; empty if the client gave none.</param>
 /// <param name="Sequence">The command's sequence number in the session.</param>
 /// <param name="Body">The message that the user sent.</param>
-internal sealed record RunCommand(Entry Entry, string Session, long Sequence, ReadOnlyMemory<byte> Body)
+internal sealed record ExecutedCommand(Entry Entry, string Session, long Sequence, ReadOnlyMemory<byte> Body)
 {
     /// <summary>The version of the state machine that executed the command.</summary>
     public int Version { get; init; } = 1;
 
-    public static RunCommand Of(Entry entry) =>
+    public static ExecutedCommand Of(Entry entry) =>
         (entry.Kind == EntryKind.SessionCommand || entry.Kind.Unchecked == EntryKind.VettedSessionCommand)
         && SessionCommand.TryDecode(entry.Payload, out var command)
-            ? new RunCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, command.Body)
-            : new RunCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer)
+            ? new ExecutedCommand(entry, Encoding.UTF8.GetString(command.Name.Span), command.Sequence, command.Body)
+            : new ExecutedCommand(entry, "", 0, entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer)
                 ? answer.Command : entry.Payload);
 }

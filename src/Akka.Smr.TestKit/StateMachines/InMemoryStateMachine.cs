@@ -35,7 +35,7 @@ internal sealed class InMemoryStateMachine
     {
         _props = machine;
         System = StartSystem(_world, config);
-        Renew();
+        Recreate();
     }
 
     /// <summary>Starts an actor system that only provides serializers.</summary>
@@ -56,7 +56,7 @@ internal sealed class InMemoryStateMachine
 
     /// <summary>True if the state machine handles the message as a query, false if as a command.</summary>
     /// <exception cref="ArgumentException">The state machine has no handler for the message.</exception>
-    public bool TakesAsQuery(object message)
+    public bool IsQuery(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
         var type = message.GetType();
@@ -70,7 +70,7 @@ internal sealed class InMemoryStateMachine
     /// <summary>Switches to the given version if it is later than the active one.</summary>
     public void SwitchTo(int version)
     {
-        if (version > Versions.InForce)
+        if (version > Versions.ActiveVersion)
             Versions.Switch(version);
     }
 
@@ -80,24 +80,24 @@ internal sealed class InMemoryStateMachine
     {
         if (entry.Kind.Unchecked == EntryKind.TimeDue)
         {
-            body = Versions.Agenda.TakeDue(entry.ClusterTimeTicks)?.Command
+            body = Versions.ScheduledWork.TakeDue(entry.ClusterTimeTicks)?.Command
                 ?? throw new SimulationException($"a timer of {Name} fired at index {entry.Index} of the log, but none was due.");
         }
         else if (entry.Kind.Unchecked == EntryKind.EffectAnswer && EffectResult.TryDecode(entry.Payload, out var answer))
         {
-            body = Versions.Agenda.TakeAnswer(answer)
-                ?? throw new SimulationException($"{Name} received a result for effect {answer.Call} at index {entry.Index} of the log, but that effect was already answered or never requested.");
+            body = Versions.ScheduledWork.CompleteEffect(answer)
+                ?? throw new SimulationException($"{Name} received a result for effect {answer.EffectId} at index {entry.Index} of the log, but that effect was already answered or never requested.");
         }
 
         var commands = Versions.Current.Commands;
         var outcome = commands.Command(entry, body, read: null);
         Position = new Position(entry.Id, entry.ClusterTimeTicks, entry.UtcTicks);
-        if (Versions.Agenda.Feed.TakeNews() is { } news)
-            _published.AddRange(news.Closed);
-        if (commands.IsSpoiled)
-            StartOver();
+        if (Versions.ScheduledWork.Feed.TakeUpdate() is { } update)
+            _published.AddRange(update.Closed);
+        if (commands.NeedsRollback)
+            RebuildByReplay();
         else if (commands.IsDone)
-            _done.Add((entry, new DoneCommand(body, Versions.Agenda.Answers), Versions.InForce));
+            _done.Add((entry, new DoneCommand(body, Versions.ScheduledWork.TimerAnswers), Versions.ActiveVersion));
         return AnswerOf(outcome);
     }
 
@@ -108,7 +108,7 @@ internal sealed class InMemoryStateMachine
     public List<byte[]> Published()
     {
         var events = new List<byte[]>();
-        foreach (var chunk in _published.Select(static filled => filled.Events).Append(Versions.Agenda.Feed.State.Open.Events))
+        foreach (var chunk in _published.Select(static filled => filled.Events).Append(Versions.ScheduledWork.Feed.State.Open.Events))
         {
             var rest = chunk;
             for (var before = rest; EventBytes.TryRead(ref rest, out _, out _); before = rest)
@@ -140,9 +140,9 @@ internal sealed class InMemoryStateMachine
     /// <summary>Replaces the state with a saved one, in the existing instance or in a new one.</summary>
     public void Restore(IReadOnlyList<byte[]> parts, bool inNewMachine)
     {
-        var version = Versions.InForce;
+        var version = Versions.ActiveVersion;
         if (inNewMachine)
-            Renew();
+            Recreate();
         Versions.Restore(version);
         _restored = (parts, version);
         _done.Clear();
@@ -161,10 +161,10 @@ internal sealed class InMemoryStateMachine
     /// Recovers from a handler that threw partway. A new instance replays the executed commands to rebuild the previous state, which needs
     /// no snapshot.
     /// </summary>
-    private void StartOver()
+    private void RebuildByReplay()
     {
-        var version = Versions.InForce;
-        Renew();
+        var version = Versions.ActiveVersion;
+        Recreate();
         if (_restored is { } restored)
         {
             Versions.Restore(restored.Version);
@@ -174,25 +174,25 @@ internal sealed class InMemoryStateMachine
         foreach (var (entry, command, of) in _done)
         {
             SwitchTo(of);
-            Versions.Current.Commands.Again(entry, command);
+            Versions.Current.Commands.Replay(entry, command);
         }
 
         SwitchTo(version);
     }
 
     /// <summary>Creates a new instance. Pending timers and effects are not part of the user's state and are carried over.</summary>
-    private void Renew()
+    private void Recreate()
     {
-        var agenda = new ArrayBufferWriter<byte>();
-        _versions?.Agenda.Save(agenda);
-        var cradle = System.ActorOf(Props.Create(() => new Cradle(_props)));
-        _versions = _world.RunUntil(cradle.Ask<object>("make"), TimeSpan.FromSeconds(10)) switch
+        var scheduledWork = new ArrayBufferWriter<byte>();
+        _versions?.ScheduledWork.Save(scheduledWork);
+        var factory = System.ActorOf(Props.Create(() => new InstanceFactory(_props)));
+        _versions = _world.RunUntil(factory.Ask<object>("make"), TimeSpan.FromSeconds(10)) switch
         {
             StateMachineVersions made => made,
             Exception thrown => throw new InvalidOperationException($"The state machine {Name} cannot be created: {thrown.Message}", thrown),
             var other => throw new InvalidOperationException($"{other.GetType()} is not a state machine: derive it from StateMachineActor."),
         };
-        _versions.Agenda.Load(agenda.WrittenMemory);
+        _versions.ScheduledWork.Load(scheduledWork.WrittenMemory);
     }
 
     private Answer AnswerOf(in Outcome outcome) => outcome.Kind switch
@@ -202,19 +202,19 @@ internal sealed class InMemoryStateMachine
     };
 
     /// <summary>Constructs the state machine, which is possible only inside an actor. Replies with the instance and stops.</summary>
-    private sealed class Cradle(Props props) : UntypedActor
+    private sealed class InstanceFactory(Props props) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
-            var asker = Sender;
+            var requester = Sender;
             try
             {
                 var made = props.NewActor();
-                asker.Tell(made is StateMachineBase machine ? new StateMachineVersions(machine, Context.System.Serialization, static older => older.NewActor()) : made);
+                requester.Tell(made is StateMachineBase machine ? new StateMachineVersions(machine, Context.System.Serialization, static older => older.NewActor()) : made);
             }
             catch (Exception thrown)
             {
-                asker.Tell(thrown);
+                requester.Tell(thrown);
             }
 
             Context.Stop(Self);

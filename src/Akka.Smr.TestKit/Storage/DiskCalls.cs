@@ -12,14 +12,14 @@ namespace Akka.Smr.TestKit.Storage;
 internal sealed class DiskCalls
 {
     private readonly ExtendedActorSystem _system;
-    private readonly TimeSpan _patience;
-    private readonly Queue<(TaskCompletionSource Answer, long Deadline)> _asked = new();
-    private bool _watches;
+    private readonly TimeSpan _timeout;
+    private readonly Queue<(TaskCompletionSource Answer, long Deadline)> _pending = new();
+    private bool _isTimerArmed;
 
     public DiskCalls(ActorSystem system, Config plugin)
     {
         _system = (ExtendedActorSystem)system;
-        _patience = plugin.GetTimeSpan("simulated-call-timeout");
+        _timeout = plugin.GetTimeSpan("simulated-call-timeout");
         Process = SimulatedScheduler.ProcessOf(system);
     }
 
@@ -28,14 +28,14 @@ internal sealed class DiskCalls
     public SimulatedDisk Disk => Process.Node.Disk;
 
     /// <summary>Simulates a read. The caller may access the disk's rows once the task has completed.</summary>
-    public Task Read(string what) => Ask(done => Disk.Read(Process, what, done));
+    public Task Read(string what) => Submit(done => Disk.Read(Process, what, done));
 
     /// <summary>Writes rows atomically.</summary>
-    public Task Write(DiskFile file, IReadOnlyList<RowChange> rows) => Ask(done => Disk.Write(file, Process, rows, done));
+    public Task Write(DiskFile file, IReadOnlyList<RowChange> rows) => Submit(done => Disk.Write(file, Process, rows, done));
 
     /// <summary>Removes rows atomically. The rows are selected when the disk executes the operation.</summary>
     public Task Remove(DiskFile file, string what, Func<DiskRows, IReadOnlyList<RowChange>> rows) =>
-        Ask(done => Disk.Remove(file, Process, what, rows, done));
+        Submit(done => Disk.Remove(file, Process, what, rows, done));
 
     /// <summary>Serializes an object with the system's serializers.</summary>
     public StoredPayload Encode(object payload) => AkkaSerialization.WithTransport(_system, (_system, payload), static given =>
@@ -48,7 +48,7 @@ internal sealed class DiskCalls
     /// <summary>Deserializes a stored object.</summary>
     public object Decode(StoredPayload payload) => _system.Serialization.Deserialize(payload.Bytes, payload.SerializerId, payload.Manifest);
 
-    private Task Ask(Action<Action<Exception?>> ask)
+    private Task Submit(Action<Action<Exception?>> ask)
     {
         var answer = new TaskCompletionSource();
         ask(error =>
@@ -58,32 +58,32 @@ internal sealed class DiskCalls
             else
                 answer.TrySetException(error);
         });
-        _asked.Enqueue((answer, Process.Loop.Now + _patience.Ticks));
-        Watch();
+        _pending.Enqueue((answer, Process.Loop.Now + _timeout.Ticks));
+        ArmTimeout();
         return answer.Task;
     }
 
     /// <summary>
     /// Arms the timeout timer. All calls have the same timeout, so the oldest expires first and one timer serves them all.
     /// </summary>
-    private void Watch()
+    private void ArmTimeout()
     {
-        while (_asked.TryPeek(out var first) && first.Answer.Task.IsCompleted)
-            _asked.Dequeue();
-        if (_watches || !_asked.TryPeek(out var next))
+        while (_pending.TryPeek(out var first) && first.Answer.Task.IsCompleted)
+            _pending.Dequeue();
+        if (_isTimerArmed || !_pending.TryPeek(out var next))
             return;
-        _watches = true;
+        _isTimerArmed = true;
         Process.Loop.At(next.Deadline, new Callback(TraceKind.Disk, Process, "patience", 0, () =>
         {
-            _watches = false;
-            while (_asked.TryPeek(out var late) && late.Deadline <= Process.Loop.Now)
+            _isTimerArmed = false;
+            while (_pending.TryPeek(out var late) && late.Deadline <= Process.Loop.Now)
             {
-                _asked.Dequeue();
-                if (late.Answer.TrySetException(new TimeoutException($"The disk did not answer within {_patience}.")))
-                    Process.Loop.Befell("disk too slow");
+                _pending.Dequeue();
+                if (late.Answer.TrySetException(new TimeoutException($"The disk did not answer within {_timeout}.")))
+                    Process.Loop.CountFault("disk too slow");
             }
 
-            Watch();
+            ArmTimeout();
         }));
     }
 }

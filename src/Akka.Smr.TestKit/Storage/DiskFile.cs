@@ -9,7 +9,7 @@ namespace Akka.Smr.TestKit.Storage;
 internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, SeededRandom random)
 {
     private readonly Queue<DiskWrite> _waiting = new();
-    private readonly List<DiskWrite> _underWay = [];
+    private readonly List<DiskWrite> _inFlight = [];
     private readonly List<Stack<RowChange>> _unflushed = [];
     private bool _flushing;
     private int _generation;
@@ -18,29 +18,29 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
 
     public DiskRows Rows { get; } = new();
 
-    public int Pending => _waiting.Count + _underWay.Count;
+    public int Pending => _waiting.Count + _inFlight.Count;
 
     public void Submit(DiskWrite write)
     {
         loop.Record(TraceKind.Disk, write.Process, write.Hash, $"{name} {write}");
         _waiting.Enqueue(write);
-        Begin();
+        StartFlush();
     }
 
-    public void Begin()
+    public void StartFlush()
     {
         if (_flushing)
             return;
         if (disk.IsStalled)
         {
             if (_waiting.Count > 0)
-                loop.Befell("write stalled");
+                loop.CountFault("write stalled");
             return;
         }
 
         while (_waiting.TryDequeue(out var write))
-            _underWay.Add(write);
-        if (_underWay.Count == 0)
+            _inFlight.Add(write);
+        if (_inFlight.Count == 0)
             return;
         _flushing = true;
         var generation = _generation;
@@ -51,12 +51,12 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
             _flushing = false;
             if (disk.IsStalled)
             {
-                loop.Befell("write stalled");
+                loop.CountFault("write stalled");
                 return;
             }
 
-            End();
-            Begin();
+            CompleteFlush();
+            StartFlush();
         });
     }
 
@@ -66,8 +66,8 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
     /// </summary>
     public void OnProcessDied()
     {
-        if (_underWay.Count > 0 && random.Chance(0.5))
-            Land(_underWay.Count);
+        if (_inFlight.Count > 0 && random.Chance(0.5))
+            ApplyFirst(_inFlight.Count);
         Drop();
     }
 
@@ -78,17 +78,17 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
     {
         var survivors = random.Next(_unflushed.Count + 1);
         if (survivors < _unflushed.Count)
-            loop.Befell("flushed write lost");
+            loop.CountFault("flushed write lost");
         for (var i = _unflushed.Count - 1; i >= survivors; i--)
             Rows.Undo(_unflushed[i]);
         var isWhole = survivors == _unflushed.Count;
         _unflushed.Clear();
-        if (isWhole && _underWay.Count > 0)
+        if (isWhole && _inFlight.Count > 0)
         {
-            var landed = random.Next(_underWay.Count + 1);
-            Land(landed);
-            if (tears && landed < _underWay.Count && Rows.Tear(_underWay[landed], random))
-                disk.Damaged("write torn");
+            var landed = random.Next(_inFlight.Count + 1);
+            ApplyFirst(landed);
+            if (tears && landed < _inFlight.Count && Rows.Tear(_inFlight[landed], random))
+                disk.MarkCorrupt("write torn");
         }
 
         Drop();
@@ -105,33 +105,33 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
     {
         _generation++;
         _flushing = false;
-        _underWay.Clear();
+        _inFlight.Clear();
         _waiting.Clear();
     }
 
-    private void Land(int count)
+    private void ApplyFirst(int count)
     {
-        foreach (var write in _underWay.Take(count))
+        foreach (var write in _inFlight.Take(count))
             TryApply(write, null);
     }
 
-    private void End()
+    private void CompleteFlush()
     {
-        foreach (var write in _underWay)
+        foreach (var write in _inFlight)
         {
             var error = Outcome(write);
             var what = error is null ? "written" : "failed";
             loop.At(loop.Now, new Callback(TraceKind.Disk, write.Process, what, write.Hash, () => write.Done(error)));
         }
 
-        _underWay.Clear();
+        _inFlight.Clear();
     }
 
     private Exception? Outcome(DiskWrite write)
     {
         if (write.Fault is not null)
         {
-            loop.Befell(write.Fault switch
+            loop.CountFault(write.Fault switch
             {
                 WriteFault.Rejected => "write rejected",
                 WriteFault.Fails => "write failed",
@@ -150,16 +150,16 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
                 TryApply(write, null);
                 return new IOException("the write was reported as failed");
             case WriteFault.Unknown:
-                LandPerhaps(write);
+                MaybeApply(write);
                 return new IOException("the outcome of the write is unknown");
             default:
-                return disk.IsFull && write.Grows ? Full() : Flush(write);
+                return disk.IsFull && write.NeedsSpace ? Full() : Flush(write);
         }
     }
 
     private IOException Full()
     {
-        loop.Befell("disk full");
+        loop.CountFault("disk full");
         return new IOException("no space left on the disk");
     }
 
@@ -175,7 +175,7 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
         return null;
     }
 
-    private void LandPerhaps(DiskWrite write)
+    private void MaybeApply(DiskWrite write)
     {
         var generation = disk.PowerCycles;
         switch (random.Next(3))
@@ -211,5 +211,5 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
     private void At(Latency latency, string what, Action action) =>
         loop.At(
             loop.Now + latency.Sample(random),
-            new Callback(TraceKind.Disk, null, $"{disk.Node.Name} {name} {what}", (ulong)_underWay.Count, action));
+            new Callback(TraceKind.Disk, null, $"{disk.Node.Name} {name} {what}", (ulong)_inFlight.Count, action));
 }

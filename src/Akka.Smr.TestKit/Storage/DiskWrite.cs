@@ -35,7 +35,7 @@ internal sealed class DiskWrite(
     public WriteFault? Fault { get; init; }
 
     /// <summary>True if the write needs space.</summary>
-    public bool Grows { get; init; }
+    public bool NeedsSpace { get; init; }
 
     public static DiskWrite Of(Incarnation process, IReadOnlyList<RowChange> rows, WriteFault? fault, Action<Exception?> done)
     {
@@ -49,7 +49,7 @@ internal sealed class DiskWrite(
         }
 
         var what = rows.Count == 0 ? "nothing" : $"{rows[0].Key}@{rows[0].Number}..{rows[^1].Number}";
-        return new DiskWrite(process, what, hash, _ => rows, done) { Fault = fault, Grows = true };
+        return new DiskWrite(process, what, hash, _ => rows, done) { Fault = fault, NeedsSpace = true };
     }
 
     public IReadOnlyList<RowChange> ChangesTo(DiskRows rows) => changes(rows);

@@ -17,14 +17,14 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
     private readonly DiskCalls _calls = new(Context.System, config);
 
     /// <summary>The writes in progress, each with the readers that wait for it.</summary>
-    private readonly List<(string PersistenceId, List<TaskCompletionSource> Waiting)> _underWay = [];
+    private readonly List<(string PersistenceId, List<TaskCompletionSource> Waiting)> _inFlight = [];
 
     private DiskRows Rows => _calls.Disk.Journal.Rows;
 
     public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         // A restarted actor must see what its earlier instance is still writing, whether that succeeds or fails.
-        if (_underWay.FindLast(write => write.PersistenceId == persistenceId).Waiting is { } waiting)
+        if (_inFlight.FindLast(write => write.PersistenceId == persistenceId).Waiting is { } waiting)
         {
             // Use a separate task for each waiter: if several awaited one task, all but one would continue on the thread pool.
             var ended = new TaskCompletionSource();
@@ -89,8 +89,8 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 
     private async Task<IImmutableList<Exception?>?> Write(List<RowChange> rows, IImmutableList<Exception?>? rejections, int count)
     {
-        var underWay = (rows[0].Key, Waiting: new List<TaskCompletionSource>());
-        _underWay.Add(underWay);
+        var inFlight = (rows[0].Key, Waiting: new List<TaskCompletionSource>());
+        _inFlight.Add(inFlight);
         try
         {
             await _calls.Write(_calls.Disk.Journal, rows).ConfigureAwait(false);
@@ -102,8 +102,8 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         }
         finally
         {
-            _underWay.Remove(underWay);
-            foreach (var waiting in underWay.Waiting)
+            _inFlight.Remove(inFlight);
+            foreach (var waiting in inFlight.Waiting)
                 waiting.TrySetResult();
         }
     }

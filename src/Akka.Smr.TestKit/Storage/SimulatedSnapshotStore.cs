@@ -50,10 +50,10 @@ internal sealed class SimulatedSnapshotStore(Config config) : SnapshotStore
     private static SnapshotMetadata MetadataOf(string persistenceId, long number, StoredRow row) =>
         new(persistenceId, number, new DateTime(row.Timestamp, DateTimeKind.Utc));
 
-    private Task Delete(string persistenceId, string what, Func<SnapshotMetadata, bool> isMeant) => _calls.Remove(File, what, rows =>
+    private Task Delete(string persistenceId, string what, Func<SnapshotMetadata, bool> predicate) => _calls.Remove(File, what, rows =>
     [
         .. rows.Of(persistenceId)
-            .Where(row => isMeant(MetadataOf(persistenceId, row.Key, StoredRow.Read(row.Value))))
+            .Where(row => predicate(MetadataOf(persistenceId, row.Key, StoredRow.Read(row.Value))))
             .Select(row => new RowChange(RowChangeKind.Put, persistenceId, row.Key, null)),
     ]);
 }

@@ -10,9 +10,9 @@ namespace Akka.Smr.Clients;
 internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self) : RequestCompletion
 {
     // Maps the type of an Ask's temporary ref to the reply type that it expects. A program has a bounded number of such types.
-    private static readonly ConcurrentDictionary<Type, Type?> Asked = new();
+    private static readonly ConcurrentDictionary<Type, Type?> ExpectedTypes = new();
 
-    public override Type? Expected { get; } = Asked.GetOrAdd(receiver.GetType(), static type => ExpectedBy(type));
+    public override Type? Expected { get; } = ExpectedTypes.GetOrAdd(receiver.GetType(), static type => ExpectedBy(type));
 
     public override void Answer(in SmrResult<object?> result)
     {

@@ -16,28 +16,28 @@ internal sealed class AdministrationCall : ReplicaCall
     private const int MaxHops = 4;
 
     // A new member may take a while to catch up.
-    private static readonly TimeSpan PatienceWithChanges = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(60);
 
     private readonly AdministrationRequest _request;
-    private readonly IReadOnlyList<string> _mayLead;
+    private readonly IReadOnlyList<string> _leaderCandidates;
     private readonly ReplicaRefs _replicas;
-    private string? _asked;
+    private string? _target;
     private int _hops;
     private int _refusals;
 
-    public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas)
+    public AdministrationCall(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> leaderCandidates, ReplicaRefs replicas)
         : base(request.Caller, settings, addresses)
     {
         _request = request;
-        _mayLead = mayLead;
+        _leaderCandidates = leaderCandidates;
         _replicas = replicas;
     }
 
     /// <summary>
     /// Creates the actor for a request. The first address is tried first, and the leader is looked for among the candidates.
     /// </summary>
-    public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> mayLead, ReplicaRefs replicas) =>
-        Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, mayLead, replicas));
+    public static Props Props(AdministrationRequest request, GroupSettings settings, IReadOnlyList<string> addresses, IReadOnlyList<string> leaderCandidates, ReplicaRefs replicas) =>
+        Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, leaderCandidates, replicas));
 
     protected override void PreStart()
     {
@@ -47,16 +47,16 @@ internal sealed class AdministrationCall : ReplicaCall
             return;
         }
 
-        StartDeadlines(_request.IsQuestion ? Settings.RequestTimeout : PatienceWithChanges);
-        Begin();
+        StartDeadlines(_request.IsReadOnly ? Settings.RequestTimeout : ChangeTimeout);
+        StartAttempt();
     }
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case Again:
-                Begin();
+            case Retry:
+                StartAttempt();
                 break;
             case TimedOut:
                 Finish(Unanswered("No replica answered in time."));
@@ -76,19 +76,19 @@ internal sealed class AdministrationCall : ReplicaCall
         }
     }
 
-    protected override SmrResult<object?> Unanswered(string detail) => _request.IsQuestion
+    protected override SmrResult<object?> Unanswered(string detail) => _request.IsReadOnly
         ? Results.Rejected(SmrRejection.Unavailable, detail)
         : Results.Unknown(UnknownReason.TimedOut, $"{detail} The change may have been applied, or may still be. Check the members and the leader in the group's status to find out.");
 
-    private void Begin()
+    private void StartAttempt()
     {
         _hops = 0;
-        if (_request.IsQuestion)
-            BeginAgainLater();
+        if (_request.IsReadOnly)
+            ScheduleRetry();
         AskNext();
     }
 
-    private void BeginAgainLater() => Timers.StartSingleTimer(Again.Instance, Again.Instance, Settings.RetryInterval);
+    private void ScheduleRetry() => Timers.StartSingleTimer(Retry.Instance, Retry.Instance, Settings.RetryInterval);
 
     private void OnDone(AdministrationDone done)
     {
@@ -96,11 +96,11 @@ internal sealed class AdministrationCall : ReplicaCall
             Finish(Results.Done(true, default));
         else if (done.IsUnknown)
             Finish(Results.Unknown(UnknownReason.LeadershipLost, done.Error));
-        else if (_request.IsQuestion && ++_refusals < Cursor.Count)
+        else if (_request.IsReadOnly && ++_refusals < Cursor.Count)
             AskNext();
-        else if (done.Leader is { } leader && leader != _asked && _hops++ < MaxHops && _replicas.At(leader) is not null)
+        else if (done.Leader is { } leader && leader != _target && _hops++ < MaxHops && _replicas.At(leader) is not null)
             Ask(leader);
-        else if (done.TryAgain && RetryTimeLeft > Settings.RetryInterval)
+        else if (done.IsRetryable && RetryTimeLeft > Settings.RetryInterval)
             AwaitLeader(isNamed: done.Leader is not null);
         else
             Finish(Results.Rejected(RejectionOf(done), done.Error));
@@ -108,10 +108,10 @@ internal sealed class AdministrationCall : ReplicaCall
 
     private void AwaitLeader(bool isNamed)
     {
-        BeginAgainLater();
+        ScheduleRetry();
         if (isNamed || !_request.IsForLeader)
             return;
-        foreach (var address in _mayLead.Where(address => address != _asked))
+        foreach (var address in _leaderCandidates.Where(address => address != _target))
             _replicas.At(address)?.Tell(new DescribeGroup(Settings.Name), Self);
     }
 
@@ -122,13 +122,13 @@ internal sealed class AdministrationCall : ReplicaCall
     private void OnDescribed(GroupDescription description)
     {
         if (description.Leader is not { } leader || !Sender.Path.Equals(_replicas.At(leader)?.Path)
-            || !Timers.IsTimerActive(Again.Instance) || _hops++ >= MaxHops)
+            || !Timers.IsTimerActive(Retry.Instance) || _hops++ >= MaxHops)
             return;
-        Timers.Cancel(Again.Instance);
+        Timers.Cancel(Retry.Instance);
         Ask(leader);
     }
 
-    private SmrRejection RejectionOf(AdministrationDone done) => (done.TryAgain, _request.Message) switch
+    private SmrRejection RejectionOf(AdministrationDone done) => (done.IsRetryable, _request.Message) switch
     {
         (true, _) => done.Leader is null ? SmrRejection.NoLeader : SmrRejection.Unavailable,
         (false, ChangeMembership or ChangeLease or ChangeSessions) => SmrRejection.InvalidChange,
@@ -145,12 +145,12 @@ internal sealed class AdministrationCall : ReplicaCall
 
     private void Ask(string address)
     {
-        _asked = address;
+        _target = address;
         _replicas.At(address)?.Tell(_request.Message, Self);
     }
 
-    private sealed record Again : ILocalMessage
+    private sealed record Retry : ILocalMessage
     {
-        public static Again Instance { get; } = new();
+        public static Retry Instance { get; } = new();
     }
 }

@@ -15,8 +15,8 @@ internal sealed record AdministrationRequest(ISmrMessage Message, RequestComplet
     public string? At { get; init; }
 
     /// <summary>True if the request is read-only, so that it can be retried on any replica.</summary>
-    public bool IsQuestion => Message is GetStatus or GetDigest or GetLog or ReadBackup;
+    public bool IsReadOnly => Message is GetStatus or GetDigest or GetLog or ReadBackup;
 
     /// <summary>True if only the leader can execute the request.</summary>
-    public bool IsForLeader => !IsQuestion && Message is not DemandSnapshot;
+    public bool IsForLeader => !IsReadOnly && Message is not DemandSnapshot;
 }

@@ -15,17 +15,17 @@ internal static class BackupWriter
     /// Writes the file and returns the last index in the backup. Each part is requested by its cursor, from the node that delivered the
     /// previous part.
     /// </summary>
-    public static async Task<long> Write(string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> ask, CancellationToken cancellationToken)
+    public static async Task<long> Write(string file, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
     {
         var unfinished = $"{file}.part";
-        ReadOnlyMemory<byte> beginning = default;
+        ReadOnlyMemory<byte> startCursor = default;
         try
         {
             for (var attempt = 1; ; attempt++)
             {
                 try
                 {
-                    var index = await WriteOnce(unfinished, beginning, ask, cancellationToken).ConfigureAwait(false);
+                    var index = await WriteOnce(unfinished, startCursor, readPart, cancellationToken).ConfigureAwait(false);
                     DurableFiles.Replace(unfinished, file);
                     DurableFiles.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
                     return index;
@@ -34,7 +34,7 @@ internal static class BackupWriter
                 {
                     // Start over. If the group has lost its majority, a backup of what one replica still has is better than none.
                     if (rejected.Reason == SmrRejection.NoLeader)
-                        beginning = BackupCursor.AsItIs;
+                        startCursor = BackupCursor.StartFromLocalState;
                 }
             }
         }
@@ -44,20 +44,20 @@ internal static class BackupWriter
         }
     }
 
-    private static async Task<long> WriteOnce(string file, ReadOnlyMemory<byte> beginning, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> ask, CancellationToken cancellationToken)
+    private static async Task<long> WriteOnce(string file, ReadOnlyMemory<byte> startCursor, Func<ReadOnlyMemory<byte>, string?, Task<BackupPart>> readPart, CancellationToken cancellationToken)
     {
         var stream = File.Create(file);
         await using (stream.ConfigureAwait(false))
         {
             using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            var part = await ask(beginning, null).ConfigureAwait(false);
+            var part = await readPart(startCursor, null).ConfigureAwait(false);
             while (true)
             {
                 digest.AppendData(part.Bytes.Span);
                 await stream.WriteAsync(part.Bytes, cancellationToken).ConfigureAwait(false);
                 if (part.Next.IsEmpty)
                     break;
-                part = await ask(part.Next, part.Address).ConfigureAwait(false);
+                part = await readPart(part.Next, part.Address).ConfigureAwait(false);
             }
 
             await stream.WriteAsync(digest.GetHashAndReset(), cancellationToken).ConfigureAwait(false);

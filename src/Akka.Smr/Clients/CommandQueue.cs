@@ -31,7 +31,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
         var ready = base.Peek();
         while (ready is not null && IsOfAnotherSession(ready))
         {
-            base.Take().Unwrapped();
+            base.TakeNext().DetachFromSession();
             Enqueue(ready);
             ready = base.Peek();
         }
@@ -42,10 +42,10 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
         return ready.Arrival < unnumbered.Arrival ? ready : unnumbered;
     }
 
-    public override PendingRequest Take()
+    public override PendingRequest TakeNext()
     {
         if (Peek() is not { Kind: RequestKind.OwnSession, Sequence: 0 })
-            return base.Take();
+            return base.TakeNext();
         var request = Dequeue(_unnumbered);
         var sequence = session.Next();
         request.Wrap(session.Id, sequence, session.LowWater);

@@ -17,7 +17,7 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
     public TypeClassifier? Classifier { get; private set; }
 
     /// <summary>The newest payload format that all members read.</summary>
-    public PayloadFormatVersion Form { get; private set; } = PayloadFormatVersion.First;
+    public PayloadFormatVersion FormatVersion { get; private set; } = PayloadFormatVersion.First;
 
     /// <summary>The number of commands in a session's window.</summary>
     public int SessionWindow { get; private set; } = settings.Sessions.WindowCommands;
@@ -53,7 +53,7 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
             MaxPayloadBytes = Math.Min(settings.MaxCommandBytes, description.MaxPayloadBytes);
         if (description.WindowCommands > 0)
             SessionWindow = description.WindowCommands;
-        UpdateForm(description.Form);
+        UpdateFormatVersion(description.PayloadFormat);
         if (description.Handled.Count == 0)
             return false;
 
@@ -64,9 +64,9 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
     }
 
     /// <summary>Raises the payload format. It never falls, although a replica that has just started may report an older one.</summary>
-    public void UpdateForm(PayloadFormatVersion form)
+    public void UpdateFormatVersion(PayloadFormatVersion formatVersion)
     {
-        if (form > Form)
-            Form = form;
+        if (formatVersion > FormatVersion)
+            FormatVersion = formatVersion;
     }
 }

@@ -16,41 +16,41 @@ internal sealed partial class GroupProxy
     private void OnReplies(ReplyBatch batch)
     {
         _routing.UpdateLeaderName(batch.LeaderName);
-        _description.UpdateForm(batch.Form);
+        _description.UpdateFormatVersion(batch.PayloadFormat);
         var now = Now;
 
         // Refusals affect routing once per batch, after all its replies have been processed.
         var refused = new List<(InflightBatch Flight, RefusalReason Reason)>();
         foreach (var reply in batch.Replies)
         {
-            if (_flights.Answered(reply.Id) is not { } transmission)
+            if (_inflight.TakeAttempt(reply.Id) is not { } attempt)
                 continue;
-            var flight = transmission.Flight;
-            Take(transmission.Request, reply, batch);
-            if (flight.IsGivenUp)
+            var inflight = attempt.Batch;
+            OnReply(attempt.Request, reply, batch);
+            if (inflight.IsAbandoned)
                 continue;
-            flight.GiveUpAt = now + SilenceOf(flight.Lane);
-            flight.Lane.Heard();
+            inflight.Deadline = now + ReplyTimeoutOf(inflight.Queue);
+            inflight.Queue.OnReply();
             if (reply.Kind is ReplyKind.Refused or ReplyKind.Unknown)
             {
-                if (refused.Count == 0 || refused[^1].Flight != flight)
-                    refused.Add((flight, reply.Kind == ReplyKind.Refused ? reply.Reason : RefusalReason.NotLeader));
+                if (refused.Count == 0 || refused[^1].Flight != inflight)
+                    refused.Add((inflight, reply.Kind == ReplyKind.Refused ? reply.Reason : RefusalReason.NotLeader));
             }
             else if (reply.Kind != ReplyKind.Invalid)
             {
-                OnServed(flight, batch, now);
+                OnServed(inflight, batch, now);
             }
         }
 
-        foreach (var (flight, reason) in refused)
-            OnRefused(flight, reason, batch, now);
+        foreach (var (inflight, reason) in refused)
+            OnRefused(inflight, reason, batch, now);
     }
 
-    private void Take(PendingRequest request, in Reply reply, ReplyBatch batch)
+    private void OnReply(PendingRequest request, in Reply reply, ReplyBatch batch)
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
             _description.RefreshIfDue(Now);
-        switch (RetryDecision.Judge(request, reply, batch, Decode, out var result))
+        switch (RetryDecision.Decide(request, reply, batch, Decode, out var result))
         {
             case NextStep.Finish:
                 Finish(request, result);
@@ -59,67 +59,67 @@ internal sealed partial class GroupProxy
                 if (request.SessionId == _session.Id)
                     _session.Abandon();
                 if (!request.IsQueued)
-                    request.Unwrapped();
+                    request.DetachFromSession();
                 break;
         }
 
         if (!request.IsQueued && !request.IsInFlight)
-            LaneOf(request).Enqueue(request);
+            QueueOf(request).Enqueue(request);
     }
 
     private object? Decode(ReadOnlyMemory<byte> payload, Type? expected) => UserPayload.DecodeReply(Context.System.Serialization, payload, expected);
 
-    private void OnServed(InflightBatch flight, ReplyBatch batch, TimeSpan now)
+    private void OnServed(InflightBatch inflight, ReplyBatch batch, TimeSpan now)
     {
-        flight.Lane.Served();
-        if (flight.Lane == _commands)
+        inflight.Queue.OnServed();
+        if (inflight.Queue == _commands)
         {
-            if (_routing.Finder.Confirm(flight.Target))
+            if (_routing.Finder.Confirm(inflight.Target))
                 _description.RefreshIfDue(now);
             else
-                _routing.PollMembers(flight.Target, now);
+                _routing.PollMembers(inflight.Target, now);
         }
         else if (batch.Leader is { } leader)
         {
-            _routing.Finder.Hear(leader);
+            _routing.Finder.OnLeaderHint(leader);
         }
     }
 
-    private void OnRefused(InflightBatch flight, RefusalReason reason, ReplyBatch batch, TimeSpan now)
+    private void OnRefused(InflightBatch inflight, RefusalReason reason, ReplyBatch batch, TimeSpan now)
     {
-        var lane = flight.Lane;
+        var queue = inflight.Queue;
         switch (reason)
         {
             case RefusalReason.NotLeader or RefusalReason.StorageStalled or RefusalReason.Halted:
-                var isShunned = ShunIfLocalQuery(flight, now + _settings.RetryInterval);
-                if (!_routing.Finder.NotLeading(flight.Target, batch.Leader) || isShunned)
-                    lane.Pause(now, AtMost(batch.RetryAfter, _settings.RetryInterval), LongestSearch);
+                var isBypassed = BypassLocalReplica(inflight, now + _settings.RetryInterval);
+                if (!_routing.Finder.OnNotLeader(inflight.Target, batch.Leader) || isBypassed)
+                    queue.Pause(now, AtMost(batch.RetryAfter, _settings.RetryInterval), MaxLeaderSearchDelay);
                 break;
-            case RefusalReason.Transferring when batch.Leader is { } next && next != flight.Target:
-                if (!_routing.Finder.NotLeading(flight.Target, next))
-                    lane.Pause(now, TimeSpan.Zero, LongestSearch);
+            case RefusalReason.Transferring when batch.Leader is { } next && next != inflight.Target:
+                if (!_routing.Finder.OnNotLeader(inflight.Target, next))
+                    queue.Pause(now, TimeSpan.Zero, MaxLeaderSearchDelay);
                 break;
             default:
-                lane.Pause(now, AtMost(batch.RetryAfter, _settings.RequestTimeout));
+                queue.Pause(now, AtMost(batch.RetryAfter, _settings.RequestTimeout));
                 break;
         }
     }
 
     // A refused proxy is notified when there is a leader. Retrying only covers the loss of that notification.
-    private TimeSpan LongestSearch => 2 * _settings.Raft.HeartbeatInterval;
+    private TimeSpan MaxLeaderSearchDelay => 2 * _settings.Raft.HeartbeatInterval;
 
     /// <summary>
     /// Handles the leader of a later term. Waiting requests are sent to it immediately, and so are requests in flight to other nodes, which
     /// may be dead. Sessions prevent duplicate execution.
     /// </summary>
-    private void OnLeaderKnown(LeaderKnown news)
+    private void OnLeaderKnown(LeaderKnown known)
     {
-        if (!_routing.OnLeaderKnown(news))
+        if (!_routing.OnLeaderKnown(known))
             return;
-        foreach (var lane in _lanes)
+        foreach (var queue in _queues)
         {
-            lane.Resume();
-            SendAgain(lane, flight => flight.Target != news.Leader && (lane == _commands || flight.Target != _routing.LocalAddress));
+            queue.Resume();
+            Retry(queue, inflight => inflight.Target != known.Leader && (queue == _commands || inflight.Target != _routing.LocalAddress));
         }
     }
 
@@ -127,21 +127,21 @@ internal sealed partial class GroupProxy
     /// Makes queries bypass the local replica for a while after it has failed to serve one. This is per queue, because a replica without a
     /// leader can still serve queries that need none.
     /// </summary>
-    private bool ShunIfLocalQuery(InflightBatch flight, TimeSpan until)
+    private bool BypassLocalReplica(InflightBatch inflight, TimeSpan until)
     {
-        if (flight.Lane == _commands || flight.Target != _routing.LocalAddress)
+        if (inflight.Queue == _commands || inflight.Target != _routing.LocalAddress)
             return false;
-        flight.Lane.NearestShunnedUntil = until;
-        while (flight.Lane == _atOnce && _atOnce.HasWork)
+        inflight.Queue.BypassLocalUntil = until;
+        while (inflight.Queue == _immediateQueries && _immediateQueries.HasWork)
         {
-            var next = _atOnce.Take();
+            var next = _immediateQueries.TakeNext();
             _queries[(int)next.Consistency].Enqueue(next);
         }
 
         return true;
     }
 
-    private static TimeSpan AtMost(TimeSpan time, TimeSpan most) => time < most ? time : most;
+    private static TimeSpan AtMost(TimeSpan time, TimeSpan max) => time < max ? time : max;
 
     private void OnDescribed(GroupDescription description)
     {
@@ -196,6 +196,6 @@ internal sealed partial class GroupProxy
             return;
         var id = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(id, _session.Id);
-        replica.Tell(new CommandBatch([new Request(_flights.NextId(), EntryKind.CloseSession, id)]), ActorRefs.NoSender);
+        replica.Tell(new CommandBatch([new Request(_inflight.NextId(), EntryKind.CloseSession, id)]), ActorRefs.NoSender);
     }
 }

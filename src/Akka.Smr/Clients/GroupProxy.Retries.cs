@@ -5,17 +5,17 @@ namespace Akka.Smr.Clients;
 /// </content>
 internal sealed partial class GroupProxy
 {
-    private void GiveUpSilent(RequestQueue lane, TimeSpan now)
+    private void RetryTimedOutBatches(RequestQueue queue, TimeSpan now)
     {
-        for (var i = lane.Flights.Count - 1; i >= 0; i--)
+        for (var i = queue.InflightBatches.Count - 1; i >= 0; i--)
         {
-            var flight = lane.Flights[i];
-            if (flight.GiveUpAt > now)
+            var inflight = queue.InflightBatches[i];
+            if (inflight.Deadline > now)
                 continue;
-            lane.Silent();
-            ShunIfLocalQuery(flight, now + (2 * _settings.RetryInterval));
-            _routing.Finder.Silent(flight.Target);
-            SendAgain(flight);
+            queue.OnTimeout();
+            BypassLocalReplica(inflight, now + (2 * _settings.RetryInterval));
+            _routing.Finder.OnTimeout(inflight.Target);
+            Retry(inflight);
         }
     }
 
@@ -23,37 +23,37 @@ internal sealed partial class GroupProxy
     /// Handles the loss of the connection to a node. If it was the leader, it has most likely died, so requests in flight to it are retried
     /// elsewhere without waiting for their timeout. If it is still alive, sessions prevent duplicate execution.
     /// </summary>
-    private void ConnectionLost(string node)
+    private void OnConnectionLost(string node)
     {
         if (node == _routing.LocalAddress)
             return;
         _routing.OnConnectionLost(node, Now);
-        foreach (var lane in _lanes)
-            SendAgain(lane, flight => flight.Target == node);
+        foreach (var queue in _queues)
+            Retry(queue, inflight => inflight.Target == node);
         if (node != _routing.Finder.Target)
             return;
-        _routing.Finder.Silent(node);
-        foreach (var lane in _lanes)
-            lane.Resume();
+        _routing.Finder.OnTimeout(node);
+        foreach (var queue in _queues)
+            queue.Resume();
     }
 
-    private void SendAgain(RequestQueue lane, Predicate<InflightBatch> which)
+    private void Retry(RequestQueue queue, Predicate<InflightBatch> predicate)
     {
-        for (var i = lane.Flights.Count - 1; i >= 0; i--)
+        for (var i = queue.InflightBatches.Count - 1; i >= 0; i--)
         {
-            if (which(lane.Flights[i]))
-                SendAgain(lane.Flights[i]);
+            if (predicate(queue.InflightBatches[i]))
+                Retry(queue.InflightBatches[i]);
         }
     }
 
-    private void SendAgain(InflightBatch flight)
+    private void Retry(InflightBatch inflight)
     {
-        InflightTable.GiveUp(flight);
-        foreach (var transmission in flight.Transmissions)
+        InflightTable.Abandon(inflight);
+        foreach (var attempt in inflight.Attempts)
         {
-            var request = transmission.Request;
+            var request = attempt.Request;
             if (!request.IsAnswered && !request.IsQueued && !request.IsInFlight)
-                LaneOf(request).Enqueue(request);
+                QueueOf(request).Enqueue(request);
         }
     }
 }

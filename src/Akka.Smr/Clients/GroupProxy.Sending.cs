@@ -8,24 +8,24 @@ namespace Akka.Smr.Clients;
 /// <content>Batches and sends requests, and manages the proxy's single timer.</content>
 internal sealed partial class GroupProxy
 {
-    private readonly MessageBatcher _post = MessageBatcher.Of(Context.System);
-    private bool _flushIsTold;
+    private readonly MessageBatcher _batcher = MessageBatcher.Of(Context.System);
+    private bool _isFlushScheduled;
     private TimeSpan _tickDue;
 
     /// <summary>Does all work that is due. It runs after every message that may have changed what is due.</summary>
-    private void Turn()
+    private void ProcessDueWork()
     {
         var now = Now;
         Expire(now);
-        foreach (var lane in _lanes)
-            GiveUpSilent(lane, now);
+        foreach (var queue in _queues)
+            RetryTimedOutBatches(queue, now);
         if (_undescribed.Count > 0 || (_description.Classifier is null && _pending.Count > 0))
             _description.RefreshIfDue(now);
         if (_commands.NeedsSession && _opening is null)
             OpenSession(now);
-        foreach (var lane in _lanes)
-            Send(lane, now);
-        Arm(now);
+        foreach (var queue in _queues)
+            Send(queue, now);
+        ScheduleTick(now);
         _shutdown.ConfirmIfDrained(_pending.Count);
     }
 
@@ -45,33 +45,33 @@ internal sealed partial class GroupProxy
             _undescribed.Dequeue();
     }
 
-    private void Send(RequestQueue lane, TimeSpan now)
+    private void Send(RequestQueue queue, TimeSpan now)
     {
-        while (now >= lane.PausedUntil && lane.HasWork
-            && _routing.TargetOf(lane, now) is { } target && lane.Flights.Count < _routing.MaxFlights(target))
+        while (now >= queue.PausedUntil && queue.HasWork
+            && _routing.TargetOf(queue, now) is { } target && queue.InflightBatches.Count < _routing.MaxInflightBatches(target))
         {
             if (_routing.Replicas.At(target) is not { } replica)
             {
-                if (!_routing.Finder.NotLeading(target, hint: null))
-                    lane.Pause(now, TimeSpan.Zero);
+                if (!_routing.Finder.OnNotLeader(target, hint: null))
+                    queue.Pause(now, TimeSpan.Zero);
                 continue;
             }
 
-            var batch = lane.TakeBatch(_settings.MaxBatchRequests, _settings.MaxBatchBytes);
-            var flight = _flights.Send(lane, target, batch, now + SilenceOf(lane));
-            var requests = flight.Transmissions.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
+            var batch = queue.TakeBatch(_settings.MaxBatchRequests, _settings.MaxBatchBytes);
+            var inflight = _inflight.Send(queue, target, batch, now + ReplyTimeoutOf(queue));
+            var requests = inflight.Attempts.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload) { Bound = sent.Request.Bound });
             _metrics.BatchSent();
-            _post.Tell(
+            _batcher.Tell(
                 replica,
-                lane.Consistency is { } consistency ? new QueryBatch(consistency, requests) { IsForNow = lane == _atOnce } : new CommandBatch(requests) { Spans = SpansOf(flight) },
+                queue.Consistency is { } consistency ? new QueryBatch(consistency, requests) { AnswerImmediately = queue == _immediateQueries } : new CommandBatch(requests) { Spans = SpansOf(inflight) },
                 Self);
         }
     }
 
-    private static Dictionary<long, string>? SpansOf(InflightBatch flight)
+    private static Dictionary<long, string>? SpansOf(InflightBatch inflight)
     {
         Dictionary<long, string>? spans = null;
-        foreach (var sent in flight.Transmissions)
+        foreach (var sent in inflight.Attempts)
         {
             if (sent.Request.Activity is { Recorded: true, Id: { } span })
                 (spans ??= []).Add(sent.Id, span);
@@ -84,7 +84,7 @@ internal sealed partial class GroupProxy
     {
         RequestKind.Query => default,
         RequestKind.Opening => EntryKind.OpenSession,
-        RequestKind.Repeatable => EntryKind.Command,
+        RequestKind.Idempotent => EntryKind.Command,
         _ => EntryKind.SessionCommand,
     };
 
@@ -93,31 +93,31 @@ internal sealed partial class GroupProxy
     /// query joins the linearizable queries and keeps its bound: the receiving replica answers alone if its state is recent enough, and
     /// with the leader's help otherwise.
     /// </summary>
-    private RequestQueue LaneOf(PendingRequest request)
+    private RequestQueue QueueOf(PendingRequest request)
     {
         if (request.Kind != RequestKind.Query)
             return _commands;
         var isFirst = request is { Bound: not null, WasSent: false } && _routing.LocalAddress is not null
-            && Now >= _atOnce.NearestShunnedUntil;
-        return isFirst ? _atOnce : _queries[(int)request.Consistency];
+            && Now >= _immediateQueries.BypassLocalUntil;
+        return isFirst ? _immediateQueries : _queries[(int)request.Consistency];
     }
 
     /// <summary>
     /// Returns how long a batch may go without a reply. The timeout grows with each retry, because duplicates do not help a slow group.
     /// </summary>
-    private TimeSpan SilenceOf(RequestQueue lane) => Backoff.Doubled(_settings.RetryInterval, Math.Min(lane.Silences, 3));
+    private TimeSpan ReplyTimeoutOf(RequestQueue queue) => Backoff.Doubled(_settings.RetryInterval, Math.Min(queue.ConsecutiveTimeouts, 3));
 
     /// <summary>Sets the single timer for the next deadline. No timer runs while no request is pending.</summary>
-    private void Arm(TimeSpan now)
+    private void ScheduleTick(TimeSpan now)
     {
         if (_pending.NextDeadline is not { } due)
             return;
-        foreach (var lane in _lanes)
+        foreach (var queue in _queues)
         {
-            foreach (var flight in lane.Flights)
-                due = Earlier(due, flight.GiveUpAt);
-            if (lane.PausedUntil > now && lane.HasWork)
-                due = Earlier(due, lane.PausedUntil);
+            foreach (var inflight in queue.InflightBatches)
+                due = Earlier(due, inflight.Deadline);
+            if (queue.PausedUntil > now && queue.HasWork)
+                due = Earlier(due, queue.PausedUntil);
         }
 
         if (_description.Classifier is null)
@@ -127,8 +127,8 @@ internal sealed partial class GroupProxy
 
         _tickDue = due;
         var delay = due - now;
-        var least = TimeSpan.FromMilliseconds(1);
-        _timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay > least ? delay : least);
+        var minDelay = TimeSpan.FromMilliseconds(1);
+        _timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay > minDelay ? delay : minDelay);
     }
 
     private static TimeSpan Earlier(TimeSpan left, TimeSpan right) => left < right ? left : right;

@@ -29,28 +29,28 @@ internal sealed partial class GroupProxy : UntypedActor
     private readonly ProxyShutdown _shutdown;
     private readonly ProxySession _session;
     private readonly PendingTable _pending;
-    private readonly InflightTable _flights = new();
+    private readonly InflightTable _inflight = new();
     private readonly CommandQueue _commands;
     private readonly RequestQueue[] _queries;
 
     // Bounded queries that the local replica should answer immediately. Queries that wait for a leader cannot block this queue.
-    private readonly RequestQueue _atOnce;
-    private readonly RequestQueue[] _lanes;
+    private readonly RequestQueue _immediateQueries;
+    private readonly RequestQueue[] _queues;
 
     // Requests that arrived before the state machine's handled types were known, in order.
     private readonly Queue<PendingRequest> _undescribed = new();
     private readonly GroupMetrics _metrics;
-    private IActorRef? _news;
+    private IActorRef? _longPollClient;
     private long _lastArrival;
 
     // The span in which the current message was sent; the default if tracing is off.
     private ActivityContext _callersSpan;
 
-    public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? chance)
+    public GroupProxy(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
     {
         _settings = settings;
         _metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
-        chance ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
+        random ??= RandomSource.For(Context.System, $"proxy of {settings.Name}").Next;
         _routing = new ProxyRouting(settings, Context, localReplica, resolve ?? ReplicaRefs.In(Context.System, settings.Name));
         _description = new GroupDescriptionCache(settings, _routing, NewBackoff());
         _shutdown = new ProxyShutdown(settings, Self);
@@ -58,18 +58,18 @@ internal sealed partial class GroupProxy : UntypedActor
         _session = new ProxySession(settings.Sessions.WindowCommands);
         _commands = new CommandQueue(NewBackoff(), _session);
         _queries = [.. Enum.GetValues<ReadConsistency>().Select(consistency => new RequestQueue(NewBackoff(), consistency))];
-        _atOnce = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable);
-        _lanes = [_commands, .. _queries, _atOnce];
+        _immediateQueries = new RequestQueue(NewBackoff(), ReadConsistency.Linearizable);
+        _queues = [_commands, .. _queries, _immediateQueries];
 
-        Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, chance);
+        Backoff NewBackoff() => new(settings.RetryInterval / 16, settings.RetryInterval, random);
     }
 
     /// <summary>Creates the proxy of a group, with this node's replica if it has one.</summary>
-    public static Props Props(GroupSettings settings, IActorRef? localReplica) => Props(settings, localReplica, resolve: null, chance: null);
+    public static Props Props(GroupSettings settings, IActorRef? localReplica) => Props(settings, localReplica, resolve: null, random: null);
 
     /// <summary>Creates a proxy with custom functions for resolving replicas and for drawing a random number below a bound.</summary>
-    public static Props Props(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? chance) =>
-        Actor.Props.Create(() => new GroupProxy(settings, localReplica, resolve, chance));
+    public static Props Props(GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random) =>
+        Actor.Props.Create(() => new GroupProxy(settings, localReplica, resolve, random));
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -95,58 +95,58 @@ internal sealed partial class GroupProxy : UntypedActor
         switch (message)
         {
             case Flush:
-                _flushIsTold = false;
-                Turn();
+                _isFlushScheduled = false;
+                ProcessDueWork();
                 break;
             case Tick:
-                Turn();
+                ProcessDueWork();
                 break;
             case ReplyBatch batch:
                 OnReplies(batch);
-                Turn();
+                ProcessDueWork();
                 break;
             case GroupDescription description:
                 OnDescribed(description);
-                Turn();
+                ProcessDueWork();
                 break;
             case LeaderKnown news:
                 OnLeaderKnown(news);
-                Turn();
+                ProcessDueWork();
                 break;
             case DisassociatedEvent lost:
-                ConnectionLost(lost.RemoteAddress.ToString());
-                Turn();
+                OnConnectionLost(lost.RemoteAddress.ToString());
+                ProcessDueWork();
                 break;
             case NodesKnown known:
                 if (_routing.OnNodesKnown(known))
                     _description.Refresh(Now);
                 break;
             case MembersKnown known:
-                _routing.Finder.Learn(known.Addresses, leader: null);
+                _routing.Finder.UpdateMembers(known.Addresses, leader: null);
                 break;
             case ReplicaMoved moved:
                 _routing.OnReplicaMoved(moved);
                 _description.Refresh(Now);
-                Turn();
+                ProcessDueWork();
                 break;
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
                 break;
             case AdministrationRequest request:
-                Context.ActorBeside(AdministrationCall.Props(
+                Context.ActorOnSameDispatcher(AdministrationCall.Props(
                     request, _settings, _routing.AddressesFor(request), _routing.Finder.Candidates, _routing.Replicas));
                 break;
-            case PastRequest request:
-                Context.ActorBeside(HistoricalQueryCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.Form));
+            case HistoricalQueryRequest request:
+                Context.ActorOnSameDispatcher(HistoricalQueryCall.Props(request, _settings, _routing.Finder.Candidates, _routing.Replicas, _description.FormatVersion));
                 break;
             case LongPollRequest request:
-                _news ??= Context.ActorBeside(LongPollClient.Props(_settings));
+                _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
                 var replicas = _routing.Finder.Candidates.Select(address => (address, _routing.Replicas.At(address)));
-                _news.Tell(request with { Replicas = [.. replicas] });
+                _longPollClient.Tell(request with { Replicas = [.. replicas] });
                 break;
             case PrepareToLeave:
                 if (_shutdown.Start(Sender))
-                    Turn();
+                    ProcessDueWork();
                 break;
             case ISmrMessage or Status:
                 // These are not user requests. Never answer a failure with another failure.
@@ -177,7 +177,7 @@ internal sealed partial class GroupProxy : UntypedActor
             Refuse(caller, SmrRejection.NodeLeaving, "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");
         else if (_pending.IsFull)
             Refuse(caller, SmrRejection.Overloaded, $"{_settings.MaxPendingRequests} requests are already pending, which is the limit. Retry later or raise max-pending-requests.", _settings.RetryInterval);
-        else if (FaultOfSession(request) is { } fault)
+        else if (ValidateSession(request) is { } fault)
             Refuse(caller, SmrRejection.InvalidSession, fault);
         else
             Add(request);
@@ -192,9 +192,9 @@ internal sealed partial class GroupProxy : UntypedActor
             _undescribed.Enqueue(request);
         else
             Prepare(request);
-        if (_flushIsTold)
+        if (_isFlushScheduled)
             return;
-        _flushIsTold = true;
+        _isFlushScheduled = true;
         Self.Tell(Flush.Instance);
     }
 
@@ -209,7 +209,7 @@ internal sealed partial class GroupProxy : UntypedActor
                 SessionName = Encoding.UTF8.GetBytes(command.Session ?? ""),
                 Sequence = command.Sequence,
             },
-            IdempotentCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller) { Kind = RequestKind.Repeatable },
+            IdempotentCommand command => new PendingRequest(++_lastArrival, deadline, command.Message, MessageKind.Command, caller) { Kind = RequestKind.Idempotent },
             SmrQuery query => new PendingRequest(++_lastArrival, deadline, query.Message, MessageKind.Query, caller)
             {
                 Consistency = Enum.IsDefined(query.Consistency) ? query.Consistency : _settings.Read,
@@ -223,7 +223,7 @@ internal sealed partial class GroupProxy : UntypedActor
         };
     }
 
-    private string? FaultOfSession(PendingRequest request)
+    private string? ValidateSession(PendingRequest request)
     {
         if (request.Kind != RequestKind.CallersSession)
             return null;
@@ -240,10 +240,10 @@ internal sealed partial class GroupProxy : UntypedActor
     private void Prepare(PendingRequest request)
     {
         var message = request.Message!;
-        var addressed = message as IEntityMessage;
-        var type = (addressed?.Message ?? message).GetType();
-        var handling = _description.Classifier!.Classify(type);
-        if (handling == MessageKind.None)
+        var entityMessage = message as IEntityMessage;
+        var type = (entityMessage?.Message ?? message).GetType();
+        var kind = _description.Classifier!.Classify(type);
+        if (kind == MessageKind.None)
         {
             // The state machine may have been upgraded, so refresh its description. The refresh is rate-limited.
             _description.RefreshIfDue(Now);
@@ -257,38 +257,38 @@ internal sealed partial class GroupProxy : UntypedActor
             return;
         }
 
-        if (request.Intent != MessageKind.None && request.Intent != handling)
+        if (request.Intent != MessageKind.None && request.Intent != kind)
         {
-            var declared = handling == MessageKind.Query ? "a query" : "a command";
+            var declared = kind == MessageKind.Query ? "a query" : "a command";
             Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares {type} as {declared}.");
             return;
         }
 
-        if (handling == MessageKind.Query)
+        if (kind == MessageKind.Query)
             request.Kind = RequestKind.Query;
-        if (!TryEncode(request, addressed?.For(handling) ?? message, type))
+        if (!TryEncode(request, entityMessage?.For(kind) ?? message, type))
             return;
         if (request.Kind == RequestKind.CallersSession)
             WrapInCallersSession(request);
-        LaneOf(request).Enqueue(request);
+        QueueOf(request).Enqueue(request);
     }
 
     private bool TryEncode(PendingRequest request, object message, Type type)
     {
         // Every version that supports entity messages reads format version 2, whether or not the log says so.
-        var form = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.Form;
+        var formatVersion = request.Message is IEntityMessage ? PayloadFormatVersion.Second : _description.FormatVersion;
         byte[] bytes;
         try
         {
-            bytes = UserPayload.EncodeBehind(request.RoomForSession, Context.System.Serialization, message, PayloadUse.Request, form);
+            bytes = UserPayload.EncodeAfter(request.SessionHeaderBytes, Context.System.Serialization, message, PayloadUse.Request, formatVersion);
         }
-        catch (Exception unfit)
+        catch (Exception exception)
         {
-            Reject(request, SmrRejection.NotSerializable, $"{type} can't be serialized: {unfit.Message}");
+            Reject(request, SmrRejection.NotSerializable, $"{type} can't be serialized: {exception.Message}");
             return false;
         }
 
-        var length = bytes.Length - request.RoomForSession;
+        var length = bytes.Length - request.SessionHeaderBytes;
         if (length > _description.MaxPayloadBytes)
         {
             Reject(request, SmrRejection.TooLarge,
@@ -296,7 +296,7 @@ internal sealed partial class GroupProxy : UntypedActor
             return false;
         }
 
-        if (!_pending.TryWeigh(request, length))
+        if (!_pending.TryReserve(request, length))
         {
             Finish(request, Results.Rejected(
                 SmrRejection.Overloaded, $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. Retry later or raise max-pending-bytes.",
@@ -304,7 +304,7 @@ internal sealed partial class GroupProxy : UntypedActor
             return false;
         }
 
-        request.Encoded(bytes);
+        request.SetBody(bytes);
         return true;
     }
 
@@ -323,7 +323,7 @@ internal sealed partial class GroupProxy : UntypedActor
 
     private void Refuse(RequestCompletion? caller, SmrRejection reason, string detail, TimeSpan retryAfter = default)
     {
-        _metrics.Answered(isQuery: false, SmrOutcome.Rejected, reason, TimeSpan.Zero);
+        _metrics.RequestCompleted(isQuery: false, SmrOutcome.Rejected, reason, TimeSpan.Zero);
         caller?.Answer(Results.Rejected(reason, detail, _routing.LeaderName, retryAfter));
     }
 
@@ -333,10 +333,10 @@ internal sealed partial class GroupProxy : UntypedActor
         if (!_pending.Remove(request))
             return;
         Measure(request, result);
-        _flights.Forget(request);
+        _inflight.RemoveAttemptsOf(request);
         if (request.Kind == RequestKind.OwnSession)
             _session.Settle(request.SessionId, request.Sequence);
-        request.Answered();
+        request.MarkAnswered();
         if (request == _opening)
             OnOpeningEnded(result);
         else
@@ -348,6 +348,6 @@ internal sealed partial class GroupProxy : UntypedActor
         _metrics.Pending = _pending.Count;
         SmrTracing.EndRequest(request.Activity, result.Outcome, result.Index);
         if (request.Kind != RequestKind.Opening)
-            _metrics.Answered(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, Now - (request.Deadline - _settings.RequestTimeout));
+            _metrics.RequestCompleted(request.Kind == RequestKind.Query, result.Outcome, result.Rejection, Now - (request.Deadline - _settings.RequestTimeout));
     }
 }

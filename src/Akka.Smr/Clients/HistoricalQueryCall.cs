@@ -11,7 +11,7 @@ namespace Akka.Smr.Clients;
 /// <param name="Message">The user's query.</param>
 /// <param name="At">The state to query.</param>
 /// <param name="Caller">Receives the result.</param>
-internal sealed record PastRequest(object Message, StateAt At, RequestCompletion Caller) : ILocalMessage;
+internal sealed record HistoricalQueryRequest(object Message, StateAt At, RequestCompletion Caller) : ILocalMessage;
 
 /// <summary>
 /// Runs one historical query, trying each replica in turn, starting with this node's, until one answers. Some replicas may retain more
@@ -19,27 +19,27 @@ internal sealed record PastRequest(object Message, StateAt At, RequestCompletion
 /// </summary>
 internal sealed class HistoricalQueryCall : ReplicaCall
 {
-    private readonly PastRequest _request;
+    private readonly HistoricalQueryRequest _request;
     private readonly ReplicaRefs _replicas;
-    private readonly PayloadFormatVersion _form;
+    private readonly PayloadFormatVersion _formatVersion;
     private readonly PendingRequest _pending;
     private ReadOnlyMemory<byte> _query;
     private long _attempt;
     private bool _isWorthAnotherRound;
-    private long? _first;
+    private long? _oldestIndex;
     private SmrRejection _reason = SmrRejection.Unavailable;
     private string _fault = "";
 
-    public HistoricalQueryCall(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion form)
+    public HistoricalQueryCall(HistoricalQueryRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion formatVersion)
         : base(request.Caller, settings, addresses)
     {
-        (_request, _replicas, _form) = (request, replicas, form);
+        (_request, _replicas, _formatVersion) = (request, replicas, formatVersion);
         _pending = new PendingRequest(0, TimeSpan.MaxValue, null, MessageKind.Query, request.Caller) { Kind = RequestKind.Query };
     }
 
     /// <summary>Creates the actor for a request. The first address is tried first.</summary>
-    public static Props Props(PastRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion form) =>
-        Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, form));
+    public static Props Props(HistoricalQueryRequest request, GroupSettings settings, IReadOnlyList<string> addresses, ReplicaRefs replicas, PayloadFormatVersion formatVersion) =>
+        Actor.Props.Create(() => new HistoricalQueryCall(request, settings, addresses, replicas, formatVersion));
 
     protected override void PreStart()
     {
@@ -51,15 +51,15 @@ internal sealed class HistoricalQueryCall : ReplicaCall
 
         try
         {
-            _query = UserPayload.EncodeBehind(0, Context.System.Serialization, _request.Message, PayloadUse.Request, _form);
+            _query = UserPayload.EncodeAfter(0, Context.System.Serialization, _request.Message, PayloadUse.Request, _formatVersion);
         }
-        catch (Exception unfit)
+        catch (Exception exception)
         {
-            Finish(Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {unfit.Message}"));
+            Finish(Results.Rejected(SmrRejection.NotSerializable, $"{_request.Message.GetType()} can't be serialized: {exception.Message}"));
             return;
         }
 
-        StartDeadlines(PastQuery.Patience);
+        StartDeadlines(PastQuery.QueryTimeout);
         AskNext();
     }
 
@@ -79,7 +79,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
                 break;
             case Next:
                 // Either the delay between rounds has ended, or the current replica did not respond.
-                _isWorthAnotherRound |= Cursor.HasCurrent && _first is null;
+                _isWorthAnotherRound |= Cursor.HasCurrent && _oldestIndex is null;
                 AskNext();
                 break;
             case TimedOut:
@@ -98,7 +98,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         switch (reply.Kind)
         {
             case ReplyKind.PastGone:
-                _first = Math.Min(_first ?? long.MaxValue, reply.At.Index.Value);
+                _oldestIndex = Math.Min(_oldestIndex ?? long.MaxValue, reply.At.Index.Value);
                 break;
             case ReplyKind.PastUnreadable:
                 _fault = System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
@@ -108,7 +108,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
                 (_reason, _fault) = (SmrRejection.StateTooOld, $"The log is at {reply.At.Index}.");
                 break;
             default:
-                if (RetryDecision.Judge(_pending, reply, batch, Decode, out var result) == NextStep.Finish)
+                if (RetryDecision.Decide(_pending, reply, batch, Decode, out var result) == NextStep.Finish)
                 {
                     Finish(result);
                     return;
@@ -141,7 +141,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
         Timers.StartSingleTimer(Next.Instance, Next.Instance, Settings.RetryInterval);
     }
 
-    private void GiveUp() => Finish(_first is { } first
+    private void GiveUp() => Finish(_oldestIndex is { } first
         ? Results.Rejected(SmrRejection.StateGone, $"No replica retains {_request.At}: the oldest available index is {first}. See past-entries.") with { Index = first }
         : Results.Rejected(_reason, $"No replica answered the query on {_request.At}. {_fault}".TrimEnd()));
 

@@ -13,5 +13,5 @@ internal interface IEntityMessage
     object Message { get; }
 
     /// <summary>Returns the envelope to send to the state machine, as a command or as a query.</summary>
-    object For(MessageKind handling);
+    object For(MessageKind kind);
 }

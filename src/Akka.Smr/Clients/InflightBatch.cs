@@ -1,34 +1,34 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>One attempt to send a request. Each attempt has its own id, so a reply is never attributed to another attempt.</summary>
-internal sealed class SendAttempt(long id, PendingRequest request, InflightBatch flight)
+internal sealed class SendAttempt(long id, PendingRequest request, InflightBatch batch)
 {
     public long Id { get; } = id;
 
     public PendingRequest Request { get; } = request;
 
-    public InflightBatch Flight { get; } = flight;
+    public InflightBatch Batch { get; } = batch;
 }
 
 /// <summary>
 /// A batch that has been sent. It stays in flight until all its requests are answered or abandoned, which may take several reply messages.
 /// </summary>
-internal sealed class InflightBatch(RequestQueue lane, string target)
+internal sealed class InflightBatch(RequestQueue queue, string target)
 {
-    public RequestQueue Lane { get; } = lane;
+    public RequestQueue Queue { get; } = queue;
 
     /// <summary>The address that it was sent to.</summary>
     public string Target { get; } = target;
 
     /// <summary>The time at which the batch is abandoned unless a reply arrives first.</summary>
-    public TimeSpan GiveUpAt { get; set; }
+    public TimeSpan Deadline { get; set; }
 
     /// <summary>All send attempts of the batch, including answered ones.</summary>
-    public List<SendAttempt> Transmissions { get; } = [];
+    public List<SendAttempt> Attempts { get; } = [];
 
     /// <summary>The number of unanswered attempts.</summary>
-    public int Open { get; set; }
+    public int Unanswered { get; set; }
 
     /// <summary>True once the batch has timed out. Late replies are still accepted, but its requests are retried elsewhere.</summary>
-    public bool IsGivenUp { get; set; }
+    public bool IsAbandoned { get; set; }
 }

@@ -13,54 +13,54 @@ internal sealed class InflightTable
     public long NextId() => ++_lastId;
 
     /// <summary>Records that the requests are sent as one batch.</summary>
-    public InflightBatch Send(RequestQueue lane, string target, IReadOnlyList<PendingRequest> requests, TimeSpan giveUpAt)
+    public InflightBatch Send(RequestQueue queue, string target, IReadOnlyList<PendingRequest> requests, TimeSpan deadline)
     {
-        var flight = new InflightBatch(lane, target) { GiveUpAt = giveUpAt, Open = requests.Count };
+        var batch = new InflightBatch(queue, target) { Deadline = deadline, Unanswered = requests.Count };
         foreach (var request in requests)
         {
-            var transmission = new SendAttempt(NextId(), request, flight);
-            _open.Add(transmission.Id, transmission);
-            flight.Transmissions.Add(transmission);
-            request.Transmissions.Add(transmission);
+            var attempt = new SendAttempt(NextId(), request, batch);
+            _open.Add(attempt.Id, attempt);
+            batch.Attempts.Add(attempt);
+            request.Attempts.Add(attempt);
             request.WasSent = true;
         }
 
-        lane.Flights.Add(flight);
-        return flight;
+        queue.InflightBatches.Add(batch);
+        return batch;
     }
 
     /// <summary>Removes and returns the attempt that a reply belongs to. Returns null for a duplicate or late reply.</summary>
-    public SendAttempt? Answered(long id)
+    public SendAttempt? TakeAttempt(long id)
     {
-        if (!_open.Remove(id, out var transmission))
+        if (!_open.Remove(id, out var attempt))
             return null;
-        transmission.Request.Transmissions.Remove(transmission);
-        Close(transmission.Flight);
-        return transmission;
+        attempt.Request.Attempts.Remove(attempt);
+        Close(attempt.Batch);
+        return attempt;
     }
 
     /// <summary>Removes all attempts of a request that has been completed.</summary>
-    public void Forget(PendingRequest request)
+    public void RemoveAttemptsOf(PendingRequest request)
     {
-        foreach (var transmission in request.Transmissions)
+        foreach (var attempt in request.Attempts)
         {
-            _open.Remove(transmission.Id);
-            Close(transmission.Flight);
+            _open.Remove(attempt.Id);
+            Close(attempt.Batch);
         }
 
-        request.Transmissions.Clear();
+        request.Attempts.Clear();
     }
 
     /// <summary>Abandons a batch that has timed out. The outcome of its requests stays in doubt.</summary>
-    public static void GiveUp(InflightBatch flight)
+    public static void Abandon(InflightBatch batch)
     {
-        flight.IsGivenUp = true;
-        flight.Lane.Flights.Remove(flight);
+        batch.IsAbandoned = true;
+        batch.Queue.InflightBatches.Remove(batch);
     }
 
-    private static void Close(InflightBatch flight)
+    private static void Close(InflightBatch batch)
     {
-        if (--flight.Open == 0)
-            flight.Lane.Flights.Remove(flight);
+        if (--batch.Unanswered == 0)
+            batch.Queue.InflightBatches.Remove(batch);
     }
 }

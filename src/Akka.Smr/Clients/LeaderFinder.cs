@@ -15,7 +15,7 @@ internal sealed class LeaderFinder
     private int _hops;
 
     // The number of candidates tried since the suspected node timed out.
-    private int _askedInstead;
+    private int _triedSinceSuspect;
 
     /// <param name="listed">The static list.</param>
     /// <param name="own">This node's address, if it has a replica.</param>
@@ -37,7 +37,7 @@ internal sealed class LeaderFinder
     public bool IsConfirmed { get; private set; }
 
     /// <summary>Applies the member addresses and the leader that the group reported.</summary>
-    public void Learn(IEnumerable<string> addresses, string? leader)
+    public void UpdateMembers(IEnumerable<string> addresses, string? leader)
     {
         _candidates = [.. _own.Concat(addresses).Concat(_listed).Distinct(StringComparer.Ordinal)];
         if (!IsConfirmed)
@@ -49,24 +49,24 @@ internal sealed class LeaderFinder
     {
         if (IsConfirmed)
             return false;
-        var isNews = _lastConfirmed != address;
+        var isNewLeader = _lastConfirmed != address;
         _lastConfirmed = address;
         Target = address;
         IsConfirmed = true;
         _suspect = null;
         _hops = 0;
-        return isNews;
+        return isNewLeader;
     }
 
     /// <summary>Applies an unconfirmed hint about the leader.</summary>
-    public void Hear(string leader)
+    public void OnLeaderHint(string leader)
     {
         if (!IsConfirmed && leader != _suspect)
             Target = leader;
     }
 
     /// <summary>Switches to a newly elected leader, overriding any earlier information.</summary>
-    public void Begun(string leader)
+    public void OnLeaderElected(string leader)
     {
         IsConfirmed &= leader == Target;
         Target = leader;
@@ -79,7 +79,7 @@ internal sealed class LeaderFinder
     /// Records that a replica is not the leader. Returns true if the next target may be tried immediately, which requires a leader hint and
     /// no redirect loop so far.
     /// </summary>
-    public bool NotLeading(string address, string? hint)
+    public bool OnNotLeader(string address, string? hint)
     {
         if (address != Target)
             return true;
@@ -95,13 +95,13 @@ internal sealed class LeaderFinder
     }
 
     /// <summary>Records that a replica timed out. Moves to the next candidate, and ignores hints that still name that replica.</summary>
-    public void Silent(string address)
+    public void OnTimeout(string address)
     {
         if (address != Target)
             return;
         IsConfirmed = false;
         MoveOn();
-        (_suspect, _askedInstead) = (Target == address ? null : address, 1);
+        (_suspect, _triedSinceSuspect) = (Target == address ? null : address, 1);
     }
 
     private void MoveOn()
@@ -110,7 +110,7 @@ internal sealed class LeaderFinder
         Target = _candidates.Count == 0 ? Target : _candidates[(PositionOf(Target) + 1) % _candidates.Count];
 
         // A suspect that is not a candidate never gets a turn, so it is cleared once all candidates have been tried.
-        if (Target == _suspect || ++_askedInstead > _candidates.Count)
+        if (Target == _suspect || ++_triedSinceSuspect > _candidates.Count)
             _suspect = null;
     }
 

@@ -13,7 +13,7 @@ namespace Akka.Smr.Clients;
 internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
-    private readonly SortedDictionary<long, Reading> _readings = [];
+    private readonly SortedDictionary<long, PendingPoll> _polls = [];
     private string? _lastServed;
     private long _lastNumber;
 
@@ -21,7 +21,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new LongPollClient(settings));
 
     /// <summary>How long a replica may hold a poll when it has nothing to report.</summary>
-    private TimeSpan LongestWait => 2 * settings.RetryInterval;
+    private TimeSpan MaxWait => 2 * settings.RetryInterval;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -31,8 +31,8 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
     {
         Context.System.EventStream.Unsubscribe(Self);
         _timers.CancelAll();
-        foreach (var reading in _readings.Values)
-            reading.Request.Caller.Answer(Results.Rejected(SmrRejection.NodeLeaving, "The proxy stopped before an answer came."));
+        foreach (var poll in _polls.Values)
+            poll.Request.Caller.Answer(Results.Rejected(SmrRejection.NodeLeaving, "The proxy stopped before an answer came."));
     }
 
     protected override bool AroundReceive(Receive receive, object message) => !_timers.Admit(ref message) || base.AroundReceive(receive, message);
@@ -42,21 +42,21 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
         switch (message)
         {
             case LongPollRequest request:
-                Begin(request);
+                StartPoll(request);
                 break;
-            case ILongPollResponse answer when _readings.TryGetValue(answer.Id, out var reading):
-                Hear(answer, reading);
+            case ILongPollResponse answer when _polls.TryGetValue(answer.Id, out var poll):
+                OnResponse(answer, poll);
                 break;
             case ILongPollResponse:
                 // A duplicate reply.
                 break;
-            case Silence silence when _readings.TryGetValue(silence.Number, out var reading):
-                AskNext(reading);
+            case PollTimeout timeout when _polls.TryGetValue(timeout.Number, out var poll):
+                AskNext(poll);
                 break;
             case DisassociatedEvent lost:
                 var address = lost.RemoteAddress.ToString();
-                foreach (var reading in _readings.Values.Where(reading => reading.Asked == address).ToArray())
-                    AskNext(reading);
+                foreach (var poll in _polls.Values.Where(poll => poll.Target == address).ToArray())
+                    AskNext(poll);
                 break;
             default:
                 Unhandled(message);
@@ -64,7 +64,7 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
         }
     }
 
-    private void Begin(LongPollRequest request)
+    private void StartPoll(LongPollRequest request)
     {
         // A local replica is first in the list, and is the cheapest to ask.
         var hasOwn = request.Replicas is [{ Replica: IActorRefScope { IsLocal: true } }, ..];
@@ -75,63 +75,63 @@ internal sealed class LongPollClient(GroupSettings settings) : UntypedActor
                 first = i;
         }
 
-        var reading = new Reading(++_lastNumber, request, first, Now + settings.RequestTimeout);
-        _readings.Add(reading.Number, reading);
-        AskNext(reading);
+        var poll = new PendingPoll(++_lastNumber, request, first, Now + settings.RequestTimeout);
+        _polls.Add(poll.Number, poll);
+        AskNext(poll);
     }
 
-    private void AskNext(Reading reading)
+    private void AskNext(PendingPoll poll)
     {
-        var replicas = reading.Replicas;
-        if (replicas.Count == 0 || Now >= reading.GiveUpAt)
+        var replicas = poll.Replicas;
+        if (replicas.Count == 0 || Now >= poll.Deadline)
         {
-            End(reading, Results.Rejected(SmrRejection.Unavailable, $"No replica of the group \"{settings.Name}\" can {reading.Request.Purpose} at the moment."));
+            Complete(poll, Results.Rejected(SmrRejection.Unavailable, $"No replica of the group \"{settings.Name}\" can {poll.Request.Purpose} at the moment."));
             return;
         }
 
         // Back off after all replicas have been tried.
         if (!replicas.MoveNext())
         {
-            _timers.StartSingleTimer(reading.Number, new Silence(reading.Number), settings.RetryInterval);
+            _timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), settings.RetryInterval);
             return;
         }
 
-        replicas.Current.Replica?.Tell(reading.Request.Ask(reading.Number, LongestWait), Self);
-        _timers.StartSingleTimer(reading.Number, new Silence(reading.Number), LongestWait + settings.RetryInterval);
+        replicas.Current.Replica?.Tell(poll.Request.CreateMessage(poll.Number, MaxWait), Self);
+        _timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), MaxWait + settings.RetryInterval);
     }
 
-    private void Hear(ILongPollResponse answer, Reading reading)
+    private void OnResponse(ILongPollResponse answer, PendingPoll poll)
     {
-        if (answer.IsNotHere)
+        if (answer.IsUnavailable)
         {
-            AskNext(reading);
+            AskNext(poll);
             return;
         }
 
-        _lastServed = reading.Asked;
-        End(reading, Results.Done(answer, default));
+        _lastServed = poll.Target;
+        Complete(poll, Results.Done(answer, default));
     }
 
-    private void End(Reading reading, in SmrResult<object?> result)
+    private void Complete(PendingPoll poll, in SmrResult<object?> result)
     {
-        _timers.Cancel(reading.Number);
-        _readings.Remove(reading.Number);
-        reading.Request.Caller.Answer(result);
+        _timers.Cancel(poll.Number);
+        _polls.Remove(poll.Number);
+        poll.Request.Caller.Answer(result);
     }
 
-    private sealed class Reading(long number, LongPollRequest request, int first, TimeSpan giveUpAt)
+    private sealed class PendingPoll(long number, LongPollRequest request, int first, TimeSpan deadline)
     {
         public long Number => number;
 
         public LongPollRequest Request => request;
 
-        public TimeSpan GiveUpAt => giveUpAt;
+        public TimeSpan Deadline => deadline;
 
         public ReplicaCursor<(string Address, IActorRef? Replica)> Replicas { get; } = new(request.Replicas, first);
 
         /// <summary>The address of the replica whose reply is awaited.</summary>
-        public string? Asked => Replicas.HasCurrent ? Replicas.Current.Address : null;
+        public string? Target => Replicas.HasCurrent ? Replicas.Current.Address : null;
     }
 
-    private sealed record Silence(long Number) : ILocalMessage;
+    private sealed record PollTimeout(long Number) : ILocalMessage;
 }

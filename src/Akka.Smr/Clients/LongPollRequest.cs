@@ -20,7 +20,7 @@ internal abstract record LongPollRequest(RequestCompletion Caller) : ILocalMessa
     /// <summary>Creates the message for a replica.</summary>
     /// <param name="number">The id that correlates the reply.</param>
     /// <param name="wait">How long the replica may hold the poll when it has nothing to report.</param>
-    public abstract ISmrMessage Ask(long number, TimeSpan wait);
+    public abstract ISmrMessage CreateMessage(long number, TimeSpan wait);
 }
 
 /// <summary>A long poll for the events after a sequence number.</summary>
@@ -36,7 +36,7 @@ internal sealed record EventsRequest(long After, RequestCompletion Caller) : Lon
     /// <inheritdoc cref="ReadEvents.Subscription" />
     public string Subscription { get; init; } = "";
 
-    public override ISmrMessage Ask(long number, TimeSpan wait) =>
+    public override ISmrMessage CreateMessage(long number, TimeSpan wait) =>
         new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait) { ChecksPosition = true, Subscription = Subscription };
 }
 
@@ -47,5 +47,5 @@ internal sealed record IndexRequest(long After, RequestCompletion Caller) : Long
 {
     public override string Purpose => "report its applied index";
 
-    public override ISmrMessage Ask(long number, TimeSpan wait) => new AwaitIndex(number, After, wait);
+    public override ISmrMessage CreateMessage(long number, TimeSpan wait) => new AwaitIndex(number, After, wait);
 }

@@ -20,7 +20,7 @@ internal enum RequestKind : byte
     Opening = 3,
 
     /// <summary>An <see cref="IdempotentCommand"/>, which has no session.</summary>
-    Repeatable = 4,
+    Idempotent = 4,
 }
 
 /// <summary>The state of one request from its arrival until its completion.</summary>
@@ -47,12 +47,12 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public RequestCompletion? Caller { get; } = caller;
 
     /// <summary>The request's node in the <see cref="PendingTable"/>; null once it is completed.</summary>
-    public LinkedListNode<PendingRequest>? Place { get; set; }
+    public LinkedListNode<PendingRequest>? TableNode { get; set; }
 
     public RequestKind Kind { get; set; }
 
     /// <summary>The number of bytes that count against the limit on pending bytes.</summary>
-    public int Weight { get; set; }
+    public int ReservedBytes { get; set; }
 
     /// <summary>The request's tracing span; null if there is no listener.</summary>
     public Activity? Activity { get; set; }
@@ -72,7 +72,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public long Sequence { get; set; }
 
     /// <summary>The size of the session header that precedes the body.</summary>
-    public int RoomForSession => Kind is RequestKind.Query or RequestKind.Repeatable ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
+    public int SessionHeaderBytes => Kind is RequestKind.Query or RequestKind.Idempotent ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);
 
     /// <summary>The serialized user message.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }
@@ -81,7 +81,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
     /// <summary>The unanswered send attempts, oldest first.</summary>
-    public List<SendAttempt> Transmissions { get; } = new(1);
+    public List<SendAttempt> Attempts { get; } = new(1);
 
     /// <summary>True while the request is queued for sending.</summary>
     public bool IsQueued { get; set; }
@@ -106,20 +106,20 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// True if an attempt may have had, or may still have, an effect that the caller must know about. Only a refusal rules that out, and
     /// only for the attempt that it answers.
     /// </summary>
-    public bool InDoubt => Kind is not (RequestKind.Query or RequestKind.Opening) && (_mayBeInALog || Transmissions.Count > 0);
+    public bool InDoubt => Kind is not (RequestKind.Query or RequestKind.Opening) && (_mayBeInALog || Attempts.Count > 0);
 
     /// <summary>True if the request is in a batch that has not been abandoned.</summary>
-    public bool IsInFlight => Transmissions.Count > 0 && !Transmissions[^1].Flight.IsGivenUp;
+    public bool IsInFlight => Attempts.Count > 0 && !Attempts[^1].Batch.IsAbandoned;
 
     /// <summary>Records that a replica had the request in its log and does not know its outcome.</summary>
-    public void Lost() => _mayBeInALog = true;
+    public void MarkPossiblyLogged() => _mayBeInALog = true;
 
-    /// <summary>Stores the serialized body, which follows <see cref="RoomForSession"/> reserved bytes.</summary>
-    public void Encoded(byte[] bytes)
+    /// <summary>Stores the serialized body, which follows <see cref="SessionHeaderBytes"/> reserved bytes.</summary>
+    public void SetBody(byte[] bytes)
     {
         Message = null;
         _unwrapped = bytes;
-        Payload = Body = bytes.AsMemory(RoomForSession);
+        Payload = Body = bytes.AsMemory(SessionHeaderBytes);
     }
 
     /// <summary>
@@ -128,24 +128,24 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// </summary>
     public void Wrap(long sessionId, long sequence, long lowWater)
     {
-        var payload = _unwrapped ?? [.. new byte[RoomForSession], .. Body.Span];
+        var payload = _unwrapped ?? [.. new byte[SessionHeaderBytes], .. Body.Span];
         _unwrapped = null;
         new SessionCommand(sessionId, SessionName, sequence, lowWater, Body).EncodeHead(payload);
         SessionId = sessionId;
         Sequence = sequence;
         Payload = payload;
-        Body = payload.AsMemory(RoomForSession);
+        Body = payload.AsMemory(SessionHeaderBytes);
     }
 
     /// <summary>Detaches the command from a session that is gone, and in which it certainly did not run.</summary>
-    public void Unwrapped()
+    public void DetachFromSession()
     {
         SessionId = 0;
         Sequence = 0;
         Payload = Body;
     }
 
-    public void Answered()
+    public void MarkAnswered()
     {
         IsAnswered = true;
         Message = null;

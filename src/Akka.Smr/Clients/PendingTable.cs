@@ -1,7 +1,7 @@
 namespace Akka.Smr.Clients;
 
 /// <summary>All pending requests in arrival order, which is also the order of their deadlines.</summary>
-internal sealed class PendingTable(int most, long mostBytes)
+internal sealed class PendingTable(int maxCount, long maxBytes)
 {
     private readonly LinkedList<PendingRequest> _byDeadline = new();
 
@@ -9,7 +9,7 @@ internal sealed class PendingTable(int most, long mostBytes)
 
     public int Count => _byDeadline.Count;
 
-    public bool IsFull => _byDeadline.Count >= most;
+    public bool IsFull => _byDeadline.Count >= maxCount;
 
     /// <summary>The earliest deadline.</summary>
     public TimeSpan? NextDeadline => _byDeadline.First?.Value.Deadline;
@@ -17,14 +17,14 @@ internal sealed class PendingTable(int most, long mostBytes)
     /// <summary>The oldest request; null if there is none.</summary>
     public PendingRequest? First => _byDeadline.First?.Value;
 
-    public void Add(PendingRequest request) => request.Place = _byDeadline.AddLast(request);
+    public void Add(PendingRequest request) => request.TableNode = _byDeadline.AddLast(request);
 
     /// <summary>Reserves bytes for a request. Returns false if that would exceed the limit.</summary>
-    public bool TryWeigh(PendingRequest request, int bytes)
+    public bool TryReserve(PendingRequest request, int bytes)
     {
-        if (_bytes + bytes > mostBytes)
+        if (_bytes + bytes > maxBytes)
             return false;
-        request.Weight = bytes;
+        request.ReservedBytes = bytes;
         _bytes += bytes;
         return true;
     }
@@ -32,11 +32,11 @@ internal sealed class PendingTable(int most, long mostBytes)
     /// <summary>Removes a request. Returns false if it was already removed.</summary>
     public bool Remove(PendingRequest request)
     {
-        if (request.Place is not { } place)
+        if (request.TableNode is not { } node)
             return false;
-        _byDeadline.Remove(place);
-        _bytes -= request.Weight;
-        request.Place = null;
+        _byDeadline.Remove(node);
+        _bytes -= request.ReservedBytes;
+        request.TableNode = null;
         return true;
     }
 

@@ -48,11 +48,11 @@ internal sealed class ProxyRouting
     /// <summary>
     /// The address for the next batch of a queue. Queries go to the local replica unless it has just failed to serve one.
     /// </summary>
-    public string? TargetOf(RequestQueue lane, TimeSpan now) =>
-        lane is not CommandQueue && LocalAddress is not null && now >= lane.NearestShunnedUntil ? LocalAddress : Finder.Target;
+    public string? TargetOf(RequestQueue queue, TimeSpan now) =>
+        queue is not CommandQueue && LocalAddress is not null && now >= queue.BypassLocalUntil ? LocalAddress : Finder.Target;
 
     /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
-    public int MaxFlights(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;
+    public int MaxInflightBatches(string target) => Finder.IsConfirmed || target == LocalAddress ? _settings.MaxInflightBatches : 1;
 
     /// <summary>The addresses to try for an admin request. A known leader comes first if other replicas would only redirect.</summary>
     public IReadOnlyList<string> AddressesFor(AdministrationRequest request)
@@ -80,7 +80,7 @@ internal sealed class ProxyRouting
             return false;
         _leaderTerm = known.Term;
         UpdateLeaderName(known.LeaderName);
-        Finder.Begun(known.Leader);
+        Finder.OnLeaderElected(known.Leader);
         return true;
     }
 
@@ -105,7 +105,7 @@ internal sealed class ProxyRouting
     public bool OnDescribed(GroupDescription description, IActorRef sender, TimeSpan now)
     {
         if (description.Addresses.Count > 0 || description.Leader is not null)
-            Finder.Learn(description.Addresses, description.Leader);
+            Finder.UpdateMembers(description.Addresses, description.Leader);
         SchedulePoll(now);
         return sender.Equals(_localReplica) && AddClusterNodes(description.Addresses);
     }
@@ -119,7 +119,7 @@ internal sealed class ProxyRouting
         var leader = Finder is { IsConfirmed: true, Target: { } target } ? target : null;
         (Replicas, Finder) = Locate(moved.Replica, moved.Addresses);
         if (leader is not null)
-            Finder.Hear(leader);
+            Finder.OnLeaderHint(leader);
         SubscribeToLeaders();
     }
 
@@ -151,7 +151,7 @@ internal sealed class ProxyRouting
         _clusterNodes = null;
         if (members.Contains(LocalAddress))
             return false;
-        Finder.Learn(nodes, leader: null);
+        Finder.UpdateMembers(nodes, leader: null);
         return true;
     }
 

@@ -16,16 +16,16 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     public ReadConsistency? Consistency { get; } = consistency;
 
     /// <summary>The batches in flight.</summary>
-    public List<InflightBatch> Flights { get; } = [];
+    public List<InflightBatch> InflightBatches { get; } = [];
 
     /// <summary>Nothing is sent before this time.</summary>
     public TimeSpan PausedUntil { get; private set; }
 
     /// <summary>Queries bypass the local replica until this time, because it has just failed to serve one.</summary>
-    public TimeSpan NearestShunnedUntil { get; set; }
+    public TimeSpan BypassLocalUntil { get; set; }
 
     /// <summary>The number of consecutive batches that timed out.</summary>
-    public int Silences { get; private set; }
+    public int ConsecutiveTimeouts { get; private set; }
 
     /// <summary>True if a request is ready to be sent.</summary>
     public bool HasWork => Peek() is not null;
@@ -40,7 +40,7 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     public virtual PendingRequest? Peek() => Head(_ready);
 
     /// <summary>Removes the request that <see cref="Peek"/> returns and prepares it for sending.</summary>
-    public virtual PendingRequest Take() => Dequeue(_ready);
+    public virtual PendingRequest TakeNext() => Dequeue(_ready);
 
     /// <summary>
     /// Removes the next batch, limited by count and size. A batch contains at least one request, even if that exceeds the size limit.
@@ -55,7 +55,7 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
             if (batch.Count > 0 && bytes + size > maxBytes)
                 break;
             bytes += size;
-            batch.Add(Take());
+            batch.Add(TakeNext());
         }
 
         return batch;
@@ -71,15 +71,15 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// <summary>Ends the pause early, because the awaited event has occurred.</summary>
     public void Resume() => PausedUntil = TimeSpan.Zero;
 
-    public void Heard() => Silences = 0;
+    public void OnReply() => ConsecutiveTimeouts = 0;
 
-    public void Served()
+    public void OnServed()
     {
-        Silences = 0;
+        ConsecutiveTimeouts = 0;
         backoff.Reset();
     }
 
-    public void Silent() => Silences++;
+    public void OnTimeout() => ConsecutiveTimeouts++;
 
     private static TimeSpan Longer(TimeSpan left, TimeSpan right) => left > right ? left : right;
 

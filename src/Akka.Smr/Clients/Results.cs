@@ -25,10 +25,10 @@ internal static class Results
     /// </summary>
     public static SmrResult<object?> OfType(in SmrResult<object?> result, Type expected)
     {
-        var isFit = result.Value is { } value
+        var hasExpectedType = result.Value is { } value
             ? expected.IsInstanceOfType(value)
             : !expected.IsValueType || Nullable.GetUnderlyingType(expected) is not null;
-        if (!result.IsDone || isFit)
+        if (!result.IsDone || hasExpectedType)
             return result;
         return result with
         {

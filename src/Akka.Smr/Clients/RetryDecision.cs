@@ -29,7 +29,7 @@ internal static class RetryDecision
     /// Evaluates the reply to an attempt that has already been removed from the request's open attempts. <paramref name="result"/> is set
     /// for <see cref="NextStep.Finish"/>.
     /// </summary>
-    public static NextStep Judge(PendingRequest request, in Reply reply, ReplyBatch batch, Func<ReadOnlyMemory<byte>, Type?, object?> decode, out SmrResult<object?> result)
+    public static NextStep Decide(PendingRequest request, in Reply reply, ReplyBatch batch, Func<ReadOnlyMemory<byte>, Type?, object?> decode, out SmrResult<object?> result)
     {
         result = default;
         switch (reply.Kind)
@@ -51,7 +51,7 @@ internal static class RetryDecision
                 result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply));
                 return NextStep.Finish;
             case ReplyKind.Refused when reply.Reason == RefusalReason.TooLarge:
-                result = Certainly(request, SmrRejection.TooLarge, "The command exceeds the group's size limit; see max-command-bytes.", batch);
+                result = RejectUnlessInDoubt(request, SmrRejection.TooLarge, "The command exceeds the group's size limit; see max-command-bytes.", batch);
                 return NextStep.Finish;
             case ReplyKind.Refused:
                 request.LastRefusal = reply.Reason;
@@ -70,17 +70,17 @@ internal static class RetryDecision
                 // The group has since agreed on a narrower window.
                 return NextStep.RetryInNewSession;
             case ReplyKind.OutsideWindow:
-                result = Certainly(request, SmrRejection.InvalidSession, "The command's sequence number is beyond the session's window; see sessions.window-commands.", batch);
+                result = RejectUnlessInDoubt(request, SmrRejection.InvalidSession, "The command's sequence number is beyond the session's window; see sessions.window-commands.", batch);
                 return NextStep.Finish;
             case ReplyKind.SessionTableFull:
-                result = Certainly(request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
+                result = RejectUnlessInDoubt(request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
                 return NextStep.Finish;
             case ReplyKind.Invalid:
-                result = Certainly(request, reply.IsPremature && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled, Text(reply), batch);
+                result = RejectUnlessInDoubt(request, reply.IsUnsupportedByMember && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled, Text(reply), batch);
                 return NextStep.Finish;
             default:
                 // The outcome is unknown. A reply kind that this version does not know is treated the same way.
-                request.Lost();
+                request.MarkPossiblyLogged();
                 return NextStep.Retry;
         }
     }
@@ -128,7 +128,7 @@ internal static class RetryDecision
     private static string Overloaded(PendingRequest request) =>
         string.IsNullOrEmpty(request.Fault) ? "The group is overloaded." : $"The group is overloaded. Its leader's log may be full, because its last snapshot failed: {request.Fault}";
 
-    private static SmrResult<object?> Certainly(PendingRequest request, SmrRejection reason, string detail, ReplyBatch batch) =>
+    private static SmrResult<object?> RejectUnlessInDoubt(PendingRequest request, SmrRejection reason, string detail, ReplyBatch batch) =>
         request.InDoubt
             ? Results.Unknown(UnknownReason.TimedOut, $"The command was sent more than once, and one attempt got no reply, so its outcome is unknown. The last reply was: {detail}")
             : Results.Rejected(reason, detail, batch.LeaderName, batch.RetryAfter);

@@ -47,7 +47,7 @@ public sealed partial class SmrClient
     /// event.
     /// </returns>
     public Task<SmrResult<long>> Subscribe(string subscription, CancellationToken cancellationToken = default) =>
-        Order(FeedAction.Subscribe, subscription, 0, cancellationToken);
+        ExecuteFeedCommand(FeedAction.Subscribe, subscription, 0, cancellationToken);
 
     /// <summary>
     /// Commits a subscription's position: it has processed this event and all earlier ones. The position never moves back, so the call is
@@ -58,20 +58,20 @@ public sealed partial class SmrClient
     /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
     /// <returns>The subscription's position after the commit.</returns>
     public Task<SmrResult<long>> CommitEvents(string subscription, long sequence, CancellationToken cancellationToken = default) =>
-        Order(FeedAction.Commit, subscription, sequence, cancellationToken);
+        ExecuteFeedCommand(FeedAction.Commit, subscription, sequence, cancellationToken);
 
     /// <summary>Deletes a named subscription. Events are no longer retained for it.</summary>
     /// <param name="subscription">The subscription's name.</param>
     /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
     /// <returns>The subscription's last position.</returns>
     public Task<SmrResult<long>> Unsubscribe(string subscription, CancellationToken cancellationToken = default) =>
-        Order(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
+        ExecuteFeedCommand(FeedAction.Unsubscribe, subscription, 0, cancellationToken);
 
     /// <summary>As <see cref="ReadEvents"/>, but returns unreadable events as entries with a failure.</summary>
     internal async Task<List<FeedEntry>> ReadEntries(long? after, CancellationToken cancellationToken = default)
     {
-        var position = after ?? Protocol.Messages.ReadEvents.FromFirstLeft;
-        var page = await News<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken).ConfigureAwait(false);
+        var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
+        var page = await LongPoll<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken).ConfigureAwait(false);
         if (page.Kind == EventsAnswer.Trimmed)
             throw new SmrEventsGoneException(Group, after ?? 0, page.First);
         if (page.Kind == EventsAnswer.BeyondEnd)
@@ -84,8 +84,8 @@ public sealed partial class SmrClient
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>
     internal async Task<(long First, bool IsNewSubscription)> ProbeFeed(string subscription = "")
     {
-        var page = await News<EventsPage>(
-            caller => new EventsRequest(Protocol.Messages.ReadEvents.FromFirstLeft, caller) { IsImmediate = true, Subscription = subscription },
+        var page = await LongPoll<EventsPage>(
+            caller => new EventsRequest(Protocol.Messages.ReadEvents.FromOldest, caller) { IsImmediate = true, Subscription = subscription },
             CancellationToken.None).ConfigureAwait(false);
         return (page.First, page.Kind == EventsAnswer.NotSubscribed);
     }
@@ -102,11 +102,11 @@ public sealed partial class SmrClient
     }
 
     /// <summary>Sends a long poll, which any replica answers as soon as it has something to report.</summary>
-    private async Task<T> News<T>(Func<RequestCompletion, LongPollRequest> ask, CancellationToken cancellationToken)
+    private async Task<T> LongPoll<T>(Func<RequestCompletion, LongPollRequest> createRequest, CancellationToken cancellationToken)
         where T : ILongPollResponse
     {
         var caller = NewCaller<T>(cancellationToken);
-        Proxy.Tell(ask(caller), ActorRefs.NoSender);
+        Proxy.Tell(createRequest(caller), ActorRefs.NoSender);
         var result = await caller.Result.ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         return result.IsDone
@@ -114,7 +114,7 @@ public sealed partial class SmrClient
             : throw new SmrRejectedException(result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.NodeLeaving, result.Detail ?? "");
     }
 
-    private Task<SmrResult<long>> Order(FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
+    private Task<SmrResult<long>> ExecuteFeedCommand(FeedAction action, string subscription, long sequence, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(subscription);
         return Ask<long>(new FeedCommand(action, subscription, sequence), MessageKind.Command, cancellationToken);

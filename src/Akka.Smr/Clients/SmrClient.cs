@@ -113,7 +113,7 @@ public sealed partial class SmrClient
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(at);
         var caller = NewCaller<T>(cancellationToken);
-        Proxy.Tell(new PastRequest(query, at, caller), ActorRefs.NoSender);
+        Proxy.Tell(new HistoricalQueryRequest(query, at, caller), ActorRefs.NoSender);
         return caller.Result;
     }
 
@@ -128,10 +128,10 @@ public sealed partial class SmrClient
     /// <exception cref="SmrRejectedException">
     /// No replica could serve the request within <c>request-timeout</c>. It is safe to retry.
     /// </exception>
-    public async Task<long> WaitForNews(long index, CancellationToken cancellationToken = default)
+    public async Task<long> WaitForIndexAfter(long index, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
-        var known = await News<IndexKnown>(caller => new IndexRequest(index, caller), cancellationToken).ConfigureAwait(false);
+        var known = await LongPoll<IndexKnown>(caller => new IndexRequest(index, caller), cancellationToken).ConfigureAwait(false);
 
         // This replica may lag behind the one that answered the previous call.
         return Math.Max(known.Index, index);
@@ -142,7 +142,7 @@ public sealed partial class SmrClient
     /// <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<GroupStatus> Status(CancellationToken cancellationToken = default) =>
-        (await Question<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false)).Status;
+        (await AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false)).Status;
 
     /// <summary>
     /// Returns the current status of a member's replica, on any node. Throws <see cref="SmrRejectedException"/> if it does not answer
@@ -153,21 +153,21 @@ public sealed partial class SmrClient
     public async Task<GroupStatus> StatusOf(GroupMember member, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return (await Question<StatusReport>(GetStatus.Instance, cancellationToken, member.Address).ConfigureAwait(false)).Status;
+        return (await AdminQuery<StatusReport>(GetStatus.Instance, cancellationToken, member.Address).ConfigureAwait(false)).Status;
     }
 
     /// <summary>
     /// Returns the digest of this node's replica at its applied index. Throws <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<StateDigest> Digest(CancellationToken cancellationToken = default) =>
-        (await Question<DigestAnswer>(GetDigest.Instance, cancellationToken).ConfigureAwait(false)).Digest;
+        (await AdminQuery<DigestAnswer>(GetDigest.Instance, cancellationToken).ConfigureAwait(false)).Digest;
 
     /// <summary>
     /// Returns up to 1000 of the log entries in an inclusive index range that this node's replica still holds. Throws
     /// <see cref="SmrRejectedException"/> if no replica answers.
     /// </summary>
     public async Task<IReadOnlyList<LogLine>> Log(long from, long to, CancellationToken cancellationToken = default) =>
-        (await Question<LogDescription>(new GetLog(new LogIndex(from), new LogIndex(to)), cancellationToken).ConfigureAwait(false)).Lines;
+        (await AdminQuery<LogDescription>(new GetLog(new LogIndex(from), new LogIndex(to)), cancellationToken).ConfigureAwait(false)).Lines;
 
     /// <summary>
     /// Transfers leadership to the named member, or to the most suitable member if the name is empty. It also succeeds if that member is
@@ -210,14 +210,14 @@ public sealed partial class SmrClient
     public Task<long> Backup(string file, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
-        return BackupWriter.Write(file, (place, at) => Question<BackupPart>(new ReadBackup(place), cancellationToken, at), cancellationToken);
+        return BackupWriter.Write(file, (cursor, at) => AdminQuery<BackupPart>(new ReadBackup(cursor), cancellationToken, at), cancellationToken);
     }
 
     /// <summary>
     /// Resumes timers and effects in a group that was restored from a backup. They are suspended until this call, so that the group does
     /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
     /// </summary>
-    public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
+    public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) => Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
 
     /// <summary>Adds a voting member once it has caught up. Its node must be running and waiting to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>
@@ -323,7 +323,7 @@ public sealed partial class SmrClient
         return caller.Result;
     }
 
-    private async Task<T> Question<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
+    private async Task<T> AdminQuery<T>(ISmrMessage message, CancellationToken cancellationToken, string? at = null)
     {
         var result = await Administer<T>(message, cancellationToken, at).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

@@ -27,8 +27,8 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled)
 
     public MessageKind Classify(Type type)
     {
-        if (_known.TryGetValue(type, out var handling))
-            return handling;
+        if (_known.TryGetValue(type, out var kind))
+            return kind;
         if (_known.Count >= MaxRememberedTypes)
             _known.Clear();
         return _known[type] = Decide(type);

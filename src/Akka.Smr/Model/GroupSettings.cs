@@ -224,7 +224,7 @@ public sealed record GroupSettings
     internal bool AnswersWhileLeaving { get; init; }
 
     /// <summary>This node's entry in the member list; null if it has none.</summary>
-    internal MemberAddress? OwnLine => Members.FirstOrDefault(member => member.Name == NodeName);
+    internal MemberAddress? OwnEntry => Members.FirstOrDefault(member => member.Name == NodeName);
 
     /// <summary>Compares the settings by value, including the member list.</summary>
     internal bool IsSameAs(GroupSettings other) => (this with { Members = other.Members }) == other && Members.SequenceEqual(other.Members);

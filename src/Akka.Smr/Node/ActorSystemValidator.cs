@@ -18,30 +18,30 @@ internal static class ActorSystemValidator
     /// </summary>
     private const int JitterTicks = 15;
 
-    private static readonly TimeSpan LongestDeafness = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MaxHeartbeatPause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinQuarantineSilence = TimeSpan.FromDays(30);
 
     /// <summary>Validates settings that have been completed; see <see cref="NodeSettingsResolver"/>.</summary>
     public static void Check(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica)
     {
-        var complaints = new ValidationErrors($"akka.smr.groups.{settings.Name}");
-        CheckFrame(system, settings, complaints);
-        CheckDispatcher(system, settings, complaints);
-        CheckMembers(system, settings, complaints);
-        CheckSpelling(system, settings, hostsReplica, complaints);
+        var errors = new ValidationErrors($"akka.smr.groups.{settings.Name}");
+        CheckFrame(system, settings, errors);
+        CheckDispatcher(system, settings, errors);
+        CheckMembers(system, settings, errors);
+        CheckSpelling(system, settings, hostsReplica, errors);
         if (hostsReplica)
         {
-            CheckScheduler(system, settings, complaints);
-            BootstrapValidator.Check(system, settings, complaints);
+            CheckScheduler(system, settings, errors);
+            BootstrapValidator.Check(system, settings, errors);
         }
         else
         {
-            complaints.Require(
+            errors.Require(
                 settings.Members.Count > 0 || settings.BootstrapExpect > 0, "members", "[]",
                 "a proxy needs the addresses of the replicas: list the group's members, as in [\"n1=akka.tcp://store@10.0.0.1:4051\"]");
         }
 
-        complaints.Throw();
+        errors.Throw();
         if (hostsReplica)
         {
             // Where Akka.Persistence has not been used yet, its defaults are not in the configuration.
@@ -51,28 +51,28 @@ internal static class ActorSystemValidator
 
         foreach (var warning in Warnings(system.Settings.Config, settings, hostsReplica && system.Provider.DefaultAddress.Host is not null))
             system.Log.Warning(warning);
-        if (hostsReplica && MemoryDefaults.Here.ComplaintAbout(settings) is { } shortage)
+        if (hostsReplica && MemoryDefaults.Current.WarningFor(settings) is { } shortage)
             system.Log.Warning(shortage);
     }
 
     /// <summary>Returns warnings about settings that work but are likely to cause problems.</summary>
-    public static IEnumerable<string> Warnings(Config config, GroupSettings settings, bool isOnTheWire)
+    public static IEnumerable<string> Warnings(Config config, GroupSettings settings, bool usesRemoting)
     {
         var gate = config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero);
-        if (isOnTheWire && gate > settings.Raft.ElectionTimeoutMin)
+        if (usesRemoting && gate > settings.Raft.ElectionTimeoutMin)
             yield return $"akka.remote.retry-gate-closed-for = {ValidationErrors.Show(gate)} exceeds akka.smr.groups.{settings.Name}.raft.election-timeout-min, {ValidationErrors.Show(settings.Raft.ElectionTimeoutMin)}: a single connection reset between healthy nodes causes an election. Set it to 500 ms.";
-        if (isOnTheWire && config.GetBoolean("akka.remote.use-passive-connections", false))
+        if (usesRemoting && config.GetBoolean("akka.remote.use-passive-connections", false))
             yield return "akka.remote.use-passive-connections = on: a node that is killed and restarted immediately may receive nothing from another node until one of them is restarted, because both connect at the same time and one keeps writing to a connection that the other no longer reads. Set it to off, unless clients behind NAT or a firewall connect to this node: they get replies only with on.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
-        if (isOnTheWire && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
+        if (usesRemoting && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
             yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool delays the heartbeats between nodes and causes elections. Set {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }}.";
 
         var pause = config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", TimeSpan.Zero);
-        if (isOnTheWire && pause > LongestDeafness)
-            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds {ValidationErrors.Show(LongestDeafness)}: a node that disappears without closing its connections and returns at the same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
+        if (usesRemoting && pause > MaxHeartbeatPause)
+            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds {ValidationErrors.Show(MaxHeartbeatPause)}: a node that disappears without closing its connections and returns at the same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
         var silence = config.GetTimeSpan("akka.remote.quarantine-after-silence", TimeSpan.MaxValue);
-        if (isOnTheWire && silence < LongestSilence && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
+        if (usesRemoting && silence < MinQuarantineSilence && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
             yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in use: two members that lose their connection and exchange no messages for that long quarantine each other until one is restarted. Set it to 365 d.";
 
         if (settings.RequestTimeout <= settings.Raft.ElectionTimeoutMax)
@@ -94,79 +94,79 @@ internal static class ActorSystemValidator
             is ("Dispatcher" or "TaskDispatcher", not "fork-join-executor")
             or (BlockingDispatcherConfigurator.TypeName or Groups.SleepingThreads.FormerTypeName, not ("" or "fork-join-executor"));
 
-    private static void CheckSpelling(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica, ValidationErrors complaints)
+    private static void CheckSpelling(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica, ValidationErrors errors)
     {
-        var founds = hostsReplica && settings.Bootstrap == BootstrapMode.New;
-        if (settings is { Members.Count: 0, BootstrapExpect: 0 } && (founds || !hostsReplica)
+        var bootstraps = hostsReplica && settings.Bootstrap == BootstrapMode.New;
+        if (settings is { Members.Count: 0, BootstrapExpect: 0 } && (bootstraps || !hostsReplica)
             && SettingsWarnings.SectionInOtherCase(system.Settings.Config, "akka.smr.groups", settings.Name) is { } other)
         {
-            complaints.Require(false, "members", "[]", other);
+            errors.Require(false, "members", "[]", other);
         }
 
         if (MemberList.Misspelling(settings.Members, settings.NodeName, system.Provider.DefaultAddress) is not { } cause)
             return;
-        complaints.Require(!founds, "members", Names(settings), cause);
+        errors.Require(!bootstraps, "members", Names(settings), cause);
         if (!hostsReplica)
             system.Log.Warning("This node has only a proxy of the group {0}. If it should be a member: {1}.", settings.Name, cause);
     }
 
-    private static void CheckFrame(ExtendedActorSystem system, GroupSettings settings, ValidationErrors complaints)
+    private static void CheckFrame(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
     {
         if (FrameBudget.Of(system) is not { } frame)
             return;
         var room = $"{FrameBudget.Key}, {frame.FrameBytes}, leaves";
-        var batch = frame.Room - (settings.MaxBatchRequests * (long)FrameBudget.BytesPerRequest);
-        complaints.Require(
+        var batch = frame.AvailableBytes - (settings.MaxBatchRequests * (long)FrameBudget.BytesPerRequest);
+        errors.Require(
             settings.MaxBatchBytes <= batch, "max-batch-bytes", settings.MaxBatchBytes, $"{room} {batch} bytes after the overhead of max-batch-requests, {settings.MaxBatchRequests}");
-        var append = frame.Room - (settings.Raft.MaxAppendEntries * (long)FrameBudget.BytesPerEntry);
-        complaints.Require(
+        var append = frame.AvailableBytes - (settings.Raft.MaxAppendEntries * (long)FrameBudget.BytesPerEntry);
+        errors.Require(
             settings.Raft.MaxAppendBytes <= append, "raft.max-append-bytes", settings.Raft.MaxAppendBytes,
             $"{room} {append} bytes after the overhead of raft.max-append-entries, {settings.Raft.MaxAppendEntries}");
-        complaints.Require(
-            settings.SnapshotChunkBytes <= frame.Room, "snapshot-chunk-bytes", settings.SnapshotChunkBytes, $"{room} {frame.Room} bytes");
+        errors.Require(
+            settings.SnapshotChunkBytes <= frame.AvailableBytes, "snapshot-chunk-bytes", settings.SnapshotChunkBytes, $"{room} {frame.AvailableBytes} bytes");
         var command = frame.LargestCommand(settings.Sessions);
-        complaints.Require(
+        errors.Require(
             settings.MaxCommandBytes <= command, "max-command-bytes", settings.MaxCommandBytes, $"{room} {command} bytes for a command; enlarge the frame on all nodes, or the command can't be sent");
     }
 
-    private static void CheckScheduler(ExtendedActorSystem system, GroupSettings settings, ValidationErrors complaints)
+    private static void CheckScheduler(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
     {
         const string key = "akka.scheduler.tick-duration";
         var tick = system.Settings.Config.GetTimeSpan(key, TimeSpan.FromMilliseconds(10));
         var span = settings.Raft.ElectionTimeoutMax - settings.Raft.ElectionTimeoutMin;
-        complaints.Require(
+        errors.Require(
             span >= JitterTicks * tick, "raft.election-timeout-max", settings.Raft.ElectionTimeoutMax,
             $"it must exceed raft.election-timeout-min by at least {JitterTicks} times {key}, {ValidationErrors.Show(JitterTicks * tick)}, or members often start elections at the same time");
-        complaints.Require(
+        errors.Require(
             settings.Raft.HeartbeatInterval >= tick, "raft.heartbeat-interval", settings.Raft.HeartbeatInterval, $"it must be at least {key}, {ValidationErrors.Show(tick)}");
     }
 
-    private static void CheckDispatcher(ExtendedActorSystem system, GroupSettings settings, ValidationErrors complaints) =>
-        complaints.Require(
+    private static void CheckDispatcher(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors) =>
+        errors.Require(
             settings.UseDispatcher.Length == 0 || system.Dispatchers.HasDispatcher(settings.UseDispatcher), "use-dispatcher", settings.UseDispatcher,
             "there is no dispatcher of this name in the configuration");
 
-    private static void CheckMembers(ExtendedActorSystem system, GroupSettings settings, ValidationErrors complaints)
+    private static void CheckMembers(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
     {
         var protocol = system.Provider.DefaultAddress.Protocol;
         foreach (var member in settings.Members)
         {
-            complaints.Require(GroupSettingsValidator.IsMemberName(member.Name), "members", member.Name, MemberListRule(GroupSettingsValidator.MemberNameRule));
+            errors.Require(GroupSettingsValidator.IsMemberName(member.Name), "members", member.Name, MemberListRule(GroupSettingsValidator.MemberNameRule));
             var isAddress = Address.TryParse(member.Address, out var address);
-            complaints.Require(isAddress, "members", member.Address, "it is not an address, as in \"akka.tcp://store@10.0.0.1:4051\"");
+            errors.Require(isAddress, "members", member.Address, "it is not an address, as in \"akka.tcp://store@10.0.0.1:4051\"");
             if (!isAddress)
                 continue;
-            complaints.Require(
+            errors.Require(
                 address.Protocol == protocol, "members", member.Address, $"its protocol must be {protocol}, the same as this node's");
-            complaints.Require(
+            errors.Require(
                 system.Provider.DefaultAddress.Host is null || address is { Host: not null, Port: > 0 }, "members", member.Address, "it must have host and port");
         }
 
-        complaints.Require(
+        errors.Require(
             settings.Members.Select(member => member.Name).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count
             && settings.Members.Select(member => MemberNames.IdOf(member.Name)).Distinct().Count() == settings.Members.Count,
             "members", Names(settings), "every member needs a name of its own");
-        complaints.Require(
+        errors.Require(
             settings.Members.Select(member => member.Address).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count,
             "members", string.Join(", ", settings.Members.Select(member => member.Address)), "every member needs an address of its own");
     }

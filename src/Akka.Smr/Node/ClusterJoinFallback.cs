@@ -29,7 +29,7 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, InitialStateAsEvents, typeof(IMemberEvent));
-        Timers.StartPeriodicTimer(Look.Instance, Look.Instance, formAfter / 2);
+        Timers.StartPeriodicTimer(CheckStatus.Instance, CheckStatus.Instance, formAfter / 2);
     }
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
@@ -38,11 +38,11 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     {
         switch (message)
         {
-            case Look:
+            case CheckStatus:
                 replica.Tell(GetStatus.Instance);
                 break;
             case StatusReport report:
-                Judge(report.Status);
+                OnStatus(report.Status);
                 break;
             case IMemberEvent changed when changed.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress):
                 Context.Stop(Self);
@@ -55,7 +55,7 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
         }
     }
 
-    private void Judge(GroupStatus status)
+    private void OnStatus(GroupStatus status)
     {
         // Require the same leader in two checks. A partitioned leader has stepped down by then, so two leaders cannot each create a
         // cluster.
@@ -63,10 +63,10 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
         _seen = (status.Leader, status.Term);
         // Do not restart joining before the first seed node has had time to look for an existing cluster.
         if (isSteady && !(Now - _triedAt < 3 * _cluster.Settings.SeedNodeTimeout))
-            Form(status);
+            JoinThroughLeader(status);
     }
 
-    private void Form(GroupStatus status)
+    private void JoinThroughLeader(GroupStatus status)
     {
         var seeds = new List<Address>();
         foreach (var member in status.Members)
@@ -86,8 +86,8 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
         _cluster.JoinSeedNodes(seeds);
     }
 
-    private sealed record Look : ILocalMessage
+    private sealed record CheckStatus : ILocalMessage
     {
-        public static Look Instance { get; } = new();
+        public static CheckStatus Instance { get; } = new();
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
 {
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly List<Member> _members = [];
-    private IReadOnlyList<MemberAddress> _told = [];
+    private IReadOnlyList<MemberAddress> _lastExpected = [];
 
     public static Props Props(GroupStarted group) => Actor.Props.Create(() => new ClusterWatch(group));
 
@@ -30,15 +30,15 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         switch (message)
         {
             case MemberUp up:
-                Forget(up.Member);
+                Remove(up.Member);
                 if (group.Settings.Role.Length == 0 || up.Member.HasRole(group.Settings.Role))
                     _members.Add(up.Member);
-                Tell();
+                Notify();
                 break;
             case IMemberEvent changed:
                 // A joining node is not in the list yet, and a leaving node no longer takes part in a bootstrap.
-                Forget(changed.Member);
-                Tell();
+                Remove(changed.Member);
+                Notify();
                 break;
             default:
                 Unhandled(message);
@@ -46,9 +46,9 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         }
     }
 
-    private void Forget(Member member) => _members.RemoveAll(known => known.UniqueAddress.Equals(member.UniqueAddress));
+    private void Remove(Member member) => _members.RemoveAll(known => known.UniqueAddress.Equals(member.UniqueAddress));
 
-    private void Tell()
+    private void Notify()
     {
         // Age is the order in which nodes came up, on which all nodes of one cluster agree.
         _members.Sort(Member.AgeOrdering);
@@ -62,9 +62,9 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
 
         List<MemberAddress> oldest =
             [.. _members.Take(expect).Select(member => new MemberAddress(MemberList.NameOf(member.Address), member.Address.ToString()))];
-        if (oldest.SequenceEqual(_told))
+        if (oldest.SequenceEqual(_lastExpected))
             return;
-        _told = oldest;
+        _lastExpected = oldest;
         group.Replica?.Tell(new ExpectedMembersKnown(oldest));
     }
 }

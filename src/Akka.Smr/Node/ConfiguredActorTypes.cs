@@ -14,7 +14,7 @@ internal static class ConfiguredActorTypes
         var type = Find(settings.StateMachine, key, "Bank.Account, Bank");
         if (!typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
             throw new ConfigurationException($"{key}: {type} is not a state machine: it must derive from {typeof(StateMachineActor)} and must not be abstract.");
-        return Make(type, key);
+        return CreateProps(type, key);
     }
 
     /// <summary>Returns the Props of the actor that executes effects; null if none is configured.</summary>
@@ -26,13 +26,13 @@ internal static class ConfiguredActorTypes
         var type = Find(settings.Effects.Actor, key, "Bank.Outside, Bank");
         if (!typeof(ActorBase).IsAssignableFrom(type) || typeof(StateMachineBase).IsAssignableFrom(type) || type.IsAbstract)
             throw new ConfigurationException($"{key}: {type} is not an ordinary actor: it must derive from {typeof(ReceiveActor)} or a similar base class and must not be abstract.");
-        return Make(type, key);
+        return CreateProps(type, key);
     }
 
     private static Type Find(string name, string key, string example) => Type.GetType(name, throwOnError: false)
         ?? throw new ConfigurationException($"{key}: there is no type \"{name}\". Write its full name and assembly, as in \"{example}\".");
 
-    private static Props Make(Type type, string key) => type.GetConstructor(Type.EmptyTypes) is null
+    private static Props CreateProps(Type type, string key) => type.GetConstructor(Type.EmptyTypes) is null
         ? throw new ConfigurationException($"{key}: {type} has no public constructor without parameters. Start the group in code, with Props that supply the arguments.")
         : Props.Create(type);
 }

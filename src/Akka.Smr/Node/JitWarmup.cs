@@ -20,7 +20,7 @@ namespace Akka.Smr.Node;
 /// </summary>
 internal sealed class JitWarmup
 {
-    private static int _hasBegun;
+    private static int _hasStarted;
 
     private readonly GroupId _group = new(Guid.AllBitsSet, 1);
     private readonly Dictionary<Identity, RaftReplica> _cores = [];
@@ -32,9 +32,9 @@ internal sealed class JitWarmup
     /// Runs the warm-up on its own thread, once per process. It is skipped on a single CPU core, where it gains nothing, and in
     /// simulations, which have no threads.
     /// </summary>
-    public static void Begin(ActorSystem system)
+    public static void Start(ActorSystem system)
     {
-        if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler || Interlocked.Exchange(ref _hasBegun, 1) == 1)
+        if (Environment.ProcessorCount == 1 || DedicatedThreadScheduler.Of(system) is not DedicatedThreadScheduler || Interlocked.Exchange(ref _hasStarted, 1) == 1)
             return;
 #pragma warning disable RS0030 // The replicas' threads are busy with recovery, and the .NET thread pool belongs to the application.
         new Thread(TryRun) { IsBackground = true, Name = "smr-rehearsal" }.Start();
@@ -60,23 +60,23 @@ internal sealed class JitWarmup
         var members = new Member[3];
         for (var i = 0; i < members.Length; i++)
             members[i] = new Member(new Identity(new MemberId(i + 1), new StorageId(i + 1)), MemberRole.Voter);
-        var founding = SnapshotMeta.Founding(_group, Raft.Membership.Configuration.Create(members));
+        var initialSnapshot = SnapshotMeta.Founding(_group, Raft.Membership.Configuration.Create(members));
         foreach (var member in members)
         {
-            _cores.Add(member.Identity, new RaftReplica(member.Identity, _group, member.Kind, RecoveredState.Founded(founding), options));
-            Play(member.Identity, Input.Started(), TimeSpan.Zero);
+            _cores.Add(member.Identity, new RaftReplica(member.Identity, _group, member.Kind, RecoveredState.Founded(initialSnapshot), options));
+            Process(member.Identity, Input.Started(), TimeSpan.Zero);
         }
 
         var (first, later) = (members[0].Identity, options.ElectionTimeoutMax);
-        Play(first, Input.TimerFired(), later);
+        Process(first, Input.TimerFired(), later);
         var request = RequestCodec.ReadCommands(RequestCodec.Write(new CommandBatch([new Request(1, EntryKind.Command, UserPayload.NullPayload)]))).Requests[0];
-        Play(first, Input.Proposed(new[] { new Proposal(request.Id, request.Kind, request.Payload) }), later);
+        Process(first, Input.Proposed(new[] { new Proposal(request.Id, request.Kind, request.Payload) }), later);
         _chain.Digest();
         return _applied;
     }
 
     /// <summary>Processes an input and all inputs that result from it.</summary>
-    private void Play(Identity to, in Input input, TimeSpan now)
+    private void Process(Identity to, in Input input, TimeSpan now)
     {
         _inputs.Enqueue((to, input));
         while (_inputs.TryDequeue(out var next))

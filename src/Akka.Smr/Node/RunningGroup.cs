@@ -13,15 +13,15 @@ internal sealed class RunningGroup
 {
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _guardian;
-    private GroupSettings _asked;
+    private GroupSettings _requestedSettings;
     private IActorRef? _replica;
 
-    private RunningGroup(GroupSettings asked, StartedGroup description, IActorRef proxy, ExtendedActorSystem system, IActorRef guardian)
+    private RunningGroup(GroupSettings requested, StartedGroup description, IActorRef proxy, ExtendedActorSystem system, IActorRef guardian)
     {
-        (_asked, _system, _guardian) = (asked, system, guardian);
+        (_requestedSettings, _system, _guardian) = (requested, system, guardian);
         Description = description;
         Proxy = proxy;
-        Client = new SmrClient(asked.Name, proxy, system);
+        Client = new SmrClient(requested.Name, proxy, system);
     }
 
     /// <summary>The ref that users get.</summary>
@@ -36,14 +36,14 @@ internal sealed class RunningGroup
     /// Validates the settings and creates the actors. They are created directly under the system guardian, which restarts them, and on the
     /// calling thread, so that no caller has to wait for another actor.
     /// </summary>
-    public static RunningGroup Start(ExtendedActorSystem system, GroupSettings asked, Props? stateMachine, Props? effects, IActorRef guardian)
+    public static RunningGroup Start(ExtendedActorSystem system, GroupSettings requested, Props? stateMachine, Props? effects, IActorRef guardian)
     {
-        var settings = Checked(system, asked, hostsReplica: stateMachine is not null);
-        IActorRef? calls = null;
-        var replica = stateMachine is null ? null : MakeReplica(system, ref settings, stateMachine, effects, out calls);
-        var proxy = system.SystemActorOf(GroupProxy.Props(settings, replica).OnThreadsOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
-        guardian.Tell(new GroupStarted(settings, replica, proxy) { Calls = calls });
-        return new RunningGroup(asked, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system, guardian) { _replica = replica };
+        var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
+        IActorRef? effectExecutor = null;
+        var replica = stateMachine is null ? null : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
+        var proxy = system.SystemActorOf(GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
+        guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
+        return new RunningGroup(requested, new StartedGroup(settings.Name, settings.NodeName, replica is not null), proxy, system, guardian) { _replica = replica };
     }
 
     /// <summary>
@@ -51,28 +51,28 @@ internal sealed class RunningGroup
     /// because other nodes keep their refs to it. A replica that was stopped starts a new incarnation with its original state machine. This
     /// method is not thread-safe.
     /// </summary>
-    public void BeginReplica(GroupSettings asked, Props stateMachine, Props? effects)
+    public void StartReplica(GroupSettings requested, Props stateMachine, Props? effects)
     {
         if (Description.HasReplica)
-            throw new InvalidOperationException($"A replica of the group \"{asked.Name}\" runs on this node already.");
-        var settings = Checked(_system, asked, hostsReplica: true);
+            throw new InvalidOperationException($"A replica of the group \"{requested.Name}\" runs on this node already.");
+        var settings = Validated(_system, requested, hostsReplica: true);
         if (_replica is null)
         {
-            _replica = MakeReplica(_system, ref settings, stateMachine, effects, out var calls);
-            _guardian.Tell(new GroupStarted(settings, _replica, Proxy) { Calls = calls });
+            _replica = CreateReplica(_system, ref settings, stateMachine, effects, out var effectExecutor);
+            _guardian.Tell(new GroupStarted(settings, _replica, Proxy) { EffectExecutor = effectExecutor });
         }
         else
         {
-            _replica.Tell(new ReactivateReplica(PluginInstances.Give(_system, settings)), ActorRefs.NoSender);
+            _replica.Tell(new ReactivateReplica(PluginInstances.DeclareAndValidate(_system, settings)), ActorRefs.NoSender);
         }
 
-        (_asked, Description) = (asked, Description with { HasReplica = true });
+        (_requestedSettings, Description) = (requested, Description with { HasReplica = true });
         Proxy.Tell(new ReplicaMoved(_replica, [.. settings.Members.Select(static member => member.Address)]), ActorRefs.NoSender);
     }
 
     /// <summary>Stops this node's replica, which is no longer a member, and keeps the proxy. The stored data remains.</summary>
     /// <param name="addresses">The addresses of the group's members.</param>
-    public void EndReplica(IReadOnlyList<string> addresses)
+    public void StopReplica(IReadOnlyList<string> addresses)
     {
         Description = Description with { HasReplica = false };
         Proxy.Tell(new ReplicaMoved(null, addresses), ActorRefs.NoSender);
@@ -80,34 +80,34 @@ internal sealed class RunningGroup
     }
 
     /// <summary>Sends the current member addresses to this node's replica.</summary>
-    public void Relist(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
+    public void UpdateMembers(IReadOnlyList<MemberAddress> members) => _replica?.Tell(new UpdateMemberAddresses(members), ActorRefs.NoSender);
 
     /// <summary>Throws if the group was already started here in a way that conflicts with this request.</summary>
-    public void MustFit(GroupSettings settings, Props? stateMachine)
+    public void ThrowIfConflicting(GroupSettings settings, Props? stateMachine)
     {
         if (stateMachine is null)
             return;
         if (!Description.HasReplica)
             throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node as a proxy: start it with its state machine first, or not at all.");
-        if (!settings.IsSameAs(_asked))
+        if (!settings.IsSameAs(_requestedSettings))
             throw new InvalidOperationException($"The group \"{settings.Name}\" runs on this node with other settings. A group is started once, and its settings apply until the actor system terminates.");
     }
 
-    private static GroupSettings Checked(ExtendedActorSystem system, GroupSettings asked, bool hostsReplica)
+    private static GroupSettings Validated(ExtendedActorSystem system, GroupSettings requested, bool hostsReplica)
     {
-        var settings = NodeSettingsResolver.Complete(system, asked, hostsReplica);
+        var settings = NodeSettingsResolver.Complete(system, requested, hostsReplica);
         GroupSettingsValidator.Check(settings);
         ActorSystemValidator.Check(system, settings, hostsReplica);
         return settings;
     }
 
-    private static IActorRef MakeReplica(ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? calls)
+    private static IActorRef CreateReplica(ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? effectExecutor)
     {
-        JitWarmup.Begin(system);
-        settings = PluginInstances.Give(system, settings);
-        calls = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
-            ? system.SystemActorOf(EffectExecutor.Props(settings, worker).OnThreadsOf(settings), GroupPaths.Calls(settings.Name))
+        JitWarmup.Start(system);
+        settings = PluginInstances.DeclareAndValidate(system, settings);
+        effectExecutor = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
+            ? system.SystemActorOf(EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))
             : null;
-        return system.SystemActorOf(ReplicaActor.Props(settings, stateMachine, calls).OnThreadsOf(settings), GroupPaths.Replica(settings.Name));
+        return system.SystemActorOf(ReplicaActor.Props(settings, stateMachine, effectExecutor).OnDispatcherOf(settings), GroupPaths.Replica(settings.Name));
     }
 }

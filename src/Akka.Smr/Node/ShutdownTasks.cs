@@ -8,7 +8,7 @@ namespace Akka.Smr.Node;
 /// </summary>
 internal static class ShutdownTasks
 {
-    public static void Arrange(ExtendedActorSystem system, IActorRef guardian)
+    public static void Register(ExtendedActorSystem system, IActorRef guardian)
     {
         AskIn(CoordinatedShutdown.PhaseBeforeClusterShutdown, "smr-hand-over", system, guardian, HandOver.Instance);
         AskIn(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "smr-stop-groups", system, guardian, StopGroups.Instance);
@@ -18,6 +18,6 @@ internal static class ShutdownTasks
     /// Makes a phase wait until an actor replies with <see cref="Done"/>. Only the phase's own timeout, which uses the scheduler, limits
     /// the wait. A timeout on the Ask would use the real clock, even in a simulation.
     /// </summary>
-    public static void AskIn(string phase, string task, ActorSystem system, IActorRef actor, object question) =>
-        CoordinatedShutdown.Get(system).AddTask(phase, task, () => actor.Ask<Done>(question, Timeout.InfiniteTimeSpan));
+    public static void AskIn(string phase, string task, ActorSystem system, IActorRef actor, object request) =>
+        CoordinatedShutdown.Get(system).AddTask(phase, task, () => actor.Ask<Done>(request, Timeout.InfiniteTimeSpan));
 }

@@ -20,7 +20,7 @@ public sealed class Smr : IExtension
 {
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _guardian;
-    private readonly IActorRef _post;
+    private readonly IActorRef _batchActor;
     private readonly ConcurrentDictionary<string, Lazy<RunningGroup>> _running = new(StringComparer.Ordinal);
 
     internal Smr(ExtendedActorSystem system)
@@ -30,11 +30,11 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
-        _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnThreads(SmrDispatchers.Replicas), GroupPaths.Guardian);
-        var longTurns = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);
-        _post = system.SystemActorOf(MessageBatchActor.Props().OnThreads(longTurns), GroupPaths.Post);
-        system.SystemActorOf(NodeLivenessActor.Props(Settings).OnThreads(longTurns), GroupPaths.Vigil);
-        ShutdownTasks.Arrange(system, _guardian);
+        _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Guardian);
+        var highThroughput = HighThroughputDispatcher.On(system, SmrDispatchers.Replicas);
+        _batchActor = system.SystemActorOf(MessageBatchActor.Props().OnDispatcher(highThroughput), GroupPaths.Batcher);
+        system.SystemActorOf(NodeLivenessActor.Props(Settings).OnDispatcher(highThroughput), GroupPaths.NodeLiveness);
+        ShutdownTasks.Register(system, _guardian);
     }
 
     /// <summary>The settings of this node.</summary>
@@ -130,14 +130,14 @@ public sealed class Smr : IExtension
     /// <summary>The actor system that this extension belongs to.</summary>
     internal ExtendedActorSystem System => _system;
 
-    /// <summary>Runs a replica of a group that was started here as a proxy; see <see cref="RunningGroup.BeginReplica"/>.</summary>
-    internal void BeginReplica(GroupSettings settings, Props stateMachine, Props? effects) => Running(settings.Name).BeginReplica(settings, stateMachine, effects);
+    /// <summary>Runs a replica of a group that was started here as a proxy; see <see cref="RunningGroup.StartReplica"/>.</summary>
+    internal void StartReplica(GroupSettings settings, Props stateMachine, Props? effects) => Running(settings.Name).StartReplica(settings, stateMachine, effects);
 
-    /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.EndReplica"/>.</summary>
-    internal void EndReplica(string group, IReadOnlyList<string> addresses) => Running(group).EndReplica(addresses);
+    /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.StopReplica"/>.</summary>
+    internal void StopReplica(string group, IReadOnlyList<string> addresses) => Running(group).StopReplica(addresses);
 
     /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
-    internal void Relist(GroupSettings settings) => Running(settings.Name).Relist(settings.Members);
+    internal void UpdateMembers(GroupSettings settings) => Running(settings.Name).UpdateMembers(settings.Members);
 
     /// <summary>Props of an actor that deletes this node's data of a group and sends <see cref="Erased"/> to its parent.</summary>
     internal Props EraserOf(GroupSettings settings) => EraserActor.Props(_system, settings);
@@ -168,9 +168,9 @@ public sealed class Smr : IExtension
         var running = _running.GetOrAdd(settings.Name, mine);
         try
         {
-            running.Value.MustFit(settings, stateMachine);
+            running.Value.ThrowIfConflicting(settings, stateMachine);
             if (running == mine && _running.Count > 1)
-                MessageBatcher.Of(_system).Open(_post);
+                MessageBatcher.Of(_system).Enable(_batchActor);
             return running.Value;
         }
         catch when (!running.IsValueCreated)

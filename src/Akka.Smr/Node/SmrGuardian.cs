@@ -10,7 +10,7 @@ namespace Akka.Smr.Node;
 internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage
 {
     /// <summary>The actor that executes the group's effects; null if there is none.</summary>
-    public IActorRef? Calls { get; init; }
+    public IActorRef? EffectExecutor { get; init; }
 }
 
 /// <summary>
@@ -34,7 +34,7 @@ internal sealed record StopGroups : ILocalMessage
 internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTimers
 {
     /// <summary>After this time, a file-based journal has created its file.</summary>
-    private static readonly TimeSpan StorageIsThere = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StorageCheckDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>A configured group or region that has not started after this time gets a warning.</summary>
     private static readonly TimeSpan StartExpectedWithin = TimeSpan.FromMinutes(1);
@@ -46,7 +46,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     private readonly HashSet<IActorRef> _stopping = [];
     private readonly List<IActorRef> _waiting = [];
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
-    private (string Group, IActorRef Actor)? _former;
+    private (string Group, IActorRef Actor)? _joinFallback;
     private bool _isLeaving;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -66,8 +66,8 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
             case GroupStarted started:
                 Add(started);
                 break;
-            case LookAtStorage look:
-                foreach (var warning in SqliteHeader.Warnings(Context.System.Settings.Config, look.Settings))
+            case CheckStorage check:
+                foreach (var warning in SqliteHeader.Warnings(Context.System.Settings.Config, check.Settings))
                     _log.Warning(warning);
                 break;
             case StartOverdue:
@@ -111,11 +111,11 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
         }
 
         if (started.Replica is not null)
-            Timers.StartSingleTimer(started.Settings.Name, new LookAtStorage(started.Settings), StorageIsThere);
+            Timers.StartSingleTimer(started.Settings.Name, new CheckStorage(started.Settings), StorageCheckDelay);
         if (!_isInCluster)
             return;
         if (started.Settings.BootstrapExpect > 0)
-            Context.ActorBeside(ClusterWatch.Props(started));
+            Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
         if (started.Replica is not null && settings.FormClusterAfter > TimeSpan.Zero)
             FormClusterBy(started.Settings.Name, started.Replica);
     }
@@ -123,14 +123,14 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     // One group decides which node forms the cluster. It is the one whose name sorts first, so that nodes with the same groups agree.
     private void FormClusterBy(string group, IActorRef replica)
     {
-        if (_former is { } former)
+        if (_joinFallback is { } fallback)
         {
-            if (string.CompareOrdinal(former.Group, group) <= 0)
+            if (string.CompareOrdinal(fallback.Group, group) <= 0)
                 return;
-            Context.Stop(former.Actor);
+            Context.Stop(fallback.Actor);
         }
 
-        _former = (group, Context.ActorBeside(ClusterJoinFallback.Props(group, replica, settings.FormClusterAfter)));
+        _joinFallback = (group, Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(group, replica, settings.FormClusterAfter)));
     }
 
     private void BeginHandOver()
@@ -173,8 +173,8 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
                 StopOne(replica);
 
             // Do not wait for running effects. The next leader retries them.
-            if (group.Calls is { } calls)
-                Context.System.Stop(calls);
+            if (group.EffectExecutor is { } effectExecutor)
+                Context.System.Stop(effectExecutor);
         }
 
         _groups.Clear();
@@ -193,14 +193,14 @@ internal sealed class SmrGuardian(SmrSettings settings) : UntypedActor, IWithTim
     {
         if (awaited.Count > 0)
             return;
-        foreach (var asker in _waiting)
-            asker.Tell(Done.Instance);
+        foreach (var requester in _waiting)
+            requester.Tell(Done.Instance);
         _waiting.Clear();
         Timers.Cancel(HandOverTimedOut.Instance);
     }
 
     /// <summary>A group's files exist by now and can be checked.</summary>
-    internal sealed record LookAtStorage(GroupSettings Settings) : ILocalMessage;
+    internal sealed record CheckStorage(GroupSettings Settings) : ILocalMessage;
 
     private sealed record StartOverdue : ILocalMessage
     {

@@ -52,7 +52,7 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     }
 
     /// <summary>Records that the proxy has completed a request.</summary>
-    public void Answered(bool isQuery, SmrOutcome outcome, SmrRejection rejection, TimeSpan duration)
+    public void RequestCompleted(bool isQuery, SmrOutcome outcome, SmrRejection rejection, TimeSpan duration)
     {
         if (SmrMetrics.RequestDuration.Enabled)
             SmrMetrics.RequestDuration.Record(duration.TotalSeconds, GroupTag, NodeTag, KindTag(isQuery));
@@ -91,7 +91,7 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     }
 
     /// <summary>Records that the replica has started an election.</summary>
-    public void Stood()
+    public void ElectionStarted()
     {
         if (SmrMetrics.Elections.Enabled)
             SmrMetrics.Elections.Add(1, GroupTag, NodeTag);
@@ -124,7 +124,7 @@ internal sealed class GroupMetrics(string group, string node) : IDisposable
     }
 
     /// <inheritdoc />
-    public void Dispose() => SmrMetrics.Forget(this);
+    public void Dispose() => SmrMetrics.Unregister(this);
 
     private static KeyValuePair<string, object?> KindTag(bool isQuery) => new("smr.kind", isQuery ? "query" : "command");
 

@@ -59,20 +59,20 @@ internal static class SmrMetrics
     public static GroupMetrics ForProxy(string group, string node) => Add(Proxies, group, node);
 
     /// <summary>Removes the metrics from the gauges.</summary>
-    public static void Forget(GroupMetrics metrics)
+    public static void Unregister(GroupMetrics metrics)
     {
         Replicas.TryRemove(metrics, out _);
         Proxies.TryRemove(metrics, out _);
     }
 
-    private static GroupMetrics Add(ConcurrentDictionary<GroupMetrics, bool> shown, string group, string node)
+    private static GroupMetrics Add(ConcurrentDictionary<GroupMetrics, bool> registry, string group, string node)
     {
         var metrics = new GroupMetrics(group, node);
-        shown[metrics] = true;
+        registry[metrics] = true;
         return metrics;
     }
 
-    private static void Gauge(ConcurrentDictionary<GroupMetrics, bool> shown, string name, string unit, string description, Func<GroupMetrics, long> read) =>
+    private static void Gauge(ConcurrentDictionary<GroupMetrics, bool> registry, string name, string unit, string description, Func<GroupMetrics, long> read) =>
         Meter.CreateObservableGauge(
-            name, () => shown.Keys.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)), unit, description);
+            name, () => registry.Keys.Select(group => new Measurement<long>(read(group), group.GroupTag, group.NodeTag)), unit, description);
 }

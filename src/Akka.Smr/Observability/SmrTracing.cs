@@ -26,13 +26,13 @@ internal static class SmrTracing
     /// <param name="isQuery">True if the proxy treats the request as a query.</param>
     /// <param name="caller">The caller's span; the default for none.</param>
     public static Activity? StartRequest(string group, bool isQuery, ActivityContext caller) =>
-        Source.HasListeners() ? StartApart(isQuery ? "smr.query" : "smr.command", ActivityKind.Client, caller, group) : null;
+        Source.HasListeners() ? StartDetached(isQuery ? "smr.query" : "smr.command", ActivityKind.Client, caller, group) : null;
 
     /// <summary>Ends the span of a request.</summary>
     public static void EndRequest(Activity? request, SmrOutcome outcome, long index)
     {
         if (request is not null)
-            EndApart(request, outcome.ToString(), outcome == SmrOutcome.Done, index);
+            EndDetached(request, outcome.ToString(), outcome == SmrOutcome.Done, index);
     }
 
     /// <summary>Starts the span of a command at a replica.</summary>
@@ -43,7 +43,7 @@ internal static class SmrTracing
     {
         if (!Source.HasListeners() || !ActivityContext.TryParse(request, traceState: null, isRemote: true, out var parent))
             return null;
-        return StartApart("smr.replicate", ActivityKind.Server, parent, group)?.SetTag("smr.node", node);
+        return StartDetached("smr.replicate", ActivityKind.Server, parent, group)?.SetTag("smr.node", node);
     }
 
     /// <summary>
@@ -52,7 +52,7 @@ internal static class SmrTracing
     public static void EndReplication(Activity? replication, in Reply reply)
     {
         if (replication is not null)
-            EndApart(replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
+            EndDetached(replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
     }
 
     /// <summary>
@@ -62,7 +62,7 @@ internal static class SmrTracing
     {
         if (!Source.HasListeners())
             return null;
-        GoOnWith(Activity.Current);
+        RestoreCurrent(Activity.Current);
         var activity = Source.StartActivity("smr.apply");
         activity?.SetTag("smr.group", group);
         activity?.SetTag("smr.first_index", first);
@@ -72,16 +72,16 @@ internal static class SmrTracing
 
     // An actor replies while handling a later message, so the thread's current span must neither become this span's parent nor be changed
     // by it.
-    private static Activity? StartApart(string name, ActivityKind kind, ActivityContext parent, string group)
+    private static Activity? StartDetached(string name, ActivityKind kind, ActivityContext parent, string group)
     {
         var current = Activity.Current;
         Activity.Current = null;
         var activity = Source.StartActivity(name, kind, parent);
-        GoOnWith(current);
+        RestoreCurrent(current);
         return activity?.SetTag("smr.group", group);
     }
 
-    private static void EndApart(Activity activity, string outcome, bool isDone, long index)
+    private static void EndDetached(Activity activity, string outcome, bool isDone, long index)
     {
         var current = Activity.Current;
         activity.SetTag("smr.outcome", outcome);
@@ -89,9 +89,9 @@ internal static class SmrTracing
         if (!isDone)
             activity.SetStatus(ActivityStatusCode.Error);
         activity.Stop();
-        GoOnWith(current);
+        RestoreCurrent(current);
     }
 
     // A thread keeps the span in which it was started. For the threads of an actor system, that is the span of the application's start-up.
-    private static void GoOnWith(Activity? current) => Activity.Current = current is { IsStopped: false } ? current : null;
+    private static void RestoreCurrent(Activity? current) => Activity.Current = current is { IsStopped: false } ? current : null;
 }

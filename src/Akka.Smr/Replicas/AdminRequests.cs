@@ -10,42 +10,42 @@ namespace Akka.Smr.Replicas;
 /// Tracks pending configuration changes and leadership transfers, and replies to their requesters. This includes the transfer that a node
 /// requests before it shuts down.
 /// </summary>
-internal sealed class AdminRequests(IReplicaIncarnation life)
+internal sealed class AdminRequests(IReplicaIncarnation incarnation)
 {
     private const int MaxLogLines = 1000;
-    private const string WhereToLook = "Check the members and the leader in the group's status to find out whether it took effect.";
+    private const string OutcomeHint = "Check the members and the leader in the group's status to find out whether it took effect.";
 
-    private readonly ReplicaContext _host = life.Host;
-    private readonly SortedDictionary<long, IActorRef> _askers = [];
-    private IActorRef? _leaver;
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly SortedDictionary<long, IActorRef> _requesters = [];
+    private IActorRef? _shutdownRequester;
     private bool _awaitsSuccessor;
 
     /// <summary>Registers a requester for the next request to the core, and returns its correlation id.</summary>
-    public long Await(IActorRef asker)
+    public long Register(IActorRef requester)
     {
-        var number = life.NextNumber();
-        _askers.Add(number, asker);
+        var number = incarnation.NextNumber();
+        _requesters.Add(number, requester);
         return number;
     }
 
-    public bool IsAwaited(long number) => _askers.ContainsKey(number);
+    public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
     public void Transfer(TransferLeadership transfer) =>
-        life.Step(Input.TransferRequested(Await(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
+        incarnation.Step(Input.TransferRequested(Register(_host.Sender), transfer.To.Length == 0 ? MemberId.None : MemberNames.IdOf(transfer.To)));
 
     /// <summary>Redirects the sender to the leader, or reports that there is none.</summary>
-    public void SendOn()
+    public void RedirectToLeader()
     {
-        var leader = life.Leader?.Leader;
+        var leader = incarnation.Leader?.Leader;
         var why = leader is null ? "The group has no leader. Make sure that a majority of its members are running and can reach each other, then try again." : "This replica is not the leader.";
-        _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { TryAgain = true }, _host.Me);
+        _host.Sender.Tell(new AdministrationDone(false, false, why, leader) { IsRetryable = true }, _host.Me);
     }
 
     /// <summary>Transfers leadership to another member because this node is shutting down.</summary>
-    public void HandOver()
+    public void TransferBeforeShutdown()
     {
-        _leaver = _host.Sender;
-        life.Step(Input.TransferRequested(Await(_leaver), MemberId.None));
+        _shutdownRequester = _host.Sender;
+        incarnation.Step(Input.TransferRequested(Register(_shutdownRequester), MemberId.None));
     }
 
     /// <summary>Replies to the requester with the outcome that the core reported.</summary>
@@ -53,67 +53,67 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
     /// <param name="isCorrecting">Whether the leader's own change is in progress. It ends soon, so a refused change may be retried.</param>
     public void Answer(in Effect effect, bool isCorrecting)
     {
-        if (!_askers.Remove(effect.Waiter, out var asker))
+        if (!_requesters.Remove(effect.Waiter, out var requester))
             return;
-        if (asker.Equals(_leaver))
+        if (requester.Equals(_shutdownRequester))
         {
             // The node leaves whether or not the transfer succeeded. After a successful transfer it first waits to learn the new leader, so
             // that it can notify its proxies.
-            _awaitsSuccessor = effect.Outcome == ChangeOutcome.Succeeded && life.Core.Leader == Identity.None;
+            _awaitsSuccessor = effect.Outcome == ChangeOutcome.Succeeded && incarnation.Core.Leader == Identity.None;
             if (!_awaitsSuccessor)
-                LetGo();
+                ConfirmShutdown();
             return;
         }
 
-        var leader = life.Leader?.Leader;
+        var leader = incarnation.Leader?.Leader;
         var what = effect.Kind == EffectKind.TransferDone ? "The transfer" : "The change";
         var done = effect.Outcome switch
         {
             ChangeOutcome.Succeeded => new AdministrationDone(true, false, "", null),
             ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
             {
-                TryAgain = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted or RefusalReason.MajorityUnconfirmed
+                IsRetryable = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted or RefusalReason.MajorityUnconfirmed
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
             },
             ChangeOutcome.Abandoned => new AdministrationDone(false, false, $"{what} was abandoned: {WhyAbandoned(effect)}", leader),
-            ChangeOutcome.Unknown => new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {WhereToLook}", leader),
+            ChangeOutcome.Unknown => new AdministrationDone(false, true, $"{what} was under way when leadership was lost. {OutcomeHint}", leader),
             _ => throw new InvalidOperationException($"An unknown outcome: {effect.Outcome}."),
         };
-        asker.Tell(done, _host.Me);
+        requester.Tell(done, _host.Me);
     }
 
     /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
-    public void SuccessorKnown()
+    public void OnSuccessorKnown()
     {
         if (_awaitsSuccessor)
-            LetGo();
+            ConfirmShutdown();
     }
 
     /// <summary>Replies to all pending requests when the incarnation ends.</summary>
-    public void AnswerEverybody()
+    public void FailPending()
     {
-        foreach (var asker in _askers.Values)
+        foreach (var requester in _requesters.Values)
         {
-            if (!asker.Equals(_leaver))
-                asker.Tell(new AdministrationDone(false, true, $"The replica has stopped. {WhereToLook}", null), _host.Me);
+            if (!requester.Equals(_shutdownRequester))
+                requester.Tell(new AdministrationDone(false, true, $"The replica has stopped. {OutcomeHint}", null), _host.Me);
         }
 
-        LetGo();
-        _askers.Clear();
+        ConfirmShutdown();
+        _requesters.Clear();
     }
 
-    public void DescribeLog(GetLog question)
+    public void DescribeLog(GetLog request)
     {
         var lines = new List<LogLine>();
-        foreach (var entry in life.Core.Read(question.From, question.To, MaxLogLines).Span)
+        foreach (var entry in incarnation.Core.Read(request.From, request.To, MaxLogLines).Span)
             lines.Add(new LogLine(entry.Index.Value, entry.Term.Value, entry.Kind.ToString(), entry.Hash));
         _host.Sender.Tell(new LogDescription(lines), _host.Me);
     }
 
-    private void LetGo()
+    private void ConfirmShutdown()
     {
-        _leaver?.Tell(ReadyToLeave.Instance, _host.Me);
-        _leaver = null;
+        _shutdownRequester?.Tell(ReadyToLeave.Instance, _host.Me);
+        _shutdownRequester = null;
         _awaitsSuccessor = false;
     }
 
@@ -144,14 +144,14 @@ internal sealed class AdminRequests(IReplicaIncarnation life)
 
     private string UnresponsiveVoters() => string.Join(
         ", ",
-        (life.Core.Configuration?.Members.ToArray() ?? [])
-            .Where(member => member.IsVoter && !life.Core.IsLive(member.Identity))
+        (incarnation.Core.Configuration?.Members.ToArray() ?? [])
+            .Where(member => member.IsVoter && !incarnation.Core.IsLive(member.Identity))
             .Select(MemberNames.NameOf));
 
     private string Successors()
     {
-        var names = life.Core.Configuration?.Members.ToArray()
-            .Where(member => member.Id != life.Self.Member && member is { IsIncomingVoter: true, IsWitness: false })
+        var names = incarnation.Core.Configuration?.Members.ToArray()
+            .Where(member => member.Id != incarnation.Self.Member && member is { IsIncomingVoter: true, IsWitness: false })
             .Select(MemberNames.NameOf)
             .ToArray() ?? [];
         return names.Length == 0 ? "there is no other such voter: add one first" : $"choose one of {string.Join(", ", names)}";

@@ -11,28 +11,28 @@ namespace Akka.Smr.Replicas;
 /// Exchanges state digests between members. Every member reports the members whose digest differs. A replica that disagrees with the
 /// majority stops serving.
 /// </summary>
-internal sealed class DigestExchange(IReplicaIncarnation life)
+internal sealed class DigestExchange(IReplicaIncarnation incarnation)
 {
-    private readonly ReplicaContext _host = life.Host;
+    private readonly ReplicaContext _host = incarnation.Host;
 
     /// <summary>Handles this replica's digest at an index at which the members compare.</summary>
-    public void Reached(DigestReached reached)
+    public void OnDigestReached(DigestReached reached)
     {
         Compare(_host.Settings.NodeName, reached.At, reached.Chain.Span);
-        if (life.HasEnded || life.Core.Configuration is not { } configuration)
+        if (incarnation.HasEnded || incarnation.Core.Configuration is not { } configuration)
             return;
         var report = new DigestReport(_host.Settings.NodeName, reached.At, reached.Chain);
         foreach (var member in configuration.Members)
         {
-            if (member.Identity != life.Self)
-                _host.Book.Tell(member.Identity, report, _host.Me);
+            if (member.Identity != incarnation.Self)
+                _host.Peers.Tell(member.Identity, report, _host.Me);
         }
     }
 
     /// <summary>Handles another member's digest. Reports from non-members are dropped.</summary>
-    public void Hear(DigestReport report)
+    public void OnDigestReport(DigestReport report)
     {
-        if (life.Core.Configuration is not { } configuration)
+        if (incarnation.Core.Configuration is not { } configuration)
             return;
         foreach (var member in configuration.Members)
         {
@@ -48,8 +48,8 @@ internal sealed class DigestExchange(IReplicaIncarnation life)
 
     private void Compare(string member, LogIndex at, ReadOnlySpan<byte> digest)
     {
-        var odd = _host.Digests.Tell(at, member, digest);
-        foreach (var name in odd)
+        var diverged = _host.Digests.Record(at, member, digest);
+        foreach (var name in diverged)
         {
             _host.Log.Error(
                 "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look for clocks, random numbers, culture, I/O or unordered collections in it.",
@@ -57,7 +57,7 @@ internal sealed class DigestExchange(IReplicaIncarnation life)
             _host.Publish(new SmrDiverged(_host.Settings.Name, at.Value, name));
         }
 
-        if (odd.Count == 1 && odd[0] == _host.Settings.NodeName)
-            life.End(ReplicaFault.Diverged, $"The state differs from the other members' at index {at}.");
+        if (diverged.Count == 1 && diverged[0] == _host.Settings.NodeName)
+            incarnation.End(ReplicaFault.Diverged, $"The state differs from the other members' at index {at}.");
     }
 }

@@ -11,45 +11,45 @@ internal sealed class DivergenceDetector
     // Members report the same indexes at almost the same time. Reports from a member that lags further than this are ignored.
     private const int KeptIndexes = 16;
 
-    private readonly SortedDictionary<LogIndex, SortedDictionary<string, byte[]>> _told = new(Comparer<LogIndex>.Create(static (left, right) => left.Value.CompareTo(right.Value)));
+    private readonly SortedDictionary<LogIndex, SortedDictionary<string, byte[]>> _reports = new(Comparer<LogIndex>.Create(static (left, right) => left.Value.CompareTo(right.Value)));
 
     /// <summary>
     /// Records a member's digest. Returns the members that differ from the majority of the reports at that index, or all reporting members
     /// if there is no majority. The result is empty while all agree.
     /// </summary>
-    public IReadOnlyList<string> Tell(LogIndex at, string member, ReadOnlySpan<byte> digest)
+    public IReadOnlyList<string> Record(LogIndex at, string member, ReadOnlySpan<byte> digest)
     {
-        if (!_told.TryGetValue(at, out var told))
+        if (!_reports.TryGetValue(at, out var reports))
         {
-            if (_told.Count == KeptIndexes)
+            if (_reports.Count == KeptIndexes)
             {
-                if (at < _told.Keys.First())
+                if (at < _reports.Keys.First())
                     return [];
-                _told.Remove(_told.Keys.First());
+                _reports.Remove(_reports.Keys.First());
             }
 
-            _told[at] = told = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+            _reports[at] = reports = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         }
 
-        told[member] = digest.ToArray();
-        return Odd(told);
+        reports[member] = digest.ToArray();
+        return FindDiverged(reports);
     }
 
-    private static List<string> Odd(SortedDictionary<string, byte[]> told)
+    private static List<string> FindDiverged(SortedDictionary<string, byte[]> reports)
     {
-        foreach (var candidate in told.Values)
+        foreach (var candidate in reports.Values)
         {
-            var odd = new List<string>();
-            foreach (var (member, digest) in told)
+            var diverged = new List<string>();
+            foreach (var (member, digest) in reports)
             {
                 if (!digest.AsSpan().SequenceEqual(candidate))
-                    odd.Add(member);
+                    diverged.Add(member);
             }
 
-            if (2 * odd.Count < told.Count)
-                return odd;
+            if (2 * diverged.Count < reports.Count)
+                return diverged;
         }
 
-        return [.. told.Keys];
+        return [.. reports.Keys];
     }
 }

@@ -44,11 +44,11 @@ internal interface IReplicaIncarnation
     void SendAnswers();
 
     /// <summary>Records the sender of the current message as the address of a member.</summary>
-    void Heard(Identity member);
+    void RecordSenderAddress(Identity member);
 
     /// <summary>Ends the incarnation, unless it has ended already, and answers all pending requests.</summary>
     /// <param name="fault">The cause.</param>
     /// <param name="detail">A description of the cause and the remedy.</param>
-    /// <param name="isForGood">Whether the next incarnation would fail in the same way.</param>
-    void End(ReplicaFault fault, string detail, bool isForGood = false);
+    /// <param name="isPermanent">Whether the next incarnation would fail in the same way.</param>
+    void End(ReplicaFault fault, string detail, bool isPermanent = false);
 }

@@ -43,28 +43,28 @@ internal sealed class JournalStallDetector(TimeSpan stallAfter, TimeSpan giveUpA
     }
 
     /// <summary>Checks how long the write in flight has taken.</summary>
-    public Verdict Look(TimeSpan now)
+    public CheckResult Check(TimeSpan now)
     {
         if (InFlight == 0)
-            return Verdict.Fine;
+            return CheckResult.Healthy;
         if (now - StartedAt >= giveUpAfter)
-            return Verdict.GivenUp;
+            return CheckResult.TimedOut;
         if (IsStalled || now - StartedAt < stallAfter)
-            return Verdict.Fine;
+            return CheckResult.Healthy;
         IsStalled = true;
-        return Verdict.Stalled;
+        return CheckResult.Stalled;
     }
 
     /// <summary>The action that a check requires.</summary>
-    public enum Verdict
+    public enum CheckResult
     {
         /// <summary>Nothing.</summary>
-        Fine,
+        Healthy,
 
         /// <summary>Report a storage stall to the core.</summary>
         Stalled,
 
         /// <summary>Report the write as failed to the core.</summary>
-        GivenUp,
+        TimedOut,
     }
 }

@@ -8,10 +8,10 @@ using Akka.Smr.Storage.Journal;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
-internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck residents)
+internal sealed class JournalWriter(IReplicaIncarnation incarnation, IActorRef recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
 {
-    private readonly ReplicaContext _host = life.Host;
-    private readonly JournalStallDetector _watch = new(life.Host.Settings.JournalStallTimeout, life.Host.Settings.JournalWriteTimeout);
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly JournalStallDetector _stallDetector = new(incarnation.Host.Settings.JournalStallTimeout, incarnation.Host.Settings.JournalWriteTimeout);
     private SnapshotMeta? _snapshot;
     private long _bytes;
 
@@ -32,70 +32,70 @@ internal sealed class JournalWriter(IReplicaIncarnation life, IActorRef recorder
     {
         _snapshot = record.Snapshot;
         _bytes = SizeOf(record.Entries.Span);
-        _watch.Started(record.Number, _host.Clock);
-        recorder.Tell(new WriteRecord(life.Core.Group, record), _host.Me);
-        LookLater();
+        _stallDetector.Started(record.Number, _host.Clock);
+        recorder.Tell(new WriteRecord(incarnation.Core.Group, record), _host.Me);
+        ScheduleStallCheck();
     }
 
-    public void Written(long number)
+    public void OnWritten(long number)
     {
-        if (number != _watch.InFlight)
+        if (number != _stallDetector.InFlight)
             return;
-        _host.Metrics.RecordWritten(_bytes, _host.Clock - _watch.StartedAt);
-        if (_watch.Finished())
+        _host.Metrics.RecordWritten(_bytes, _host.Clock - _stallDetector.StartedAt);
+        if (_stallDetector.Finished())
         {
             _host.Health.Recover();
-            life.Step(Input.StorageResumed());
+            incarnation.Step(Input.StorageResumed());
         }
 
         if (_snapshot is { } snapshot)
         {
             _snapshot = null;
-            snapshots.Durable(snapshot);
+            snapshots.OnDurable(snapshot);
         }
 
-        residents.MoveInOnce();
-        life.Step(Input.Persisted(number));
+        ownerCheck.RegisterOnce();
+        incarnation.Step(Input.Persisted(number));
     }
 
     /// <summary>Checks whether the write in flight is taking too long.</summary>
-    public void Look()
+    public void CheckForStall()
     {
-        switch (_watch.Look(_host.Clock))
+        switch (_stallDetector.Check(_host.Clock))
         {
-            case JournalStallDetector.Verdict.Stalled:
+            case JournalStallDetector.CheckResult.Stalled:
                 _host.Health.Report(ReplicaFault.DiskFault, $"The journal has not answered for {_host.Settings.JournalStallTimeout.TotalMilliseconds:0} ms.");
-                life.Step(Input.StorageStalled());
+                incarnation.Step(Input.StorageStalled());
                 break;
-            case JournalStallDetector.Verdict.GivenUp:
-                life.Step(Input.StorageFailed(_watch.InFlight));
+            case JournalStallDetector.CheckResult.TimedOut:
+                incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
                 return;
-            case JournalStallDetector.Verdict.Fine:
+            case JournalStallDetector.CheckResult.Healthy:
                 break;
             default:
                 throw new InvalidOperationException("The journal stall detector returned an unknown result.");
         }
 
-        if (_watch.InFlight != 0)
-            LookLater();
+        if (_stallDetector.InFlight != 0)
+            ScheduleStallCheck();
     }
 
     /// <summary>
     /// Handles the journal's failure. If a write is in flight, the core is notified first, so that it can answer pending requests. A
     /// failure between writes needs no input to the core.
     /// </summary>
-    public void Ended(string detail)
+    public void OnJournalFailed(string detail)
     {
         Failure = detail;
-        if (_watch.InFlight != 0)
-            life.Step(Input.StorageFailed(_watch.InFlight));
-        life.End(ReplicaFault.DiskFault, detail);
+        if (_stallDetector.InFlight != 0)
+            incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
+        incarnation.End(ReplicaFault.DiskFault, detail);
         Failure = null;
     }
 
-    private void LookLater()
+    private void ScheduleStallCheck()
     {
-        if (!_host.Timers.IsTimerActive(ReplicaSignals.WatchJournal.Instance))
-            _host.Timers.StartSingleTimer(ReplicaSignals.WatchJournal.Instance, ReplicaSignals.WatchJournal.Instance, _watch.Interval);
+        if (!_host.Timers.IsTimerActive(ReplicaSignals.CheckJournalStall.Instance))
+            _host.Timers.StartSingleTimer(ReplicaSignals.CheckJournalStall.Instance, ReplicaSignals.CheckJournalStall.Instance, _stallDetector.Interval);
     }
 }

@@ -9,32 +9,32 @@ namespace Akka.Smr.Replicas;
 /// died, and waiting for the election timeout would waste time. Connections between live nodes also break, so the leader gets a short grace
 /// period to make contact again.
 /// </summary>
-internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
+internal sealed class LeaderFailureDetector(IReplicaIncarnation incarnation)
 {
-    private readonly ReplicaContext _host = life.Host;
+    private readonly ReplicaContext _host = incarnation.Host;
     private TimeSpan _hintDueAt;
     private TimeSpan _lostAt;
 
     /// <summary>The time of the last message from the leader.</summary>
     public TimeSpan HeardAt { get; private set; }
 
-    public void Heard() => HeardAt = _host.Clock;
+    public void OnLeaderMessage() => HeardAt = _host.Clock;
 
-    public void ConnectionLost(Address node)
+    public void OnConnectionLost(Address node)
     {
-        var member = _host.Book.MemberAt(node).Member;
-        if (member != MemberId.None && member == life.Core.Leader.Member)
-            Lost(member);
+        var member = _host.Peers.MemberAt(node).Member;
+        if (member != MemberId.None && member == incarnation.Core.Leader.Member)
+            Suspect(member);
     }
 
     /// <summary>Handles the liveness monitor's report that the leader of a quiesced group no longer leads in this term.</summary>
-    public void Gone(long term)
+    public void OnQuiescedLeaderLost(long term)
     {
-        if (life.Core.IsAsleep && life.Core.Term.Value == term)
-            Lost(life.Core.Leader.Member);
+        if (incarnation.Core.IsAsleep && incarnation.Core.Term.Value == term)
+            Suspect(incarnation.Core.Leader.Member);
     }
 
-    private void Lost(MemberId member)
+    private void Suspect(MemberId member)
     {
         _lostAt = _host.Clock;
 
@@ -42,25 +42,25 @@ internal sealed class LeaderFailureDetector(IReplicaIncarnation life)
         // the hint may arrive in another role.
         if (_host.Clock < _hintDueAt)
             return;
-        var jitter = _host.Chance.Next(_host.Settings.FaultHintJitter);
+        var jitter = _host.Random.Next(_host.Settings.FaultHintJitter);
         _hintDueAt = _host.Clock + jitter;
-        Later(jitter, new ReplicaSignals.HintDue(member, _host.Clock));
+        Schedule(jitter, new ReplicaSignals.HintDue(member, _host.Clock));
     }
 
     /// <summary>Ends the grace period. The leader is reported as lost unless a message from it has arrived since.</summary>
-    public void Hint(ReplicaSignals.HintDue hint)
+    public void OnHintDue(ReplicaSignals.HintDue hint)
     {
-        if (hint.Member != life.Core.Leader.Member)
+        if (hint.Member != incarnation.Core.Leader.Member)
             return;
 
         // Messages from a dead leader can still arrive briefly, because one direction of a connection may close while the other has
         // buffered data. So check once more. A live leader sends a heartbeat before then.
         if (!hint.IsLast)
-            Later(2 * _host.Settings.Raft.HeartbeatInterval, new ReplicaSignals.HintDue(hint.Member, _host.Clock, IsLast: true));
+            Schedule(2 * _host.Settings.Raft.HeartbeatInterval, new ReplicaSignals.HintDue(hint.Member, _host.Clock, IsLast: true));
         if (HeardAt <= (hint.LostAt > _lostAt ? hint.LostAt : _lostAt))
-            life.Step(Input.PeerHint(hint.Member, PeerHintKind.Lost));
+            incarnation.Step(Input.PeerHint(hint.Member, PeerHintKind.Lost));
     }
 
     // The first and the last check may both be pending, so each hint is its own timer key.
-    private void Later(TimeSpan after, ReplicaSignals.HintDue hint) => _host.Timers.StartSingleTimer(hint, hint, after);
+    private void Schedule(TimeSpan after, ReplicaSignals.HintDue hint) => _host.Timers.StartSingleTimer(hint, hint, after);
 }

@@ -16,95 +16,95 @@ namespace Akka.Smr.Replicas;
 internal sealed class PeerDirectory
 {
     // Every sender is remembered, member or not, up to a limit that is many times the size of any group.
-    private const int MaxLines = 256;
+    private const int MaxPeers = 256;
 
     private readonly ExtendedActorSystem _system;
-    private readonly MessageBatcher _post;
+    private readonly MessageBatcher _batcher;
     private readonly string _group;
     private readonly Address _own;
-    private readonly TimeSpan _silence;
+    private readonly TimeSpan _silenceTimeout;
     private readonly SortedDictionary<MemberId, string> _names = [];
-    private readonly SortedDictionary<MemberId, Place> _listed = [];
-    private readonly SortedDictionary<Identity, Line> _lines = new(Comparer<Identity>.Create(Compare));
+    private readonly SortedDictionary<MemberId, PeerEndpoint> _listed = [];
+    private readonly SortedDictionary<Identity, PeerAddresses> _peers = new(Comparer<Identity>.Create(Compare));
     private Raft.Membership.Configuration? _configuration;
 
     public PeerDirectory(ExtendedActorSystem system, GroupSettings settings)
     {
         _system = system;
-        _post = MessageBatcher.Of(system);
+        _batcher = MessageBatcher.Of(system);
         _group = settings.Name;
         _own = system.Provider.DefaultAddress;
-        _silence = settings.Raft.ElectionTimeoutMax;
-        Relist(settings.Members);
+        _silenceTimeout = settings.Raft.ElectionTimeoutMax;
+        UpdateStaticList(settings.Members);
     }
 
     /// <summary>Applies the static member list, or a newer version of it.</summary>
-    public void Relist(IReadOnlyList<MemberAddress> members)
+    public void UpdateStaticList(IReadOnlyList<MemberAddress> members)
     {
         foreach (var member in members)
         {
             var id = MemberNames.IdOf(member.Name);
             _names[id] = member.Name;
             if (AddressCache.TryParse(member.Address, out var address))
-                _listed[id] = PlaceAt(address);
+                _listed[id] = EndpointAt(address);
         }
 
-        LookElsewhere();
+        UpdateAlternatives();
     }
 
     /// <summary>Applies a new active configuration.</summary>
-    public void Learn(Raft.Membership.Configuration configuration)
+    public void ApplyConfigured(Raft.Membership.Configuration configuration)
     {
         _configuration = configuration;
         foreach (var member in configuration.Members)
         {
             _names[member.Id] = MemberNames.NameOf(member);
-            Learn(member.Identity, MemberNames.AddressOf(member));
+            ApplyConfigured(member.Identity, MemberNames.AddressOf(member));
         }
 
-        LookElsewhere();
+        UpdateAlternatives();
     }
 
     /// <summary>
     /// Applies a member's address as reported through the cluster. It has the same precedence as an entry of the static list.
     /// </summary>
-    public void List(string name, Address address)
+    public void UpdateListedAddress(string name, Address address)
     {
         var id = MemberNames.IdOf(name);
         if (_configuration?.Members.ToArray().Any(member => member.Id == id) != true || (_listed.TryGetValue(id, out var known) && known.Address.Equals(address)))
             return;
-        _listed[id] = PlaceAt(address);
-        LookElsewhere();
+        _listed[id] = EndpointAt(address);
+        UpdateAlternatives();
     }
 
     /// <summary>
     /// Records the address from which a member sent a message. Returns true if it is new and differs from the configured address.
     /// </summary>
-    public bool Heard(Identity member, IActorRef from)
+    public bool RecordObservedAddress(Identity member, IActorRef from)
     {
         var address = from.Path.Address;
         if (address.Host is null)
             return false;
-        if (!_lines.TryGetValue(member, out var line))
+        if (!_peers.TryGetValue(member, out var peer))
         {
-            if (_lines.Count >= MaxLines)
+            if (_peers.Count >= MaxPeers)
                 return false;
-            _lines[member] = line = new Line();
+            _peers[member] = peer = new PeerAddresses();
         }
 
-        var isKnown = line.IsHeardLast && line.Heard!.Address.Equals(address);
+        var isKnown = peer.IsObservedNewer && peer.Observed!.Address.Equals(address);
         if (!isKnown)
         {
-            if (line.Heard?.Address.Equals(address) != true)
-                line.Heard = PlaceAt(address);
-            line.IsHeardLast = true;
-            line.Elsewhere = ElsewhereOf(member, line);
+            if (peer.Observed?.Address.Equals(address) != true)
+                peer.Observed = EndpointAt(address);
+            peer.IsObservedNewer = true;
+            peer.Alternatives = AlternativesOf(member, peer);
         }
 
         // This runs for every message, so read the clock only for members that have several addresses.
-        if (line.Elsewhere.Length > 0)
-            line.HeardAt = _system.Scheduler.MonotonicClock;
-        return !isKnown && line.Written is { } written && !written.Address.Equals(address);
+        if (peer.Alternatives.Length > 0)
+            peer.HeardAt = _system.Scheduler.MonotonicClock;
+        return !isKnown && peer.Configured is { } configured && !configured.Address.Equals(address);
     }
 
     /// <summary>
@@ -112,14 +112,14 @@ internal sealed class PeerDirectory
     /// </summary>
     public void Tell(Identity member, object message, IActorRef sender)
     {
-        var line = _lines.GetValueOrDefault(member);
-        var present = line?.Present ?? _listed.GetValueOrDefault(member.Member);
-        if (present is not null)
-            Tell(present, message, sender);
-        if (line is not { Elsewhere.Length: > 0 } || _system.Scheduler.MonotonicClock - line.HeardAt < _silence)
+        var peer = _peers.GetValueOrDefault(member);
+        var current = peer?.Current ?? _listed.GetValueOrDefault(member.Member);
+        if (current is not null)
+            Tell(current, message, sender);
+        if (peer is not { Alternatives.Length: > 0 } || _system.Scheduler.MonotonicClock - peer.HeardAt < _silenceTimeout)
             return;
-        foreach (var place in line.Elsewhere)
-            Tell(place, message, sender);
+        foreach (var endpoint in peer.Alternatives)
+            Tell(endpoint, message, sender);
     }
 
     /// <summary>The replica of a member, or null if its address is unknown.</summary>
@@ -138,19 +138,19 @@ internal sealed class PeerDirectory
         var members = _configuration is { } configuration ? configuration.Members : [];
         foreach (var member in members)
         {
-            if (Find(member.Identity) is { } place && place.Address.Equals(address))
+            if (Find(member.Identity) is { } endpoint && endpoint.Address.Equals(address))
                 return member.Identity;
         }
 
         foreach (var member in members)
         {
-            if (_lines.TryGetValue(member.Identity, out var line) && line.Elsewhere.Any(place => place.Address.Equals(address)))
+            if (_peers.TryGetValue(member.Identity, out var peer) && peer.Alternatives.Any(endpoint => endpoint.Address.Equals(address)))
                 return member.Identity;
         }
 
-        foreach (var (member, line) in _lines)
+        foreach (var (member, peer) in _peers)
         {
-            if (line.Present is { } place && place.Address.Equals(address))
+            if (peer.Current is { } endpoint && endpoint.Address.Equals(address))
                 return member;
         }
 
@@ -161,7 +161,7 @@ internal sealed class PeerDirectory
     /// Returns the members of the active configuration with their observed addresses; null if all configured addresses are correct.
     /// </summary>
     /// <param name="self">This node's member.</param>
-    public IReadOnlyList<Member>? Moved(Identity self)
+    public IReadOnlyList<Member>? MembersIfMoved(Identity self)
     {
         if (_configuration is null)
             return null;
@@ -169,11 +169,11 @@ internal sealed class PeerDirectory
         var hasMoved = false;
         for (var i = 0; i < members.Length; i++)
         {
-            var line = _lines.GetValueOrDefault(members[i].Identity);
-            var present = members[i].Identity == self ? _own : line is { IsHeardLast: true } ? line.Heard!.Address : null;
-            if (present is null || line?.Written?.Address.Equals(present) != false)
+            var peer = _peers.GetValueOrDefault(members[i].Identity);
+            var current = members[i].Identity == self ? _own : peer is { IsObservedNewer: true } ? peer.Observed!.Address : null;
+            if (current is null || peer?.Configured?.Address.Equals(current) != false)
                 continue;
-            members[i] = members[i] with { Address = MemberNames.Line(MemberNames.NameOf(members[i]), present.ToString()) };
+            members[i] = members[i] with { Address = MemberNames.AddressField(MemberNames.NameOf(members[i]), current.ToString()) };
             hasMoved = true;
         }
 
@@ -183,44 +183,44 @@ internal sealed class PeerDirectory
     /// <summary>The replica on the node at an address.</summary>
     public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
 
-    private void Tell(Place place, object message, IActorRef sender)
+    private void Tell(PeerEndpoint endpoint, object message, IActorRef sender)
     {
         // Snapshot pieces bypass the batcher and are useless before their offer, so the offer bypasses it too.
         if (message is Raft.Messages.Envelope { Body: Raft.Messages.InstallSnapshot })
-            place.Replica.Tell(message, sender);
+            endpoint.Replica.Tell(message, sender);
         else
-            _post.Tell(place.Replica, message, sender);
+            _batcher.Tell(endpoint.Replica, message, sender);
     }
 
     // Reuse a resolved ref, because the three sources usually agree. A local ref is resolved again, because its actor may not have existed
     // before.
-    private Place PlaceAt(Address address) =>
-        _listed.Values.FirstOrDefault(place => place.Address.Equals(address) && place.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
+    private PeerEndpoint EndpointAt(Address address) =>
+        _listed.Values.FirstOrDefault(endpoint => endpoint.Address.Equals(address) && endpoint.Replica is IActorRefScope { IsLocal: false }) ?? new(address, RefAt(address));
 
     /// <summary>Applies a configured address. An observed address takes precedence until the configured address changes.</summary>
-    private void Learn(Identity member, string written)
+    private void ApplyConfigured(Identity member, string configured)
     {
-        if (!AddressCache.TryParse(written, out var address))
+        if (!AddressCache.TryParse(configured, out var address))
             return;
-        if (!_lines.TryGetValue(member, out var line))
-            _lines[member] = line = new Line();
-        if (line.Written?.Address.Equals(address) == true)
+        if (!_peers.TryGetValue(member, out var peer))
+            _peers[member] = peer = new PeerAddresses();
+        if (peer.Configured?.Address.Equals(address) == true)
             return;
-        line.IsHeardLast &= line.Written is null;
-        line.Written = PlaceAt(address);
+        peer.IsObservedNewer &= peer.Configured is null;
+        peer.Configured = EndpointAt(address);
     }
 
-    private void LookElsewhere()
+    private void UpdateAlternatives()
     {
-        foreach (var (member, line) in _lines)
-            line.Elsewhere = ElsewhereOf(member, line);
+        foreach (var (member, peer) in _peers)
+            peer.Alternatives = AlternativesOf(member, peer);
     }
 
     /// <summary>
     /// Returns a member's alternative addresses. A member that is not in the static list may be at any listed address whose name the group
     /// does not know.
     /// </summary>
-    private Place[] ElsewhereOf(Identity member, Line line)
+    private PeerEndpoint[] AlternativesOf(Identity member, PeerAddresses peer)
     {
         if (_configuration?.Find(member) is null)
             return [];
@@ -228,13 +228,13 @@ internal sealed class PeerDirectory
         var listed = _listed.TryGetValue(member.Member, out var own)
             ? [own]
             : _listed.Where(other => !known.Any(one => one.Id == other.Key)).Select(other => other.Value);
-        return [.. new[] { line.Heard, line.Written }.Concat(listed)
-            .OfType<Place>()
-            .DistinctBy(place => place.Address)
-            .Where(place => !place.Address.Equals(line.Present?.Address) && !place.Address.Equals(_own))];
+        return [.. new[] { peer.Observed, peer.Configured }.Concat(listed)
+            .OfType<PeerEndpoint>()
+            .DistinctBy(endpoint => endpoint.Address)
+            .Where(endpoint => !endpoint.Address.Equals(peer.Current?.Address) && !endpoint.Address.Equals(_own))];
     }
 
-    private Place? Find(Identity member) => _lines.GetValueOrDefault(member)?.Present ?? _listed.GetValueOrDefault(member.Member);
+    private PeerEndpoint? Find(Identity member) => _peers.GetValueOrDefault(member)?.Current ?? _listed.GetValueOrDefault(member.Member);
 
     private static int Compare(Identity left, Identity right)
     {
@@ -242,24 +242,24 @@ internal sealed class PeerDirectory
         return byMember != 0 ? byMember : left.Storage.CompareTo(right.Storage);
     }
 
-    private sealed record Place(Address Address, IActorRef Replica);
+    private sealed record PeerEndpoint(Address Address, IActorRef Replica);
 
     /// <summary>The observed and the configured address of one member identity.</summary>
-    private sealed class Line
+    private sealed class PeerAddresses
     {
-        public Place? Heard { get; set; }
+        public PeerEndpoint? Observed { get; set; }
 
-        public Place? Written { get; set; }
+        public PeerEndpoint? Configured { get; set; }
 
         /// <summary>True if the member has sent a message since its configured address last changed.</summary>
-        public bool IsHeardLast { get; set; }
+        public bool IsObservedNewer { get; set; }
 
         /// <summary>The time of its last message, tracked only while it has alternative addresses.</summary>
         public TimeSpan? HeardAt { get; set; }
 
         /// <summary>Its alternative addresses.</summary>
-        public Place[] Elsewhere { get; set; } = [];
+        public PeerEndpoint[] Alternatives { get; set; } = [];
 
-        public Place? Present => IsHeardLast ? Heard : Written;
+        public PeerEndpoint? Current => IsObservedNewer ? Observed : Configured;
     }
 }

@@ -25,27 +25,27 @@ internal sealed record UpdateMemberAddresses(IReadOnlyList<MemberAddress> Member
 /// </content>
 internal sealed partial class ReplicaActor
 {
-    private void Depart()
+    private void Deactivate()
     {
-        LetLifeGo();
+        ReleaseIncarnation();
         _host.Health.Recover();
         _host.Log.Info("Group {0}: member {1} no longer runs on this node.", _settings.Name, _settings.NodeName);
         Become(Stopped);
     }
 
-    private void Arrive(GroupSettings settings)
+    private void Reactivate(GroupSettings settings)
     {
-        LetLifeGo();
+        ReleaseIncarnation();
         _host.Metrics.Dispose();
         _settings = settings;
-        _host = new ReplicaContext(Context, settings, _host.Calls);
-        _otherGroups = new DuplicateGroupDetector(_host, detail => EndLife(ReplicaFault.TwoGroups, detail));
+        _host = new ReplicaContext(Context, settings, _host.EffectExecutor);
+        _duplicateGroups = new DuplicateGroupDetector(_host, detail => EndIncarnation(ReplicaFault.TwoGroups, detail));
         _expected = null;
 
         // The children of the previous incarnation may still be stopping.
-        _isRested = true;
-        Become(Resting);
-        if (_dying.Count == 0)
-            BeginLife();
+        _isBackoffOver = true;
+        Become(BackingOff);
+        if (_stoppingChildren.Count == 0)
+            StartIncarnation();
     }
 }

@@ -16,9 +16,9 @@ internal sealed class ReplicaContext
     private readonly IScheduler _scheduler;
     private readonly EventStream _events;
 
-    public ReplicaContext(IUntypedActorContext context, GroupSettings settings, IActorRef? calls)
+    public ReplicaContext(IUntypedActorContext context, GroupSettings settings, IActorRef? effectExecutor)
     {
-        Calls = calls;
+        EffectExecutor = effectExecutor;
         var system = (ExtendedActorSystem)context.System;
         _scheduler = DedicatedThreadScheduler.Of(system);
         _events = system.EventStream;
@@ -27,13 +27,13 @@ internal sealed class ReplicaContext
         Me = context.Self;
         Log = context.GetLogger();
         Timers = new ActorTimers(context);
-        Book = new PeerDirectory(system, settings);
-        Chance = RandomSource.For(system, $"replica-{settings.Name}");
+        Peers = new PeerDirectory(system, settings);
+        Random = RandomSource.For(system, $"replica-{settings.Name}");
         Address = system.Provider.DefaultAddress.ToString();
         Member = MemberNames.IdOf(settings.NodeName);
         Metrics = SmrMetrics.ForReplica(settings.Name, settings.NodeName);
         Health = new ReplicaHealth(this);
-        Answers = new ReplySender(this);
+        Replies = new ReplySender(this);
     }
 
     /// <summary>The actor's context, for creating children, changing behaviours and reading the current sender.</summary>
@@ -42,7 +42,7 @@ internal sealed class ReplicaContext
     public GroupSettings Settings { get; }
 
     /// <summary>The actor that executes effects; null if the group was started without an effect actor.</summary>
-    public IActorRef? Calls { get; }
+    public IActorRef? EffectExecutor { get; }
 
     public IActorRef Me { get; }
 
@@ -50,9 +50,9 @@ internal sealed class ReplicaContext
 
     public ActorTimers Timers { get; }
 
-    public PeerDirectory Book { get; }
+    public PeerDirectory Peers { get; }
 
-    public RandomSource Chance { get; }
+    public RandomSource Random { get; }
 
     /// <summary>The address of this node.</summary>
     public string Address { get; }
@@ -63,7 +63,7 @@ internal sealed class ReplicaContext
 
     public ReplicaHealth Health { get; }
 
-    public ReplySender Answers { get; }
+    public ReplySender Replies { get; }
 
     public DivergenceDetector Digests { get; } = new();
 
@@ -80,12 +80,12 @@ internal sealed class ReplicaContext
     public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
 
     /// <summary>Builds this member's configuration entry from the node's own entry in the member list.</summary>
-    public Member LineOf(Identity self)
+    public Member MemberEntryOf(Identity self)
     {
-        var own = Settings.OwnLine;
+        var own = Settings.OwnEntry;
         var kind = own is { IsWitness: true } ? MemberKind.Witness : MemberKind.Full;
-        return new Member(self, MemberRole.Voter, kind, (byte)(own?.Priority ?? 0), MemberNames.Line(Settings.NodeName, Address));
+        return new Member(self, MemberRole.Voter, kind, (byte)(own?.Priority ?? 0), MemberNames.AddressField(Settings.NodeName, Address));
     }
 
-    public void Publish(SmrEvent happened) => _events.Publish(happened);
+    public void Publish(SmrEvent smrEvent) => _events.Publish(smrEvent);
 }

@@ -18,79 +18,79 @@ namespace Akka.Smr.Replicas;
 /// The event feed of one incarnation. It connects the state machine, which owns the feed's state, to <see cref="FeedActor"/>, which stores
 /// and serves the events. That actor is created on the first event or read. On the leader, this class also proposes trims.
 /// </summary>
-internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, CommandHandler requests, ReplicaSnapshots snapshots)
+internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, CommandHandler requests, ReplicaSnapshots snapshots)
 {
-    private const int MostChecks = 4096;
+    private const int MaxPendingChecks = 4096;
 
     // Schedulers do not accept delays of more than a few weeks.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
-    private readonly ReplicaContext _host = life.Host;
+    private readonly ReplicaContext _host = incarnation.Host;
     private IActorRef? _actor;
     private FeedState _state = FeedState.Empty;
     private long _trimmedTo;
     private TimeSpan _trimmedAt;
-    private LogIndex _heardUpTo;
+    private LogIndex _appliedUpTo;
     private int _uncounted;
 
     // Reads that are answered when the state machine has applied a read index, in the order of those indexes.
     private readonly Queue<(LogIndex Index, ServeEvents Reader)> _checks = [];
 
     /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
-    public bool IsCounting => _uncounted > 0 || (!life.IsWitness && _heardUpTo < life.Core.SnapshotId.Index);
+    public bool IsCounting => _uncounted > 0 || (!incarnation.IsWitness && _appliedUpTo < incarnation.Core.SnapshotId.Index);
 
-    private IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorBeside(FeedActor.Props(_host.Settings, life.Self), name));
+    private IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
 
     /// <summary>Returns true if the sender is the feed actor.</summary>
     public bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 
     /// <summary>Handles the state machine's progress and its changes to the feed.</summary>
-    public void Hear(EntriesApplied applied)
+    public void OnUpdate(EntriesApplied applied)
     {
-        _heardUpTo = applied.UpTo;
-        if (applied.Feed is { } news)
-            Hear(news);
+        _appliedUpTo = applied.UpTo;
+        if (applied.Feed is { } update)
+            OnUpdate(update);
         FinishChecks();
     }
 
-    private void Hear(FeedUpdated news)
+    private void OnUpdate(FeedUpdated update)
     {
-        if (news.IsRestored)
+        if (update.IsRestored)
             _uncounted++;
-        var mayBeDue = news.Closed.Count > 0 || news.IsRestored || news.State.Subscriptions != _state.Subscriptions;
-        _state = news.State;
-        Actor.Tell(news, _host.Me);
+        var mayBeDue = update.Closed.Count > 0 || update.IsRestored || update.State.Subscriptions != _state.Subscriptions;
+        _state = update.State;
+        Actor.Tell(update, _host.Me);
         if (mayBeDue)
             Trim();
     }
 
     /// <summary>See <see cref="EventsCounted"/>.</summary>
-    public void Counted() => _uncounted--;
+    public void OnEventsCounted() => _uncounted--;
 
     /// <summary>Handles a request for events.</summary>
-    public void Read(ReadEvents question)
+    public void Read(ReadEvents request)
     {
-        var reader = new ServeEvents(question, _host.Sender, life.Leader is not null && life.OwnGroup != default);
-        if (life.IsWitness)
-            SendElsewhere(reader);
-        else if (ObjectionTo(question) is null)
+        var reader = new ServeEvents(request, _host.Sender, incarnation.Leader is not null && incarnation.OwnGroup != default);
+        if (incarnation.IsWitness)
+            RefuseRead(reader);
+        else if (ErrorReplyFor(request) is null)
             Actor.Tell(reader, _host.Me);
-        else if (reader.IsFollowing && _checks.Count < MostChecks)
+        else if (reader.IsFollowing && _checks.Count < MaxPendingChecks)
             requests.Queries.WhenCurrent(index => Check(reader, index));
         else
-            SendElsewhere(reader);
+            RefuseRead(reader);
     }
 
     /// <summary>
     /// Returns the error reply for a request, or null. This replica may lag, so the error is final only after it has applied everything
     /// that was committed before the read.
     /// </summary>
-    private EventsPage? ObjectionTo(ReadEvents question)
+    private EventsPage? ErrorReplyFor(ReadEvents request)
     {
-        if (question.ChecksPosition && question.After > _state.Last)
-            return new EventsPage(question.Id, EventsAnswer.BeyondEnd, _state.Last + 1, default);
-        return question.Subscription.Length > 0 && !_state.Subscriptions.ContainsKey(question.Subscription)
-            ? new EventsPage(question.Id, EventsAnswer.NotSubscribed, _state.First, default)
+        if (request.ChecksPosition && request.After > _state.Last)
+            return new EventsPage(request.Id, EventsAnswer.BeyondEnd, _state.Last + 1, default);
+        return request.Subscription.Length > 0 && !_state.Subscriptions.ContainsKey(request.Subscription)
+            ? new EventsPage(request.Id, EventsAnswer.NotSubscribed, _state.First, default)
             : null;
     }
 
@@ -99,24 +99,24 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
         if (readIndex is { } index)
             _checks.Enqueue((index, reader));
         else
-            SendElsewhere(reader);
+            RefuseRead(reader);
         FinishChecks();
     }
 
     private void FinishChecks()
     {
-        while (_checks.TryPeek(out var check) && check.Index <= _heardUpTo)
+        while (_checks.TryPeek(out var check) && check.Index <= _appliedUpTo)
         {
             _checks.Dequeue();
-            if (ObjectionTo(check.Reader.Question) is { } objection)
-                check.Reader.Asker.Tell(objection, _host.Me);
+            if (ErrorReplyFor(check.Reader.Request) is { } errorReply)
+                check.Reader.ReplyTo.Tell(errorReply, _host.Me);
             else
                 Actor.Tell(check.Reader, _host.Me);
         }
     }
 
-    private void SendElsewhere(ServeEvents reader) =>
-        reader.Asker.Tell(new EventsPage(reader.Question.Id, EventsAnswer.NotHere, 0, default), _host.Me);
+    private void RefuseRead(ServeEvents reader) =>
+        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, EventsAnswer.NotHere, 0, default), _host.Me);
 
     /// <summary>
     /// Handles a stored snapshot. It refers to chunks and replaces the log from which they could be rebuilt, so it counts as taken only
@@ -125,7 +125,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
     public void SnapshotStored(SnapshotMeta snapshot)
     {
         if (_actor is null)
-            life.Step(Input.SnapshotTaken(snapshot));
+            incarnation.Step(Input.SnapshotTaken(snapshot));
         else
             _actor.Tell(new StoreChunks(snapshot), _host.Me);
     }
@@ -133,18 +133,18 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
     public void ChunksStored(ChunksStored stored)
     {
         if (stored.Failure is { } failure)
-            snapshots.Failed(new Storage.Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
+            snapshots.OnNotStored(new Storage.Snapshots.SnapshotNotStored(stored.Snapshot.Id, failure));
         else
-            life.Step(Input.SnapshotTaken(stored.Snapshot));
+            incarnation.Step(Input.SnapshotTaken(stored.Snapshot));
     }
 
     /// <summary>Sends the other replicas to the feed actor, so that it can fetch missing chunks.</summary>
-    public void SayWhoElse()
+    public void SendPeerReplicas()
     {
         var others = new List<IActorRef>();
-        foreach (var member in life.Core.Configuration is { } configuration ? configuration.Members : [])
+        foreach (var member in incarnation.Core.Configuration is { } configuration ? configuration.Members : [])
         {
-            if (member.Identity != life.Self && member.Kind != MemberKind.Witness && _host.Book.ReplicaOf(member.Identity) is { } replica)
+            if (member.Identity != incarnation.Self && member.Kind != MemberKind.Witness && _host.Peers.ReplicaOf(member.Identity) is { } replica)
                 others.Add(replica);
         }
 
@@ -154,15 +154,15 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
     /// <summary>On the leader, proposes trimming the events that need not be retained, and schedules the next check.</summary>
     public void Trim()
     {
-        if (life.Role != RoleKind.Leader || _state.Closed.IsEmpty)
+        if (incarnation.Role != RoleKind.Leader || _state.Closed.IsEmpty)
             return;
-        var now = life.Core.ClusterTimeAt(_host.Now).Ticks;
-        var (upTo, nextLook) = FeedRetention.Judge(_state, _host.Settings.Feed, now);
+        var now = incarnation.Core.ClusterTimeAt(_host.Now).Ticks;
+        var (upTo, nextCheck) = FeedRetention.Evaluate(_state, _host.Settings.Feed, now);
         if (upTo > 0)
         {
             // A lost proposal is repeated after a delay. Trimming is idempotent.
-            nextLook = _host.Settings.RequestTimeout;
-            if (upTo > _trimmedTo || _host.Clock >= _trimmedAt + nextLook)
+            nextCheck = _host.Settings.RequestTimeout;
+            if (upTo > _trimmedTo || _host.Clock >= _trimmedAt + nextCheck)
             {
                 (_trimmedTo, _trimmedAt) = (upTo, _host.Clock);
                 Propose(new FeedCommand(FeedAction.Trim, "", upTo));
@@ -170,17 +170,17 @@ internal sealed class ReplicaFeed(IReplicaIncarnation life, string name, Command
         }
 
         var signal = ReplicaSignals.TrimFeed.Instance;
-        if (nextLook < TimeSpan.MaxValue)
-            _host.Timers.StartSingleTimer(signal, signal, nextLook < LongestWait ? nextLook : LongestWait);
+        if (nextCheck < TimeSpan.MaxValue)
+            _host.Timers.StartSingleTimer(signal, signal, nextCheck < MaxWait ? nextCheck : MaxWait);
     }
 
     /// <summary>Schedules a trim when this replica becomes the leader.</summary>
     public void TrimLater() => _host.Me.Tell(ReplicaSignals.TrimFeed.Instance, _host.Me);
 
-    private void Propose(FeedCommand order)
+    private void Propose(FeedCommand feedCommand)
     {
-        var command = UserPayload.Encode(_host.Context.System.Serialization, order, PayloadUse.Request, _host.Answers.Form);
-        requests.Gate.Add(new Proposal(life.NextNumber(), EntryKind.Command, command));
+        var command = UserPayload.Encode(_host.Context.System.Serialization, feedCommand, PayloadUse.Request, _host.Replies.FormatVersion);
+        requests.Admission.Add(new Proposal(incarnation.NextNumber(), EntryKind.Command, command));
         requests.FlushLater();
     }
 }

@@ -26,7 +26,7 @@ internal sealed partial class ReplicaIncarnation
                 Host.Context.Become(AsLeader);
                 break;
             case RoleKind.Follower or RoleKind.PreCandidate or RoleKind.Candidate:
-                Host.Context.Become(AsOther);
+                Host.Context.Become(AsNonLeader);
                 break;
             case RoleKind.Halted:
                 break;
@@ -42,83 +42,83 @@ internal sealed partial class ReplicaIncarnation
         switch (message)
         {
             case ChangeMembership change:
-                MemberChanges.Begin(change);
+                MemberChanges.Start(change);
                 break;
             case ChangeLease change:
-                MemberChanges.Begin(change);
+                MemberChanges.Start(change);
                 break;
             case ChangeSessions change:
-                MemberChanges.Begin(change);
+                MemberChanges.Start(change);
                 break;
-            case ReplicaSignals.StillAdding adding:
-                MemberChanges.AskWhoItIs(adding);
+            case ReplicaSignals.PendingAddition adding:
+                MemberChanges.RequestIdentity(adding);
                 break;
-            case BootstrapHello introduction when IsOurs(introduction.GroupName):
-                Standing.Answer(introduction);
-                MemberChanges.Hear(introduction);
+            case BootstrapHello hello when IsOurs(hello.GroupName):
+                Membership.OnHello(hello);
+                MemberChanges.OnHello(hello);
                 break;
             case TransferLeadership transfer:
-                Operators.Transfer(transfer);
+                AdminRequests.Transfer(transfer);
                 break;
             case ResumeScheduledWork:
-                Agenda.Release(Host.Sender);
+                ScheduledWork.Resume(Host.Sender);
                 break;
             case PrepareToLeave:
-                Operators.HandOver();
+                AdminRequests.TransferBeforeShutdown();
                 break;
             case DisassociatedEvent lost:
-                Requests.Gate.Doubt(Host.Book.MemberAt(lost.RemoteAddress));
+                Requests.Admission.MarkOutdated(Host.Peers.MemberAt(lost.RemoteAddress));
                 break;
             default:
-                Any(message);
+                OnCommonMessage(message);
                 break;
         }
     }
 
-    private void AsOther(object message)
+    private void AsNonLeader(object message)
     {
         switch (message)
         {
             case DisassociatedEvent lost:
-                LeaderWatch.ConnectionLost(lost.RemoteAddress);
+                LeaderFailureDetector.OnConnectionLost(lost.RemoteAddress);
                 break;
             case ReplicaSignals.HintDue hint:
-                LeaderWatch.Hint(hint);
+                LeaderFailureDetector.OnHintDue(hint);
                 break;
-            case BootstrapHello introduction when IsOurs(introduction.GroupName):
-                Standing.Answer(introduction);
+            case BootstrapHello hello when IsOurs(hello.GroupName):
+                Membership.OnHello(hello);
                 break;
             case ChangeMembership or ChangeLease or ChangeSessions or TransferLeadership or ResumeScheduledWork:
-                Operators.SendOn();
+                AdminRequests.RedirectToLeader();
                 break;
             case PrepareToLeave:
                 Host.Sender.Tell(ReadyToLeave.Instance, Host.Me);
                 break;
             default:
-                Any(message);
+                OnCommonMessage(message);
                 break;
         }
     }
 
     /// <summary>Handles the messages that are common to all roles, the most frequent first.</summary>
-    private void Any(object message)
+    private void OnCommonMessage(object message)
     {
         switch (message)
         {
             case Envelope envelope:
-                Hear(envelope);
+                OnRaftMessage(envelope);
                 break;
             case RecordWritten written when IsFrom(Journal):
-                Writer.Written(written.Number);
+                Writer.OnWritten(written.Number);
                 break;
             case EntriesApplied applied when IsFrom(Machine):
-                Applied(applied);
+                OnEntriesApplied(applied);
                 break;
             case CommandBatch batch:
-                Requests.Take(batch);
+                Requests.OnBatch(batch);
                 break;
             case QueryBatch batch:
-                Requests.Queries.Take(batch);
+                Requests.Queries.OnBatch(batch);
                 break;
             case QueriesRun run when IsFrom(Machine):
                 Requests.Queries.Answer(run);
@@ -130,21 +130,21 @@ internal sealed partial class ReplicaIncarnation
                 Step(Input.TimerFired());
                 break;
             case ReplicaSignals.TimerDue:
-                Agenda.TimerDue();
+                ScheduledWork.TimerDue();
                 break;
-            case ReplicaSignals.WatchJournal:
-                Writer.Look();
+            case ReplicaSignals.CheckJournalStall:
+                Writer.CheckForStall();
                 break;
             case ILocalMessage local when IsFrom(Journal) || IsFrom(Machine) || IsFrom(Store) || Feed.IsFrom(Host.Sender):
-                FromChild(local);
+                OnChildMessage(local);
                 break;
             default:
-                Seldom(message);
+                OnInfrequentMessage(message);
                 break;
         }
     }
 
-    private void FromChild(ILocalMessage message)
+    private void OnChildMessage(ILocalMessage message)
     {
         switch (message)
         {
@@ -158,16 +158,16 @@ internal sealed partial class ReplicaIncarnation
                 Host.Health.MissingEvents = missing.Count;
                 break;
             case EventsCounted when Feed.IsFrom(Host.Sender):
-                Feed.Counted();
+                Feed.OnEventsCounted();
                 break;
             case GetPeerReplicas when Feed.IsFrom(Host.Sender):
-                Feed.SayWhoElse();
+                Feed.SendPeerReplicas();
                 break;
             case SnapshotNotStored failed when IsFrom(Store):
-                Snapshots.Failed(failed);
+                Snapshots.OnNotStored(failed);
                 break;
             case SnapshotSent sent when IsFrom(Store):
-                Snapshots.Sent(sent);
+                Snapshots.OnSent(sent);
                 break;
             case SnapshotStagedHere staged when IsFrom(Store):
                 Step(Input.SnapshotStaged(staged.Transfer));
@@ -176,33 +176,33 @@ internal sealed partial class ReplicaIncarnation
                 Step(Input.SnapshotWanted());
                 break;
             case JournalFailed failed when IsFrom(Journal):
-                Writer.Ended(failed.Detail);
+                Writer.OnJournalFailed(failed.Detail);
                 break;
             case JournalDamaged damaged when IsFrom(Journal):
                 End(ReplicaFault.StorageDamaged, damaged.Detail);
                 break;
             case MachineStarted started when IsFrom(Machine):
-                var isAnother = started.Version != Versions.InForce || started.AwaitsBackup || started.Lost != Requests.Queries.Lost;
+                var hasChanged = started.Version != Versions.ActiveVersion || started.AwaitsBackup || started.IndexGap != Requests.Queries.IndexGap;
                 _handled = started.Handled;
-                Requests.Queries.Lost = started.Lost;
+                Requests.Queries.IndexGap = started.IndexGap;
                 if (!started.AwaitsBackup)
-                    Restoring.End();
-                Versions.Hear(started);
-                Requests.Gate.ReadBy(started.Reader);
-                if (isAnother)
-                    Host.Answers.TellNeighbour(Describe());
+                    Restoring.Finish();
+                Versions.OnVersionReport(started);
+                Requests.Admission.SetReader(started.Reader);
+                if (hasChanged)
+                    Host.Replies.NotifyLocalProxy(Describe());
                 break;
             case MachineFailed failed when IsFrom(Machine):
-                MachineEnded(failed);
+                OnMachineFailed(failed);
                 break;
             case BackupAwaited awaited when IsFrom(Machine):
-                Restoring.Hear(awaited);
+                Restoring.OnProgress(awaited);
                 break;
-            case ScheduledWorkChanged news when IsFrom(Machine):
-                Agenda.Hear(news);
+            case ScheduledWorkChanged update when IsFrom(Machine):
+                ScheduledWork.OnUpdate(update);
                 break;
             case DigestReached reached when IsFrom(Machine):
-                Digests.Reached(reached);
+                Digests.OnDigestReached(reached);
                 break;
             default:
                 // A message from an incarnation that has ended.
@@ -210,34 +210,34 @@ internal sealed partial class ReplicaIncarnation
         }
     }
 
-    private void Seldom(object message)
+    private void OnInfrequentMessage(object message)
     {
         switch (message)
         {
             case SnapshotChunk or SnapshotChunkReceived:
-                Snapshots.Hear((ISmrMessage)message);
+                Snapshots.OnTransferMessage((ISmrMessage)message);
                 break;
-            case ReadEvents question:
-                Feed.Read(question);
+            case ReadEvents request:
+                Feed.Read(request);
                 break;
-            case AwaitIndex question:
-                Requests.Queries.Progress.Take(question);
+            case AwaitIndex request:
+                Requests.Queries.Progress.OnRequest(request);
                 break;
-            case ReplicaSignals.WaitedEnough waited:
-                Requests.Queries.Progress.TimeIsUp(waited.Asker, waited.Question);
+            case ReplicaSignals.IndexWaitExpired waited:
+                Requests.Queries.Progress.OnWaitExpired(waited.ReplyTo, waited.Request);
                 break;
             case ReplicaSignals.TrimFeed:
                 Feed.Trim();
                 break;
             case GetStatus:
-                var status = StatusReports.Of(Core, Host.Settings) with { StateMachineVersion = Versions.InForce, IsCountingEvents = Feed.IsCounting };
+                var status = StatusReports.Of(Core, Host.Settings) with { StateMachineVersion = Versions.ActiveVersion, IsCountingEvents = Feed.IsCounting };
                 Host.Sender.Tell(StatusReports.Report(status, Host.Health, Role.ToString(), Leader?.LeaderName, isRunning: true), Host.Me);
                 break;
-            case DescribeGroup question when IsOurs(question.Group):
+            case DescribeGroup request when IsOurs(request.Group):
                 Host.Sender.Tell(Describe(), Host.Me);
                 break;
             case DemandSnapshot:
-                Snapshots.Demand();
+                Snapshots.OnSnapshotRequested();
                 break;
             case GetDigest when IsWitness:
                 Host.Sender.Tell(new AdministrationDone(false, false, $"{Host.Settings.NodeName} is a witness: it has no state.", null), Host.Me);
@@ -245,50 +245,50 @@ internal sealed partial class ReplicaIncarnation
             case GetDigest:
                 Machine.Tell(new ComputeDigest(Host.Sender), Host.Me);
                 break;
-            case GetLog question:
-                Operators.DescribeLog(question);
+            case GetLog request:
+                AdminRequests.DescribeLog(request);
                 break;
-            case PastQuery question:
-                Past.Take(question);
+            case PastQuery request:
+                HistoricalQueries.OnQuery(request);
                 break;
-            case PastAnswered answer:
-                Past.Answered(answer);
+            case HistoricalQueryAnswered answer:
+                HistoricalQueries.OnAnswered(answer);
                 break;
             case DigestReport report:
-                Digests.Hear(report);
+                Digests.OnDigestReport(report);
                 break;
-            case CheckCommandSupport question:
-                Requests.Gate.Try(question);
+            case CheckCommandSupport request:
+                Requests.Admission.OnCheckRequest(request);
                 break;
             case CommandSupportResponse answer:
-                Requests.Gate.Hear(answer);
+                Requests.Admission.OnCheckResponse(answer);
                 break;
-            case GetSupportedVersion question:
-                Versions.Answer(question);
+            case GetSupportedVersion request:
+                Versions.Answer(request);
                 break;
-            case VersionKnown answer:
-                Versions.Hear(answer);
+            case SupportedVersionResponse answer:
+                Versions.OnVersionReport(answer);
                 break;
-            case ReadBackup question:
-                Backups.Read(question);
+            case ReadBackup request:
+                Backups.Read(request);
                 break;
-            case ReplicaSignals.GoOnRestoring:
-                Restoring.Look();
+            case ReplicaSignals.ContinueRestore:
+                Restoring.ProposeNextPart();
                 break;
-            case ReplicaSignals.LookAtVersions:
-                Versions.Look();
+            case ReplicaSignals.CheckVersions:
+                Versions.CheckForUpgrade();
                 break;
-            case GetIdentity question when IsOurs(question.GroupName):
-                Host.Sender.Tell(Standing.Introduce(), Host.Me);
+            case GetIdentity request when IsOurs(request.GroupName):
+                Host.Sender.Tell(Membership.CreateHello(), Host.Me);
                 break;
             case GroupExists exists when IsOurs(exists.GroupName):
-                Standing.HearOfRemoval(exists);
+                Membership.OnGroupExists(exists);
                 break;
-            case LeaderIsGone gone:
-                LeaderWatch.Gone(gone.Term);
+            case QuiescedLeaderLost gone:
+                LeaderFailureDetector.OnQuiescedLeaderLost(gone.Term);
                 break;
-            case ReplicaSignals.LookForLeader:
-                Standing.LookForLeader();
+            case ReplicaSignals.CheckLeaderContact:
+                Membership.CheckLeaderContact();
                 break;
             case ReplicaSignals.CorrectAddresses:
                 MemberChanges.CorrectAddresses();
@@ -297,26 +297,26 @@ internal sealed partial class ReplicaIncarnation
                 MemberChanges.AgreeOnSessions();
                 break;
             case WatchLeaders:
-                Host.Answers.Follow(Host.Sender, Leader);
+                Host.Replies.SubscribeLocalProxy(Host.Sender, Leader);
                 break;
             default:
-                _unheard(message);
+                _unhandled(message);
                 break;
         }
     }
 
     private bool IsFrom(IActorRef child) => Host.Sender.Equals(child);
 
-    private void Hear(Envelope envelope)
+    private void OnRaftMessage(Envelope envelope)
     {
         if (envelope.Group != Core.Group)
         {
-            HearForeigner(envelope);
+            OnForeignGroupMessage(envelope);
             return;
         }
 
-        Heard(envelope.From);
-        Sleep.Hear(envelope);
+        RecordSenderAddress(envelope.From);
+        Quiescence.OnMessage(envelope);
         var dropped = Core.DroppedMessages;
         Step(Input.Received(envelope));
         if (HasEnded)
@@ -324,18 +324,18 @@ internal sealed partial class ReplicaIncarnation
 
         // This must follow the step, because a leader's first message is what makes it the known leader.
         if (envelope.From == Core.Leader)
-            LeaderWatch.Heard();
+            LeaderFailureDetector.OnLeaderMessage();
         if (Core.DroppedMessages > dropped)
             Host.Metrics.Drop("protocol");
-        Standing.TellIfRemoved(envelope);
-        Requests.Gate.ProposeAgain();
+        Membership.NotifyIfRemoved(envelope);
+        Requests.Admission.ProposeAgain();
     }
 
     /// <summary>
     /// Handles a message from another group with the same name. An unknown sender is ignored, because cluster nodes are probed separately;
-    /// see <see cref="OtherGroups"/>. A sender that is in this group's configuration proves that there are two groups.
+    /// see <see cref="DuplicateGroups"/>. A sender that is in this group's configuration proves that there are two groups.
     /// </summary>
-    private void HearForeigner(Envelope envelope)
+    private void OnForeignGroupMessage(Envelope envelope)
     {
         if (envelope.Group.Id == Core.Group.Id || Core.Configuration?.Find(envelope.From) is null)
         {
@@ -344,40 +344,40 @@ internal sealed partial class ReplicaIncarnation
             return;
         }
 
-        OtherGroups.Stop(Host.Book.NameOf(envelope.From.Member), Host.Book.AddressOf(envelope.From), envelope.Group, Core.Group);
+        DuplicateGroups.Stop(Host.Peers.NameOf(envelope.From.Member), Host.Peers.AddressOf(envelope.From), envelope.Group, Core.Group);
     }
 
-    private void Applied(EntriesApplied applied)
+    private void OnEntriesApplied(EntriesApplied applied)
     {
-        Requests.Applied(applied);
+        Requests.OnApplied(applied);
         Host.FaultsInARow = 0;
         Step(Input.Applied(applied.UpTo));
-        if (applied.Agenda is { } news && !HasEnded)
-            Agenda.Hear(news);
+        if (applied.ScheduledWork is { } update && !HasEnded)
+            ScheduledWork.OnUpdate(update);
         if (!HasEnded)
-            Feed.Hear(applied);
+            Feed.OnUpdate(applied);
     }
 
-    private void MachineEnded(MachineFailed failed)
+    private void OnMachineFailed(MachineFailed failed)
     {
         switch (failed.Cause)
         {
-            case CorruptSnapshotException damage:
-                End(ReplicaFault.StorageDamaged, damage.Message);
+            case CorruptSnapshotException corruption:
+                End(ReplicaFault.StorageDamaged, corruption.Message);
                 break;
             case UnknownVersionException unknown:
                 // The log determines the version. Continuing would apply commands differently from the other replicas.
-                End(ReplicaFault.MachineFailed, $"This node can't run the state machine of its group: {unknown.Message} Install a version that can, and start the node again: nothing is lost.", isForGood: true);
+                End(ReplicaFault.MachineFailed, $"This node can't run the state machine of its group: {unknown.Message} Install a version that can, and start the node again: nothing is lost.", isPermanent: true);
                 break;
             case UnknownCommandException unknown:
                 // Skipping the command would yield wrong replies, and a new incarnation of the same version would stop at the same entry.
                 End(
                     ReplicaFault.MachineFailed,
                     $"Entry {failed.At} of the log holds a command that this version of the state machine can't run: {unknown.Message} Install a version that knows it, and start the node again: nothing is lost. A command's handler may be removed only once every member has a snapshot that covers its last use.",
-                    isForGood: true);
+                    isPermanent: true);
                 break;
             default:
-                Host.TrustsCheckpoints &= !failed.BlamesCheckpoint;
+                Host.TrustsCheckpoints &= !failed.IsCausedByCheckpoint;
                 End(ReplicaFault.MachineFailed, $"The state machine failed at entry {failed.At}: {failed.Cause.Message}");
                 break;
         }
@@ -388,10 +388,10 @@ internal sealed partial class ReplicaIncarnation
     {
         // Use the observed addresses, which may not be in the configuration yet.
         var members = Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
-        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Book.AddressOf(member.Identity)).OfType<string>().ToList();
+        var addresses = members.Select(member => member.Identity == Self ? Host.Address : Host.Peers.AddressOf(member.Identity)).OfType<string>().ToList();
         return new GroupDescription(Host.Settings.Name, Versions.IsCatchingUp ? [] : _handled, addresses, Leader?.Leader, Host.Settings.MaxCommandBytes)
         {
-            Form = Host.Answers.Form,
+            PayloadFormat = Host.Replies.FormatVersion,
             WindowCommands = Core.Configuration?.Sessions?.WindowCommands ?? 0,
         };
     }

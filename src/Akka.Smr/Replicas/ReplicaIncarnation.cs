@@ -22,19 +22,19 @@ namespace Akka.Smr.Replicas;
 /// <remarks>
 /// The components are:
 /// <list type="bullet">
-/// <item><see cref="Requests"/>: commands and queries. <see cref="Past"/>: historical queries.</item>
+/// <item><see cref="Requests"/>: commands and queries. <see cref="HistoricalQueries"/>: historical queries.</item>
 /// <item><see cref="Snapshots"/>, <see cref="Backups"/> and <see cref="Restoring"/>: snapshots, backups and restores.</item>
-/// <item><see cref="Standing"/>: membership. <see cref="MemberChanges"/> and <see cref="Operators"/>: admin requests.</item>
-/// <item><see cref="LeaderWatch"/> and <see cref="Sleep"/>: failure detection and quiescence.</item>
+/// <item><see cref="Membership"/>: membership. <see cref="MemberChanges"/> and <see cref="AdminRequests"/>: admin requests.</item>
+/// <item><see cref="LeaderFailureDetector"/> and <see cref="Quiescence"/>: failure detection and quiescence.</item>
 /// <item><see cref="Digests"/>: divergence detection. <see cref="Versions"/>: the active state machine version.</item>
-/// <item><see cref="Agenda"/>: timers and effects. <see cref="Feed"/>: published events.</item>
+/// <item><see cref="ScheduledWork"/>: timers and effects. <see cref="Feed"/>: published events.</item>
 /// </list>
 /// <c>ReplicaIncarnation.Roles.cs</c> dispatches messages to them. A component sees this object only as an
 /// <see cref="IReplicaIncarnation"/>, and gets the other components that it uses as constructor arguments.
 /// </remarks>
 internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 {
-    private readonly Action<object> _unheard;
+    private readonly Action<object> _unhandled;
     private readonly Action<ReplicaFault, string, bool> _end;
     private readonly WaiterTable _waiters = new();
     private IReadOnlyList<HandledType> _handled = [];
@@ -42,46 +42,46 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     private (HaltReason Reason, string Detail)? _halted;
 
     /// <param name="host">The state that outlives the incarnation.</param>
-    /// <param name="beginning">The result of recovery or bootstrap.</param>
+    /// <param name="startup">The result of recovery or bootstrap.</param>
     /// <param name="core">The Raft core, created from that result and not started yet.</param>
     /// <param name="number">The incarnation number, used in the names of its children.</param>
     /// <param name="stateMachine">Creates the state machine.</param>
-    /// <param name="otherGroups">The detector of other groups with the same name.</param>
-    /// <param name="unheard">Receives every message that this incarnation does not handle.</param>
+    /// <param name="duplicateGroups">The detector of other groups with the same name.</param>
+    /// <param name="unhandled">Receives every message that this incarnation does not handle.</param>
     /// <param name="end">Called once, with the fault that ends the incarnation and whether the next one would fail in the same way.</param>
     public ReplicaIncarnation(
-        ReplicaContext host, StartupResult beginning, RaftReplica core, long number, Props stateMachine, DuplicateGroupDetector otherGroups,
-        Action<object> unheard, Action<ReplicaFault, string, bool> end)
+        ReplicaContext host, StartupResult startup, RaftReplica core, long number, Props stateMachine, DuplicateGroupDetector duplicateGroups,
+        Action<object> unhandled, Action<ReplicaFault, string, bool> end)
     {
-        _unheard = unheard;
+        _unhandled = unhandled;
         _end = end;
         Host = host;
         Core = core;
-        Self = beginning.Self;
-        Journal = beginning.Journal;
-        OtherGroups = otherGroups;
-        Store = host.Context.Watch(host.Context.ActorBeside(SnapshotsActor.Props(host.Settings, beginning.Group, Self), $"{ReplicaActor.StoreName}-{number}"));
+        Self = startup.Self;
+        Journal = startup.Journal;
+        DuplicateGroups = duplicateGroups;
+        Store = host.Context.Watch(host.Context.ActorOnSameDispatcher(SnapshotsActor.Props(host.Settings, startup.Group, Self), $"{ReplicaActor.StoreName}-{number}"));
         if (!IsWitness)
         {
-            Machine = host.Context.Watch(host.Context.ActorOf(stateMachine.OnThreadsOfItsOwn(), $"{ReplicaActor.MachineName}-{number}"));
+            Machine = host.Context.Watch(host.Context.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ReplicaActor.MachineName}-{number}"));
             Machine.Tell(new StartMachine(host.Settings) { Group = core.Group, TrustsCheckpoints = host.TrustsCheckpoints }, host.Me);
         }
 
         Versions = new VersionNegotiator(this);
         Requests = new CommandHandler(this, Machine, _waiters, Versions);
-        LeaderWatch = new LeaderFailureDetector(this);
-        Standing = new MembershipStatus(this, beginning, otherGroups, LeaderWatch);
-        Snapshots = new ReplicaSnapshots(this, beginning.State.Snapshot, Store, Machine, beginning.Recorder, Standing, Requests.Queries);
-        Writer = new JournalWriter(this, beginning.Recorder, Snapshots, beginning.Residents);
-        Operators = new AdminRequests(this);
-        MemberChanges = new MemberChanges(this, Operators, Standing);
-        Sleep = new QuiescenceHandler(this);
+        LeaderFailureDetector = new LeaderFailureDetector(this);
+        Membership = new MembershipStatus(this, startup, duplicateGroups, LeaderFailureDetector);
+        Snapshots = new ReplicaSnapshots(this, startup.State.Snapshot, Store, Machine, startup.Recorder, Membership, Requests.Queries);
+        Writer = new JournalWriter(this, startup.Recorder, Snapshots, startup.OwnerCheck);
+        AdminRequests = new AdminRequests(this);
+        MemberChanges = new MemberChanges(this, AdminRequests, Membership);
+        Quiescence = new QuiescenceHandler(this);
         Digests = new DigestExchange(this);
-        Agenda = new ScheduledWorkDriver(this, Machine);
+        ScheduledWork = new ScheduledWorkDriver(this, Machine);
         host.Health.MissingEvents = 0;
         Restoring = new RestoreDriver(this);
         Backups = new BackupHandler(this, Store, Snapshots, Requests.Queries);
-        Past = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries);
+        HistoricalQueries = new HistoricalQueryHandler(this, stateMachine, Store, Snapshots, Requests.Queries);
         Feed = new ReplicaFeed(this, $"{ReplicaActor.FeedName}-{number}", Requests, Snapshots);
     }
 
@@ -100,7 +100,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     public bool IsWitness => Core.Kind == MemberKind.Witness;
 
-    private DuplicateGroupDetector OtherGroups { get; }
+    private DuplicateGroupDetector DuplicateGroups { get; }
 
     private CommandHandler Requests { get; }
 
@@ -108,19 +108,19 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     private ReplicaSnapshots Snapshots { get; }
 
-    private MembershipStatus Standing { get; }
+    private MembershipStatus Membership { get; }
 
     private MemberChanges MemberChanges { get; }
 
-    private AdminRequests Operators { get; }
+    private AdminRequests AdminRequests { get; }
 
-    private LeaderFailureDetector LeaderWatch { get; }
+    private LeaderFailureDetector LeaderFailureDetector { get; }
 
-    private QuiescenceHandler Sleep { get; }
+    private QuiescenceHandler Quiescence { get; }
 
     private DigestExchange Digests { get; }
 
-    private ScheduledWorkDriver Agenda { get; }
+    private ScheduledWorkDriver ScheduledWork { get; }
 
     private VersionNegotiator Versions { get; }
 
@@ -128,7 +128,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     private BackupHandler Backups { get; }
 
-    private HistoricalQueryHandler Past { get; }
+    private HistoricalQueryHandler HistoricalQueries { get; }
 
     private ReplicaFeed Feed { get; }
 
@@ -138,7 +138,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     public LeaderKnown? Leader => HasEnded || Core.Leader == Identity.None ? null
         : Core.Leader == Self ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, Host.Address, Host.Settings.NodeName)
-        : Host.Book.AddressOf(Core.Leader) is { } address ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Book.NameOf(Core.Leader.Member))
+        : Host.Peers.AddressOf(Core.Leader) is { } address ? new LeaderKnown(Host.Settings.Name, Core.Term.Value, address, Host.Peers.NameOf(Core.Leader.Member))
         : null;
 
     public GroupId OwnGroup => Core.Configuration?.Find(Self) is not null ? Core.Group : default;
@@ -146,11 +146,11 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     public void Start()
     {
         Snapshots.DeleteOlder();
-        Versions.Begin();
-        Sleep.Begin();
+        Versions.Start();
+        Quiescence.Start();
         Become(RoleKind.Follower);
         Step(Input.StartedWithOthers());
-        Standing.JudgeRecovered();
+        Membership.CheckAfterRecovery();
     }
 
     public void Step(in Input input)
@@ -158,34 +158,34 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         if (HasEnded)
             return;
         foreach (ref readonly var effect in Core.Step(input, Host.Now))
-            Do(effect);
-        Standing.Judge();
-        Sleep.Look();
+            Execute(effect);
+        Membership.Check();
+        Quiescence.ReportChanges();
         SendAnswers();
-        Measure();
+        UpdateMetrics();
         if (_halted is not { } halted)
             return;
         _halted = null;
-        Halted(halted.Reason, halted.Detail);
+        OnHalted(halted.Reason, halted.Detail);
     }
 
-    public void End(ReplicaFault fault, string detail, bool isForGood = false)
+    public void End(ReplicaFault fault, string detail, bool isPermanent = false)
     {
         if (!HasEnded)
-            _end(fault, detail, isForGood);
+            _end(fault, detail, isPermanent);
     }
 
     /// <summary>Ends the incarnation and answers all pending requests. No further input reaches the core.</summary>
-    public void AnswerEverybody()
+    public void Shutdown()
     {
         HasEnded = true;
-        Sleep.End();
-        Agenda.LetGo();
-        Requests.AnswerEverybody();
-        Past.RefuseAll();
-        Operators.AnswerEverybody();
-        MemberChanges.GiveUpAdding("The replica has stopped.", tryAgain: false);
-        Snapshots.AnswerAskers(new AdministrationDone(false, false, "The replica has stopped.", null));
+        Quiescence.Stop();
+        ScheduledWork.Stop();
+        Requests.FailPending();
+        HistoricalQueries.RefuseAll();
+        AdminRequests.FailPending();
+        MemberChanges.FailPendingAdditions("The replica has stopped.", tryAgain: false);
+        Snapshots.ReplyToRequesters(new AdministrationDone(false, false, "The replica has stopped.", null));
         SendAnswers();
     }
 
@@ -193,18 +193,18 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
 
     public void SendAnswers()
     {
-        if (!Host.Answers.IsEmpty)
-            Host.Answers.Send(Leader, Role == RoleKind.Leader);
+        if (!Host.Replies.IsEmpty)
+            Host.Replies.Send(Leader, Role == RoleKind.Leader);
     }
 
-    public void Heard(Identity member)
+    public void RecordSenderAddress(Identity member)
     {
-        if (Host.Book.Heard(member, Host.Sender))
+        if (Host.Peers.RecordObservedAddress(member, Host.Sender))
             MemberChanges.CorrectAddressesLater();
     }
 
     /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>
-    private void Do(in Effect effect)
+    private void Execute(in Effect effect)
     {
         switch (effect.Kind)
         {
@@ -218,36 +218,36 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
                 Requests.Apply(effect.Entries, effect.Waiters);
                 break;
             case EffectKind.Admitted or EffectKind.Refused or EffectKind.Lost or EffectKind.ReadReady or EffectKind.ReadFailed:
-                Requests.Do(effect);
+                Requests.Execute(effect);
                 break;
             case EffectKind.ChangeDone or EffectKind.TransferDone:
-                Operators.Answer(effect, MemberChanges.IsCorrecting);
+                AdminRequests.Answer(effect, MemberChanges.IsCorrecting);
                 break;
             case EffectKind.SetTimer:
                 SetDeadline(effect.Deadline);
                 break;
             case EffectKind.RoleChanged:
-                RoleChanged(effect);
+                OnRoleChanged(effect);
                 break;
             case EffectKind.ConfigurationInForce:
-                Standing.ConfigurationInForce(effect.Configuration, effect.Index);
+                Membership.OnConfigurationChanged(effect.Configuration, effect.Index);
                 break;
             case EffectKind.LeaderReady:
                 MemberChanges.CorrectAddressesLater();
                 MemberChanges.AgreeOnSessionsLater();
-                Agenda.TakeOver();
-                Versions.Look();
-                Restoring.Look();
+                ScheduledWork.TakeOver();
+                Versions.CheckForUpgrade();
+                Restoring.ProposeNextPart();
                 Feed.TrimLater();
                 break;
             case EffectKind.LeadershipLost:
-                Agenda.LetGo();
+                ScheduledWork.Stop();
                 break;
             case EffectKind.Halt:
                 _halted = (effect.HaltReason, effect.Detail);
                 break;
             default:
-                Snapshots.Do(effect);
+                Snapshots.Execute(effect);
                 break;
         }
     }
@@ -256,8 +256,8 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
     {
         if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
             Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
-        if (!Sleep.Carry(envelope))
-            Host.Book.Tell(envelope.To, envelope, Host.Me);
+        if (!Quiescence.TrySendCoalesced(envelope))
+            Host.Peers.Tell(envelope.To, envelope, Host.Me);
     }
 
     private void SetDeadline(TimeSpan deadline)
@@ -269,20 +269,20 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
             Host.Timers.StartSingleTimer(due, due, deadline - Host.Clock);
     }
 
-    private void RoleChanged(in Effect effect)
+    private void OnRoleChanged(in Effect effect)
     {
         if (Role == RoleKind.Leader && effect.Role != RoleKind.Leader)
-            MemberChanges.GiveUpAdding("Leadership was lost before the change began, so the change was not made.", tryAgain: true);
+            MemberChanges.FailPendingAdditions("Leadership was lost before the change began, so the change was not made.", tryAgain: true);
         if (effect.Role != Role)
         {
             Become(effect.Role);
             if (effect.Role == RoleKind.Leader)
-                Versions.BeginToLead();
-            Requests.Gate.Forget();
+                Versions.OnBecameLeader();
+            Requests.Admission.Reset();
         }
 
         if (effect.Role == RoleKind.Candidate)
-            Host.Metrics.Stood();
+            Host.Metrics.ElectionStarted();
         if (effect.Leader != Identity.None && effect.Leader != _lastLeader)
         {
             _lastLeader = effect.Leader;
@@ -293,14 +293,14 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         {
             // Send this step's refusals first, so that the refused proxies also get the notification.
             SendAnswers();
-            Host.Answers.TellWhoLeads(Leader);
-            Operators.SuccessorKnown();
+            Host.Replies.AnnounceLeader(Leader);
+            AdminRequests.OnSuccessorKnown();
         }
 
-        Host.Publish(new SmrRoleChanged(Host.Settings.Name, effect.Role.ToString(), effect.Term.Value, Host.Book.NameOf(effect.Leader.Member)));
+        Host.Publish(new SmrRoleChanged(Host.Settings.Name, effect.Role.ToString(), effect.Term.Value, Host.Peers.NameOf(effect.Leader.Member)));
     }
 
-    private void Measure()
+    private void UpdateMetrics()
     {
         if (HasEnded)
             return;
@@ -318,7 +318,7 @@ internal sealed partial class ReplicaIncarnation : IReplicaIncarnation
         Host.Metrics.LastLogIndex = Core.LastEntry.Index.Value;
     }
 
-    private void Halted(HaltReason reason, string detail)
+    private void OnHalted(HaltReason reason, string detail)
     {
         switch (reason)
         {

@@ -21,21 +21,21 @@ internal static class ReplicaSignals
     }
 
     /// <summary>Check whether the journal write in flight is taking too long.</summary>
-    public sealed record WatchJournal : ILocalMessage
+    public sealed record CheckJournalStall : ILocalMessage
     {
-        public static WatchJournal Instance { get; } = new();
+        public static CheckJournalStall Instance { get; } = new();
     }
 
     /// <summary>Send the bootstrap hello again.</summary>
-    public sealed record IntroduceAgain : ILocalMessage
+    public sealed record ResendHello : ILocalMessage
     {
-        public static IntroduceAgain Instance { get; } = new();
+        public static ResendHello Instance { get; } = new();
     }
 
     /// <summary>On a learner: check whether the leader is still in contact.</summary>
-    public sealed record LookForLeader : ILocalMessage
+    public sealed record CheckLeaderContact : ILocalMessage
     {
-        public static LookForLeader Instance { get; } = new();
+        public static CheckLeaderContact Instance { get; } = new();
     }
 
     /// <summary>Record the new addresses of moved members in the configuration.</summary>
@@ -57,15 +57,15 @@ internal static class ReplicaSignals
     }
 
     /// <summary>On the leader: check whether all members can run a newer state machine version by now.</summary>
-    public sealed record LookAtVersions : ILocalMessage
+    public sealed record CheckVersions : ILocalMessage
     {
-        public static LookAtVersions Instance { get; } = new();
+        public static CheckVersions Instance { get; } = new();
     }
 
     /// <summary>On the leader: continue the restore from a backup.</summary>
-    public sealed record GoOnRestoring : ILocalMessage
+    public sealed record ContinueRestore : ILocalMessage
     {
-        public static GoOnRestoring Instance { get; } = new();
+        public static ContinueRestore Instance { get; } = new();
     }
 
     /// <summary>Some published events may be old enough to trim.</summary>
@@ -75,23 +75,23 @@ internal static class ReplicaSignals
     }
 
     /// <summary>The backoff after a fault has ended.</summary>
-    public sealed record BeginAnew : ILocalMessage
+    public sealed record RestartIncarnation : ILocalMessage
     {
-        public static BeginAnew Instance { get; } = new();
+        public static RestartIncarnation Instance { get; } = new();
     }
 
     /// <summary>The grace period after the loss of a member's connection has ended. The first check is followed by one more.</summary>
     public sealed record HintDue(MemberId Member, TimeSpan LostAt, bool IsLast = false) : ILocalMessage;
 
     /// <summary>A long poll for the applied index has timed out.</summary>
-    public sealed record WaitedEnough(IActorRef Asker, AwaitIndex Question) : ILocalMessage;
+    public sealed record IndexWaitExpired(IActorRef ReplyTo, AwaitIndex Request) : ILocalMessage;
 
     /// <summary>Probe nodes outside the group for another group with the same name.</summary>
-    public sealed record LookAround : ILocalMessage
+    public sealed record ProbeForDuplicateGroups : ILocalMessage
     {
-        public static LookAround Instance { get; } = new();
+        public static ProbeForDuplicateGroups Instance { get; } = new();
     }
 
     /// <summary>A member that is being added may not have reported its identity yet. Ask again, or give up.</summary>
-    public sealed record StillAdding(ChangeMembership Change, Address Address, IActorRef Asker, TimeSpan GiveUpAt) : ILocalMessage;
+    public sealed record PendingAddition(ChangeMembership Change, Address Address, IActorRef ReplyTo, TimeSpan Deadline) : ILocalMessage;
 }

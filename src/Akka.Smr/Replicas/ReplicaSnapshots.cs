@@ -19,38 +19,38 @@ namespace Akka.Smr.Replicas;
 /// Coordinates the snapshots of one incarnation between the state machine, the store and peers. Snapshot data bypasses the core.
 /// </summary>
 internal sealed class ReplicaSnapshots(
-    IReplicaIncarnation life, SnapshotMeta? present, IActorRef store, IActorRef machine, IActorRef recorder, MembershipStatus standing,
+    IReplicaIncarnation incarnation, SnapshotMeta? latest, IActorRef store, IActorRef machine, IActorRef recorder, MembershipStatus membership,
     QueryHandler queries)
 {
-    private readonly ReplicaContext _host = life.Host;
-    private readonly List<IActorRef> _askers = [];
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<IActorRef> _requesters = [];
 
     // The snapshot that the journal refers to.
-    private SnapshotMeta? _durable = present;
+    private SnapshotMeta? _durable = latest;
     private EntryId _taking;
     private TimeSpan _takingSince;
 
     /// <summary>The latest durable snapshot; the group's initial snapshot if there is no other.</summary>
-    public SnapshotMeta? Present => _durable;
+    public SnapshotMeta? Latest => _durable;
 
     /// <summary>The snapshots from which historical states can be rebuilt.</summary>
-    public KeptSnapshots Kept { get; } = new(life.Host.Settings, present);
+    public KeptSnapshots Kept { get; } = new(incarnation.Host.Settings, latest);
 
     /// <summary>Executes a snapshot effect of the core.</summary>
-    public void Do(in Effect effect)
+    public void Execute(in Effect effect)
     {
         switch (effect.Kind)
         {
             case EffectKind.TakeSnapshot:
                 (_taking, _takingSince) = (effect.Snapshot.Id, _host.Clock);
                 store.Tell(new BeginSnapshot(effect.Snapshot), _host.Me);
-                machine.Tell(new TakeSnapshot(effect.Snapshot, store) { Form = _host.Answers.Form }, _host.Me);
+                machine.Tell(new TakeSnapshot(effect.Snapshot, store) { FormatVersion = _host.Replies.FormatVersion }, _host.Me);
                 break;
             case EffectKind.InstallSnapshot:
                 Install(effect.Snapshot);
                 break;
             case EffectKind.SendSnapshot:
-                if (_host.Book.ReplicaOf(effect.To) is { } peer)
+                if (_host.Peers.ReplicaOf(effect.To) is { } peer)
                     store.Tell(new SendSnapshotTo(effect.To, peer, effect.Snapshot), _host.Me);
                 else
                     _host.Me.Tell(new SnapshotSent(effect.To.Member, effect.Snapshot.Transfer, false), store);
@@ -73,13 +73,13 @@ internal sealed class ReplicaSnapshots(
     /// <summary>Deletes the snapshots that a newer one has made unnecessary.</summary>
     public void DeleteOlder()
     {
-        Kept.Forget(life.Core.LogBase.Index);
+        Kept.DropBefore(incarnation.Core.LogBase.Index);
         if (_durable is { Length: > 0 } kept)
             store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Select(SnapshotName.Of)] }, _host.Me);
     }
 
     /// <summary>Forwards a peer's snapshot piece or acknowledgement to the store.</summary>
-    public void Hear(ISmrMessage message)
+    public void OnTransferMessage(ISmrMessage message)
     {
         var (group, from, to) = message switch
         {
@@ -87,39 +87,39 @@ internal sealed class ReplicaSnapshots(
             SnapshotChunkReceived received => (received.Group, received.From, received.To),
             _ => throw new InvalidOperationException($"{message} is not a snapshot transfer message."),
         };
-        if (group != life.Core.Group || to != life.Self)
+        if (group != incarnation.Core.Group || to != incarnation.Self)
         {
             _host.Metrics.Drop("foreign-snapshot");
             return;
         }
 
-        life.Heard(from);
+        incarnation.RecordSenderAddress(from);
         store.Tell(new FromPeer(_host.Sender, message), _host.Me);
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>
-    public void Demand()
+    public void OnSnapshotRequested()
     {
-        if (life.Core.AppliedIndex <= life.Core.SnapshotId.Index)
+        if (incarnation.Core.AppliedIndex <= incarnation.Core.SnapshotId.Index)
         {
             _host.Sender.Tell(new AdministrationDone(true, false, "", null), _host.Me);
             return;
         }
 
-        _askers.Add(_host.Sender);
-        life.Step(Input.SnapshotWanted());
+        _requesters.Add(_host.Sender);
+        incarnation.Step(Input.SnapshotWanted());
     }
 
     /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>
-    public void Sent(SnapshotSent sent)
+    public void OnSent(SnapshotSent sent)
     {
         // Report the corruption first, or the same bytes would be offered again.
         if (sent.IsDamaged)
-            life.Step(Input.SnapshotDamaged(sent.Transfer));
-        life.Step(Input.SnapshotSendEnded(sent.To, sent.Transfer, sent.Succeeded));
+            incarnation.Step(Input.SnapshotDamaged(sent.Transfer));
+        incarnation.Step(Input.SnapshotSendEnded(sent.To, sent.Transfer, sent.Succeeded));
     }
 
-    public void Failed(SnapshotNotStored failed)
+    public void OnNotStored(SnapshotNotStored failed)
     {
         // Ignore the failure of a snapshot that a newer, installed snapshot has superseded.
         if (failed.Id != _taking)
@@ -129,16 +129,16 @@ internal sealed class ReplicaSnapshots(
             _host.Log.Warning("Group {0}: could not take a snapshot at {1}, so the log keeps growing: {2}", _host.Settings.Name, failed.Id, failed.Reason);
         _host.Health.SnapshotFault = failed.Reason;
         _host.Publish(new SmrSnapshotFailed(_host.Settings.Name, failed.Id.Index.Value, failed.Reason));
-        AnswerAskers(new AdministrationDone(false, false, failed.Reason, null));
-        life.Step(Input.SnapshotNotTaken());
+        ReplyToRequesters(new AdministrationDone(false, false, failed.Reason, null));
+        incarnation.Step(Input.SnapshotNotTaken());
     }
 
     /// <summary>Records that the journal now refers to this snapshot, which may be the group's initial one.</summary>
-    public void Durable(SnapshotMeta snapshot)
+    public void OnDurable(SnapshotMeta snapshot)
     {
         _durable = snapshot;
         Kept.Add(snapshot);
-        standing.FoundingIsDurable();
+        membership.OnBootstrapDurable();
         if (snapshot.Length == 0)
             return;
         _host.Health.SnapshotFault = null;
@@ -154,19 +154,19 @@ internal sealed class ReplicaSnapshots(
             _taking = default;
         }
 
-        AnswerAskers(new AdministrationDone(true, false, "", null));
+        ReplyToRequesters(new AdministrationDone(true, false, "", null));
     }
 
-    public void AnswerAskers(AdministrationDone answer)
+    public void ReplyToRequesters(AdministrationDone answer)
     {
-        foreach (var asker in _askers)
-            asker.Tell(answer, _host.Me);
-        _askers.Clear();
+        foreach (var requester in _requesters)
+            requester.Tell(answer, _host.Me);
+        _requesters.Clear();
     }
 
     private void Install(SnapshotMeta snapshot)
     {
         machine.Tell(new RestoreSnapshot(snapshot, store), _host.Me);
-        queries.HandedOut(snapshot.Id.Index);
+        queries.OnEntriesDispatched(snapshot.Id.Index);
     }
 }

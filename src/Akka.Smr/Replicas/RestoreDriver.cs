@@ -10,47 +10,47 @@ namespace Akka.Smr.Replicas;
 /// Restores a group that was bootstrapped from a backup. The current leader reads its own copy of the file and appends it to the log part
 /// by part, starting at the offset that the group has reached.
 /// </summary>
-internal sealed class RestoreDriver(IReplicaIncarnation life)
+internal sealed class RestoreDriver(IReplicaIncarnation incarnation)
 {
     private const int PartBytes = 256 * 1024;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly ReplicaContext _host = life.Host;
-    private long? _taken;
-    private bool _isDamaged;
+    private readonly ReplicaContext _host = incarnation.Host;
+    private long? _receivedBytes;
+    private bool _isCorrupt;
     private string? _lastFault;
 
     /// <summary>Handles the state machine's report of how much of the backup it has.</summary>
-    public void Hear(BackupAwaited awaited)
+    public void OnProgress(BackupAwaited awaited)
     {
-        _taken = awaited.Taken;
-        _isDamaged = awaited.Fault is not null;
+        _receivedBytes = awaited.ReceivedBytes;
+        _isCorrupt = awaited.Fault is not null;
         if (awaited.Fault is { } fault)
-            Complain(fault);
-        Look();
+            LogFault(fault);
+        ProposeNextPart();
     }
 
     /// <summary>Called when the restore is complete.</summary>
-    public void End()
+    public void Finish()
     {
-        if (_taken is null)
+        if (_receivedBytes is null)
             return;
-        _taken = null;
-        _host.Timers.Cancel(ReplicaSignals.GoOnRestoring.Instance);
+        _receivedBytes = null;
+        _host.Timers.Cancel(ReplicaSignals.ContinueRestore.Instance);
 
         // Take a snapshot, because members that join later cannot be given the backup.
-        life.Step(Input.SnapshotWanted());
+        incarnation.Step(Input.SnapshotWanted());
     }
 
     /// <summary>Proposes the next part, if this replica is the leader. A lost proposal is repeated after a delay.</summary>
-    public void Look()
+    public void ProposeNextPart()
     {
-        if (life.Role != RoleKind.Leader || _taken is not { } taken || _isDamaged)
+        if (incarnation.Role != RoleKind.Leader || _receivedBytes is not { } offset || _isCorrupt)
             return;
-        var again = ReplicaSignals.GoOnRestoring.Instance;
+        var again = ReplicaSignals.ContinueRestore.Instance;
         _host.Timers.StartSingleTimer(again, again, Interval);
-        if (Read(taken) is { } part)
-            life.Step(Input.Proposed(new[] { new Proposal(life.NextNumber(), EntryKind.RestorePart, part.Encode()) }));
+        if (Read(offset) is { } part)
+            incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.RestorePart, part.Encode()) }));
     }
 
     private RestorePart? Read(long from)
@@ -62,7 +62,7 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
             var length = RandomAccess.GetLength(file);
             if (length > _host.Settings.Raft.MaxLogBytes / 2)
             {
-                Complain($"The file has {length} bytes and must pass through the log. Set raft.max-log-bytes to at least twice that size on all members.");
+                LogFault($"The file has {length} bytes and must pass through the log. Set raft.max-log-bytes to at least twice that size on all members.");
                 return null;
             }
 
@@ -73,12 +73,12 @@ internal sealed class RestoreDriver(IReplicaIncarnation life)
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            Complain($"{unreadable.Message} Copy it to every member.");
+            LogFault($"{unreadable.Message} Copy it to every member.");
             return null;
         }
     }
 
-    private void Complain(string fault)
+    private void LogFault(string fault)
     {
         if (fault == _lastFault)
             return;

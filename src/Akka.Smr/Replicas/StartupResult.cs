@@ -12,11 +12,11 @@ namespace Akka.Smr.Replicas;
 /// <param name="State">The recovered state, the group's initial state, or a blank state.</param>
 /// <param name="Journal">The actor that recovered the journal, and that reports its failures.</param>
 /// <param name="Recorder">The actor that writes to the journal.</param>
-/// <param name="Residents">The check of which members have used this storage.</param>
-internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck Residents)
+/// <param name="OwnerCheck">The check of which members have used this storage.</param>
+internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck OwnerCheck)
 {
     /// <summary>The group's initial snapshot, if the storage has no newer one.</summary>
-    public SnapshotMeta? Founding => State.Snapshot is { } snapshot && snapshot.Length == 0 ? snapshot : null;
+    public SnapshotMeta? InitialSnapshot => State.Snapshot is { } snapshot && snapshot.Length == 0 ? snapshot : null;
 
     /// <summary>
     /// The member's kind in the last configuration that includes this storage id; null if none does. The kind of a storage id never
@@ -38,5 +38,5 @@ internal sealed record StartupResult(Identity Self, GroupId Group, RecoveredStat
     }
 
     /// <summary>True if the state was recovered from storage, and so is already durable.</summary>
-    public bool IsFoundingDurable { get; init; }
+    public bool IsBootstrapDurable { get; init; }
 }

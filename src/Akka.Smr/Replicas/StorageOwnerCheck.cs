@@ -8,47 +8,47 @@ namespace Akka.Smr.Replicas;
 /// Checks which members have used this storage. If a member of the group already has records here, no group of this name is bootstrapped
 /// again, because the node has most likely returned under another name. The replica can still join an existing group that includes it.
 /// </summary>
-internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef register)
+internal sealed class StorageOwnerCheck(ReplicaContext host, IActorRef registry)
 {
-    private bool _hasMovedIn;
+    private bool _isRegistered;
 
     /// <summary>A description of the storage's owners; null if there are none or they do not matter.</summary>
-    public string? Whose { get; private set; }
+    public string? OwnerDescription { get; private set; }
 
     /// <summary>True if no member of the group has ever used this storage.</summary>
     public bool IsFree { get; private set; } = true;
 
     /// <summary>Creates the check for a new incarnation. Each incarnation has its own registry actor.</summary>
-    public static StorageOwnerCheck Begin(ReplicaContext host, long life) =>
-        new(host, host.Context.ActorBeside(StorageOwnerRegistry.Props(host.Settings), $"residents-{life}"));
+    public static StorageOwnerCheck Start(ReplicaContext host, long incarnationNumber) =>
+        new(host, host.Context.ActorOnSameDispatcher(StorageOwnerRegistry.Props(host.Settings), $"residents-{incarnationNumber}"));
 
-    /// <summary>Queries the registry. Pass the reply to <see cref="Know"/>.</summary>
-    public void Find() => register.Tell(FindResidents.Instance, host.Me);
+    /// <summary>Queries the registry. Pass the reply to <see cref="OnOwnersFound"/>.</summary>
+    public void Find() => registry.Tell(FindStorageOwners.Instance, host.Me);
 
     /// <summary>Returns true if the sender is the registry.</summary>
-    public bool IsFrom(IActorRef sender) => sender.Equals(register);
+    public bool IsFrom(IActorRef sender) => sender.Equals(registry);
 
-    public void Know(IReadOnlyList<string?> names)
+    public void OnOwnersFound(IReadOnlyList<string?> names)
     {
         // A volatile journal loses its records but leaves the member's entry, which the settings allow.
         if (host.Settings.AllowVolatileJournal)
             names = [.. names.Where(name => name != host.Settings.NodeName)];
         IsFree = names.Count == 0;
-        Whose = IsFree ? null : Describe(names);
+        OwnerDescription = IsFree ? null : Describe(names);
     }
 
     /// <summary>Accepts other owners: a member that is configured to join may share a database with the other members.</summary>
-    public void AreExpected() => Whose = null;
+    public void AcceptOtherOwners() => OwnerDescription = null;
 
     /// <summary>
     /// Registers this member as an owner once it has records, so that a replica without records does not bootstrap a group here.
     /// </summary>
-    public void MoveInOnce()
+    public void RegisterOnce()
     {
-        if (_hasMovedIn)
+        if (_isRegistered)
             return;
-        _hasMovedIn = true;
-        register.Tell(RegisterStorageOwner.Instance, host.Me);
+        _isRegistered = true;
+        registry.Tell(RegisterStorageOwner.Instance, host.Me);
     }
 
     private string Describe(IReadOnlyList<string?> names)

@@ -11,14 +11,14 @@ namespace Akka.Smr.Replicas;
 /// Switches the group to the newest state machine version that all members can run. The leader asks the members and records the switch in
 /// the log. It cannot be undone. The leader waits for a member that is down, unless its own code cannot run the active version.
 /// </summary>
-internal sealed class VersionNegotiator(IReplicaIncarnation life)
+internal sealed class VersionNegotiator(IReplicaIncarnation incarnation)
 {
     // The log is read in portions, because reading it at once would copy all of it.
     private const int PortionEntries = 4096;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly ReplicaContext _host = life.Host;
+    private readonly ReplicaContext _host = incarnation.Host;
     private readonly Dictionary<Identity, int> _newestOf = [];
     private string? _lastWait;
     private int _ownNewest = 1;
@@ -30,13 +30,13 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
     private LogIndex _recorded;
 
     /// <summary>The active version.</summary>
-    public int InForce { get; private set; } = 1;
+    public int ActiveVersion { get; private set; } = 1;
 
     /// <summary>
     /// True if a version change is in the log but not applied here yet. Until it is, the leader cannot tell whether a later command can be
     /// run, so it admits none.
     /// </summary>
-    public bool IsChanging => _announced > InForce;
+    public bool IsChanging => _announced > ActiveVersion;
 
     /// <summary>
     /// True if the recovered log contains a version change that this replica has not applied yet. Until then, its state machine's handled
@@ -47,7 +47,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
         get
         {
             // An entry that is no longer in the log was never committed.
-            if (life.Core.AppliedIndex >= _recorded || life.Core.Read(_recorded, _recorded, int.MaxValue).Span is not [var entry] || entry.Kind != EntryKind.MachineVersion)
+            if (incarnation.Core.AppliedIndex >= _recorded || incarnation.Core.Read(_recorded, _recorded, int.MaxValue).Span is not [var entry] || entry.Kind != EntryKind.MachineVersion)
                 _recorded = LogIndex.Zero;
             return _recorded > LogIndex.Zero;
         }
@@ -56,30 +56,30 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
     private int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
 
     /// <summary>Handles the state machine's report of its active and newest versions.</summary>
-    public void Hear(MachineStarted started)
+    public void OnVersionReport(MachineStarted started)
     {
         // The backup determines the version, so wait until it is restored.
         if (started.AwaitsBackup)
             return;
-        (InForce, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
-        Look();
+        (ActiveVersion, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
+        CheckForUpgrade();
     }
 
     /// <summary>Scans the recovered log for version changes.</summary>
-    public void Begin() => _recorded = LastChange().At;
+    public void Start() => _recorded = LastChange().At;
 
     /// <summary>Called when this replica becomes the leader. Its log may contain a version change that it has not applied yet.</summary>
-    public void BeginToLead()
+    public void OnBecameLeader()
     {
         _newestOf.Clear();
         _leadsSince = _host.Clock;
-        _announced = Math.Max(InForce, LastChange().Version);
+        _announced = Math.Max(ActiveVersion, LastChange().Version);
     }
 
     /// <summary>Returns the newest version in the unapplied part of the log, and its index; zeros if there is none.</summary>
     private (int Version, LogIndex At) LastChange()
     {
-        var core = life.Core;
+        var core = incarnation.Core;
         var last = (Version: 0, At: LogIndex.Zero);
         for (var next = core.AppliedIndex.Next; next <= core.LastEntry.Index;)
         {
@@ -99,16 +99,16 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
     }
 
     /// <summary>Answers the leader's question about the newest supported version.</summary>
-    public void Answer(GetSupportedVersion question)
+    public void Answer(GetSupportedVersion request)
     {
-        if (question.Group == life.Core.Group)
-            _host.Sender.Tell(new VersionKnown(question.Group, life.Self, Newest), _host.Me);
+        if (request.Group == incarnation.Core.Group)
+            _host.Sender.Tell(new SupportedVersionResponse(request.Group, incarnation.Self, Newest), _host.Me);
     }
 
     /// <summary>Handles a member's answer.</summary>
-    public void Hear(VersionKnown answer)
+    public void OnVersionReport(SupportedVersionResponse answer)
     {
-        if (answer.Group != life.Core.Group || life.Core.Configuration?.Find(answer.From) is null)
+        if (answer.Group != incarnation.Core.Group || incarnation.Core.Configuration?.Find(answer.From) is null)
         {
             _host.Metrics.Drop("stranger");
             return;
@@ -119,25 +119,25 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
     }
 
     /// <summary>Checks whether there is a newer version, and asks the members that have not yet confirmed that they can run it.</summary>
-    public void Look()
+    public void CheckForUpgrade()
     {
-        if (life.Role != RoleKind.Leader || Newest <= InForce)
+        if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion)
             return;
-        var question = new GetSupportedVersion(life.Core.Group);
+        var request = new GetSupportedVersion(incarnation.Core.Group);
         foreach (var member in Others())
         {
-            if (_newestOf.GetValueOrDefault(member.Identity) < Newest && life.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
-                _host.Book.Tell(member.Identity, question, _host.Me);
+            if (_newestOf.GetValueOrDefault(member.Identity) < Newest && incarnation.Core.VersionReadBy(member.Identity) >= EntryCodec.WorldVersion)
+                _host.Peers.Tell(member.Identity, request, _host.Me);
         }
 
-        var again = ReplicaSignals.LookAtVersions.Instance;
+        var again = ReplicaSignals.CheckVersions.Instance;
         _host.Timers.StartSingleTimer(again, again, _canRun ? Interval : _host.Settings.Raft.HeartbeatInterval);
         Decide();
     }
 
     private void Decide()
     {
-        if (life.Role != RoleKind.Leader || Newest <= InForce || IsChanging)
+        if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging)
             return;
         var version = Newest;
         var waitsFor = new List<string>();
@@ -146,31 +146,31 @@ internal sealed class VersionNegotiator(IReplicaIncarnation life)
             if (_newestOf.TryGetValue(member.Identity, out var newest))
                 version = Math.Min(version, newest);
             else if (_canRun || _host.Clock < _leadsSince + _host.Settings.Raft.ElectionTimeoutMin)
-                waitsFor.Add(_host.Book.NameOf(member.Id) ?? $"{member.Id}");
+                waitsFor.Add(_host.Peers.NameOf(member.Id) ?? $"{member.Id}");
         }
 
-        if (waitsFor.Count > 0 || version <= InForce)
+        if (waitsFor.Count > 0 || version <= ActiveVersion)
         {
-            Say(waitsFor);
+            LogWaitingFor(waitsFor);
             return;
         }
 
-        var before = life.Core.LastEntry;
-        life.Step(Input.Proposed(new[] { new Proposal(life.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
-        if (life.Core.LastEntry != before)
+        var before = incarnation.Core.LastEntry;
+        incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.MachineVersion, VersionChange.Encode(version)) }));
+        if (incarnation.Core.LastEntry != before)
             _announced = version;
     }
 
-    private void Say(List<string> silent)
+    private void LogWaitingFor(List<string> silent)
     {
-        var older = Others().Where(member => _newestOf.TryGetValue(member.Identity, out var newest) && newest <= InForce).Select(member => _host.Book.NameOf(member.Id));
+        var older = Others().Where(member => _newestOf.TryGetValue(member.Identity, out var newest) && newest <= ActiveVersion).Select(member => _host.Peers.NameOf(member.Id));
         var wait = string.Join(", ", silent.Concat(older).Order(StringComparer.Ordinal));
         if (wait == _lastWait)
             return;
         _lastWait = wait;
-        _host.Log.Info("Group {0} stays with version {1} of its state machine until these members can run a newer one: {2}.", _host.Settings.Name, InForce, wait);
+        _host.Log.Info("Group {0} stays with version {1} of its state machine until these members can run a newer one: {2}.", _host.Settings.Name, ActiveVersion, wait);
     }
 
     private IEnumerable<Member> Others() =>
-        life.Core.Configuration is { } configuration ? configuration.Members.ToArray().Where(member => !member.IsWitness && member.Identity != life.Self) : [];
+        incarnation.Core.Configuration is { } configuration ? configuration.Members.ToArray().Where(member => !member.IsWitness && member.Identity != incarnation.Self) : [];
 }

@@ -13,7 +13,7 @@ internal sealed class ActorTimers(IActorContext context)
 {
     private readonly IScheduler _scheduler = DedicatedThreadScheduler.Of(context.System);
     private readonly IActorRef _self = context.Self;
-    private readonly Dictionary<object, Ring> _rings = [];
+    private readonly Dictionary<object, TimerMessage> _timers = [];
 
     /// <summary>
     /// Sends the actor a message after a delay, replacing any pending timer with the same key. A negative delay counts as zero.
@@ -21,27 +21,27 @@ internal sealed class ActorTimers(IActorContext context)
     public void StartSingleTimer(object key, object message, TimeSpan delay)
     {
         Cancel(key);
-        var ring = new Ring(key, message);
-        _rings.Add(key, ring);
-        ring.Timer = _scheduler.ScheduleTellOnceCancelable(delay > TimeSpan.Zero ? delay : TimeSpan.Zero, _self, ring, _self);
+        var timer = new TimerMessage(key, message);
+        _timers.Add(key, timer);
+        timer.Timer = _scheduler.ScheduleTellOnceCancelable(delay > TimeSpan.Zero ? delay : TimeSpan.Zero, _self, timer, _self);
     }
 
     /// <summary>Returns true if a timer with this key is pending.</summary>
-    public bool IsTimerActive(object key) => _rings.ContainsKey(key);
+    public bool IsTimerActive(object key) => _timers.ContainsKey(key);
 
     /// <summary>Cancels the timer with this key, if there is one.</summary>
     public void Cancel(object key)
     {
-        if (_rings.Remove(key, out var ring))
-            ring.Timer?.Cancel();
+        if (_timers.Remove(key, out var timer))
+            timer.Timer?.Cancel();
     }
 
     /// <summary>Cancels all timers.</summary>
     public void CancelAll()
     {
-        foreach (var ring in _rings.Values)
-            ring.Timer?.Cancel();
-        _rings.Clear();
+        foreach (var timer in _timers.Values)
+            timer.Timer?.Cancel();
+        _timers.Clear();
     }
 
     /// <summary>
@@ -50,17 +50,17 @@ internal sealed class ActorTimers(IActorContext context)
     /// </summary>
     public bool Admit(ref object message)
     {
-        if (message is not Ring ring)
+        if (message is not TimerMessage timer)
             return true;
-        if (!_rings.TryGetValue(ring.Key, out var present) || present != ring)
+        if (!_timers.TryGetValue(timer.Key, out var present) || present != timer)
             return false;
-        _rings.Remove(ring.Key);
-        message = ring.Message;
+        _timers.Remove(timer.Key);
+        message = timer.Message;
         return true;
     }
 
     // A class rather than a record, because instances are compared by reference.
-    private sealed class Ring(object key, object message) : ILocalMessage, IWrappedMessage
+    private sealed class TimerMessage(object key, object message) : ILocalMessage, IWrappedMessage
     {
         public object Key => key;
 

@@ -11,7 +11,7 @@ namespace Akka.Smr.Runtime;
 internal static class AddressCache
 {
     // The cache is cleared when it reaches this size.
-    private const int MaxRemembered = 4096;
+    private const int MaxEntries = 4096;
 
     private static readonly ConcurrentDictionary<string, Address> Addresses = new(StringComparer.Ordinal);
     private static readonly ConcurrentDictionary<Address, ActorPath> Systems = new();
@@ -23,18 +23,18 @@ internal static class AddressCache
         if (text is null)
             return false;
         if (!Addresses.TryGetValue(text, out address) && Address.TryParse(text, out var parsed))
-            address = Remember(Addresses, text, parsed);
+            address = AddToCache(Addresses, text, parsed);
         return address is not null;
     }
 
     /// <summary>Returns the <c>/system</c> path of a node, with the address in normalized form.</summary>
     public static ActorPath SystemAt(Address node) =>
-        Systems.TryGetValue(node, out var path) ? path : Remember(Systems, node, new RootActorPath(NodeAddress.Spell(node)) / "system");
+        Systems.TryGetValue(node, out var path) ? path : AddToCache(Systems, node, new RootActorPath(NodeAddress.Normalize(node)) / "system");
 
-    private static TValue Remember<TKey, TValue>(ConcurrentDictionary<TKey, TValue> known, TKey key, TValue value)
+    private static TValue AddToCache<TKey, TValue>(ConcurrentDictionary<TKey, TValue> known, TKey key, TValue value)
         where TKey : notnull
     {
-        if (known.Count >= MaxRemembered)
+        if (known.Count >= MaxEntries)
             known.Clear();
         return known.GetOrAdd(key, value);
     }

@@ -4,21 +4,21 @@ namespace Akka.Smr.Runtime;
 /// Exponential backoff with jitter. Delays double up to a limit, and each is randomly shortened by up to half, so that many proxies do not
 /// retry at the same time.
 /// </summary>
-internal sealed class Backoff(TimeSpan first, TimeSpan most, Func<int, int> chance)
+internal sealed class Backoff(TimeSpan first, TimeSpan maxDelay, Func<int, int> random)
 {
     private int _doublings;
 
-    public TimeSpan Next() => Next(most);
+    public TimeSpan Next() => Next(maxDelay);
 
     /// <summary>Returns the next delay, with an additional upper limit for this call.</summary>
     public TimeSpan Next(TimeSpan atMost)
     {
-        var bound = atMost < most ? atMost : most;
+        var bound = atMost < maxDelay ? atMost : maxDelay;
         var whole = Doubled((long)Math.Max(1, first.TotalMilliseconds), _doublings, (long)Math.Max(1, bound.TotalMilliseconds));
         if (_doublings < 20)
             _doublings++;
         var half = (int)Math.Min(int.MaxValue - 1, whole / 2);
-        return TimeSpan.FromMilliseconds(whole - chance(half + 1));
+        return TimeSpan.FromMilliseconds(whole - random(half + 1));
     }
 
     public void Reset() => _doublings = 0;

@@ -14,14 +14,14 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     /// <summary>The name of this type in HOCON.</summary>
     public const string TypeName = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr";
 
-    private readonly SleepingDispatcher _dispatcher;
+    private readonly BlockingDispatcher _dispatcher;
     private readonly DispatcherConfigurator? _chosen;
 
     /// <summary>Called by Akka.NET with the dispatcher's section.</summary>
     public BlockingDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
         : base(config, prerequisites)
     {
-        _dispatcher = new SleepingDispatcher(this);
+        _dispatcher = new BlockingDispatcher(this);
 
         // Respect an executor set in the dispatcher's own section. The config parameter cannot be used to detect one, because it also
         // contains the default dispatcher's executor.
@@ -51,16 +51,16 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     public void Run(IRunnable run) => _dispatcher.Run(run);
 
     /// <summary>Stops the threads once they have run the queued tasks. A later task starts new threads.</summary>
-    public void EndThreads() => _dispatcher.EndThreads();
+    public void StopThreads() => _dispatcher.StopThreads();
 
-    private sealed class SleepingDispatcher : MessageDispatcher
+    private sealed class BlockingDispatcher : MessageDispatcher
     {
-        private readonly object _hiring = new();
+        private readonly object _poolLock = new();
         private readonly int _threads;
-        private readonly TimeSpan? _watch;
-        private BlockingWorkerPool? _crew;
+        private readonly TimeSpan? _pollInterval;
+        private BlockingWorkerPool? _pool;
 
-        public SleepingDispatcher(MessageDispatcherConfigurator configurator)
+        public BlockingDispatcher(MessageDispatcherConfigurator configurator)
             : base(configurator)
         {
             var config = configurator.Config;
@@ -70,7 +70,7 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
             ThroughputDeadlineTime = deadline > TimeSpan.Zero ? deadline.Ticks : null;
             ShutdownTimeout = config.GetTimeSpan("shutdown-timeout", TimeSpan.FromSeconds(1));
             _threads = ThreadCount(config, Environment.ProcessorCount);
-            _watch = config.GetBoolean("pass-turns", false) ? BlockingWorkerPool.Watch : null;
+            _pollInterval = config.GetBoolean("pass-turns", false) ? BlockingWorkerPool.PollInterval : null;
         }
 
         /// <summary>
@@ -79,23 +79,23 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
         /// </summary>
         public void Run(IRunnable run)
         {
-            while (!(Volatile.Read(ref _crew) ?? Hire()).Take(run))
-                Hire();
+            while (!(Volatile.Read(ref _pool) ?? GetOrStartPool()).TryEnqueue(run))
+                GetOrStartPool();
         }
 
-        public void EndThreads() => Interlocked.Exchange(ref _crew, null)?.End();
+        public void StopThreads() => Interlocked.Exchange(ref _pool, null)?.Stop();
 
         protected override void ExecuteTask(IRunnable run) => Run(run);
 
-        protected override void Shutdown() => EndThreads();
+        protected override void Shutdown() => StopThreads();
 
-        private BlockingWorkerPool Hire()
+        private BlockingWorkerPool GetOrStartPool()
         {
-            lock (_hiring)
+            lock (_poolLock)
             {
-                if (_crew is { HasEnded: false } crew)
-                    return crew;
-                return _crew = new BlockingWorkerPool(Id, _threads, _watch, Configurator.Prerequisites.EventStream);
+                if (_pool is { IsStopped: false } pool)
+                    return pool;
+                return _pool = new BlockingWorkerPool(Id, _threads, _pollInterval, Configurator.Prerequisites.EventStream);
             }
         }
     }

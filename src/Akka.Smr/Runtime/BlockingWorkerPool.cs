@@ -20,72 +20,72 @@ internal sealed class BlockingWorkerPool
     /// The maximum number of tasks that may wait for a busy thread before another thread is woken. A leader submits three at once: one to
     /// its journal and two to its followers.
     /// </summary>
-    public const int MostPassed = 3;
+    public const int MaxHandedOffTasks = 3;
 
     /// <summary>The maximum time for which a handed-off task waits for a mailbox run that does not finish.</summary>
-    public static readonly TimeSpan Watch = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     // Set on threads of a pool with inline hand-off: the thread's own pool, and another pool to which it has submitted a task without
     // waking a worker.
     [ThreadStatic]
-    private static BlockingWorkerPool? _home;
+    private static BlockingWorkerPool? _ownPool;
 
     [ThreadStatic]
-    private static BlockingWorkerPool? _owed;
+    private static BlockingWorkerPool? _handOffPool;
 
-    private readonly Lock _gate = new();
+    private readonly Lock _lock = new();
     private readonly Queue<IRunnable> _work = new();
 
     // The most recently idle thread is woken first, because its caches are warm. The poller is woken last.
-    private readonly Stack<AutoResetEvent> _asleep = new();
+    private readonly Stack<AutoResetEvent> _idle = new();
     private readonly string _id;
-    private readonly TimeSpan? _watch;
+    private readonly TimeSpan? _pollInterval;
     private readonly EventStream _log;
-    private AutoResetEvent? _watcher;
+    private AutoResetEvent? _poller;
 
     // True if a task has arrived since the last poll interval began. A pool without tasks does not poll.
     private bool _hasHadWork;
 
     /// <param name="id">The prefix of the thread names.</param>
     /// <param name="threads">The number of threads.</param>
-    /// <param name="watch">The poll interval; null disables inline hand-off.</param>
+    /// <param name="pollInterval">The poll interval; null disables inline hand-off.</param>
     /// <param name="log">Receives the exceptions that tasks throw.</param>
-    public BlockingWorkerPool(string id, int threads, TimeSpan? watch, EventStream log)
+    public BlockingWorkerPool(string id, int threads, TimeSpan? pollInterval, EventStream log)
     {
-        (_id, _watch, _log) = (id, watch, log);
+        (_id, _pollInterval, _log) = (id, pollInterval, log);
         for (var number = 1; number <= threads; number++)
             new Thread(Run) { IsBackground = true, Name = $"{id}_{number}" }.Start();
     }
 
-    public bool HasEnded { get; private set; }
+    public bool IsStopped { get; private set; }
 
     /// <summary>True while an idle thread acts as the poller.</summary>
-    public bool IsWatched => Volatile.Read(ref _watcher) is not null;
+    public bool HasPoller => Volatile.Read(ref _poller) is not null;
 
     /// <summary>Queues a task. Returns false if the pool has stopped.</summary>
-    public bool Take(IRunnable run)
+    public bool TryEnqueue(IRunnable run)
     {
-        AutoResetEvent? sleeper;
-        lock (_gate)
+        AutoResetEvent? idleWorker;
+        lock (_lock)
         {
-            if (HasEnded)
+            if (IsStopped)
                 return false;
             _work.Enqueue(run);
             _hasHadWork = true;
-            sleeper = _work.Count <= MostPassed && _watcher is not null && WillBeBack() ? null : Sleeper();
+            idleWorker = _work.Count <= MaxHandedOffTasks && _poller is not null && TryHandOffToCurrentThread() ? null : PopIdleWorker();
         }
 
-        sleeper?.Set();
+        idleWorker?.Set();
         return true;
     }
 
-    public void End()
+    public void Stop()
     {
-        lock (_gate)
+        lock (_lock)
         {
-            HasEnded = true;
-            while (Sleeper() is { } sleeper)
-                sleeper.Set();
+            IsStopped = true;
+            while (PopIdleWorker() is { } idleWorker)
+                idleWorker.Set();
         }
     }
 
@@ -93,14 +93,14 @@ internal sealed class BlockingWorkerPool
     /// Returns true if the calling thread will run this pool's tasks after its current mailbox run. A thread does that for its own pool and
     /// for at most one other.
     /// </summary>
-    private bool WillBeBack() => _home is { } home && (home == this || (_owed ??= this) == this);
+    private bool TryHandOffToCurrentThread() => _ownPool is { } home && (home == this || (_handOffPool ??= this) == this);
 
     /// <summary>Removes the next thread to wake from the idle threads and returns its signal; null if no thread is idle.</summary>
-    private AutoResetEvent? Sleeper()
+    private AutoResetEvent? PopIdleWorker()
     {
-        if (!_asleep.TryPop(out var sleeper))
-            (sleeper, _watcher) = (_watcher, null);
-        return sleeper;
+        if (!_idle.TryPop(out var idleWorker))
+            (idleWorker, _poller) = (_poller, null);
+        return idleWorker;
     }
 
     /// <summary>
@@ -110,8 +110,8 @@ internal sealed class BlockingWorkerPool
     private void Run()
     {
         using var signal = new AutoResetEvent(false);
-        _home = _watch is null ? null : this;
-        while ((Owed() ?? Next(signal)) is { } run)
+        _ownPool = _pollInterval is null ? null : this;
+        while ((DequeueHandedOff() ?? Next(signal)) is { } run)
         {
             try
             {
@@ -128,28 +128,28 @@ internal sealed class BlockingWorkerPool
     /// Returns a task that this thread has submitted to another pool. If its own pool has tasks, those come first, and a worker of the
     /// other pool is woken instead.
     /// </summary>
-    private IRunnable? Owed()
+    private IRunnable? DequeueHandedOff()
     {
-        if (_owed is not { } other)
+        if (_handOffPool is not { } other)
             return null;
-        _owed = null;
+        _handOffPool = null;
         bool isFree;
-        lock (_gate)
+        lock (_lock)
             isFree = _work.Count == 0;
 
-        AutoResetEvent? sleeper;
-        lock (other._gate)
+        AutoResetEvent? idleWorker;
+        lock (other._lock)
         {
             if (isFree && other._work.TryDequeue(out var run))
             {
-                _owed = other._work.Count > 0 ? other : null;
+                _handOffPool = other._work.Count > 0 ? other : null;
                 return run;
             }
 
-            sleeper = other._work.Count > 0 ? other.Sleeper() : null;
+            idleWorker = other._work.Count > 0 ? other.PopIdleWorker() : null;
         }
 
-        sleeper?.Set();
+        idleWorker?.Set();
         return null;
     }
 
@@ -158,30 +158,30 @@ internal sealed class BlockingWorkerPool
         while (true)
         {
             var time = Timeout.InfiniteTimeSpan;
-            lock (_gate)
+            lock (_lock)
             {
-                if (_work.TryDequeue(out var run) || HasEnded)
+                if (_work.TryDequeue(out var run) || IsStopped)
                     return run;
-                if (_watch is { } watch && _watcher is null && _hasHadWork)
-                    (_watcher, _hasHadWork, time) = (signal, false, watch);
+                if (_pollInterval is { } pollInterval && _poller is null && _hasHadWork)
+                    (_poller, _hasHadWork, time) = (signal, false, pollInterval);
                 else
-                    _asleep.Push(signal);
+                    _idle.Push(signal);
             }
 
             // A poller that was chosen to be woken just as its wait timed out must consume the signal. Otherwise the signal would end a
             // later wait.
-            if (!signal.WaitOne(time) && !TryEndWatch(signal))
+            if (!signal.WaitOne(time) && !TryStopPolling(signal))
                 signal.WaitOne();
         }
     }
 
-    private bool TryEndWatch(AutoResetEvent signal)
+    private bool TryStopPolling(AutoResetEvent signal)
     {
-        lock (_gate)
+        lock (_lock)
         {
-            if (_watcher != signal)
+            if (_poller != signal)
                 return false;
-            _watcher = null;
+            _poller = null;
             return true;
         }
     }

@@ -14,17 +14,17 @@ namespace Akka.Smr.Runtime;
 /// </summary>
 internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
-    private readonly PriorityQueue<Ring, TimeSpan> _rings = new();
+    private readonly PriorityQueue<ScheduledAction, TimeSpan> _timers = new();
     private readonly IScheduler _clock;
     private TimeSpan _wakesAt = TimeSpan.MaxValue;
-    private bool _hasEnded;
+    private bool _isStopped;
 
     private DedicatedThreadScheduler(ActorSystem system)
         : base(Config.Empty, Logging.GetLogger(system, typeof(DedicatedThreadScheduler)))
     {
         _clock = system.Scheduler;
         new Thread(Run) { IsBackground = true, Name = $"{system.Name}-smr-timers" }.Start();
-        system.RegisterOnTermination(End);
+        system.RegisterOnTermination(Stop);
     }
 
     /// <inheritdoc />
@@ -67,21 +67,21 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     private void Add(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
     {
         var due = HighResMonotonicClock + delay;
-        lock (_rings)
+        lock (_timers)
         {
-            _rings.Enqueue(new Ring(action, interval, cancelable), due);
+            _timers.Enqueue(new ScheduledAction(action, interval, cancelable), due);
             if (due < _wakesAt)
-                Monitor.Pulse(_rings);
+                Monitor.Pulse(_timers);
         }
     }
 
     private void Run()
     {
-        while (Next() is { } ring)
+        while (Next() is { } timer)
         {
             try
             {
-                ring.Action();
+                timer.Action();
             }
             catch (Exception e)
             {
@@ -91,21 +91,21 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     }
 
     /// <summary>Waits for the next due timer. Returns null once the actor system has terminated.</summary>
-    private Ring? Next()
+    private ScheduledAction? Next()
     {
-        lock (_rings)
+        lock (_timers)
         {
-            while (!_hasEnded)
+            while (!_isStopped)
             {
-                var isThere = _rings.TryPeek(out var ring, out var due);
+                var isThere = _timers.TryPeek(out var timer, out var due);
                 var wait = due - HighResMonotonicClock;
                 if (!isThere)
                 {
                     Sleep(TimeSpan.MaxValue, Timeout.InfiniteTimeSpan);
                 }
-                else if (ring!.Cancelable is { IsCancellationRequested: true })
+                else if (timer!.Cancelable is { IsCancellationRequested: true })
                 {
-                    _rings.Dequeue();
+                    _timers.Dequeue();
                 }
                 else if (wait > TimeSpan.Zero)
                 {
@@ -114,10 +114,10 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
                 }
                 else
                 {
-                    _rings.Dequeue();
-                    if (ring.Interval > TimeSpan.Zero)
-                        _rings.Enqueue(ring, HighResMonotonicClock + ring.Interval);
-                    return ring;
+                    _timers.Dequeue();
+                    if (timer.Interval > TimeSpan.Zero)
+                        _timers.Enqueue(timer, HighResMonotonicClock + timer.Interval);
+                    return timer;
                 }
             }
 
@@ -128,21 +128,21 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     private void Sleep(TimeSpan until, TimeSpan time)
     {
         _wakesAt = until;
-        Monitor.Wait(_rings, time);
+        Monitor.Wait(_timers, time);
         _wakesAt = TimeSpan.MinValue;
     }
 
-    private void End()
+    private void Stop()
     {
-        lock (_rings)
+        lock (_timers)
         {
-            _hasEnded = true;
-            _rings.Clear();
-            Monitor.Pulse(_rings);
+            _isStopped = true;
+            _timers.Clear();
+            Monitor.Pulse(_timers);
         }
     }
 
-    private sealed record Ring(Action Action, TimeSpan Interval, ICancelable? Cancelable);
+    private sealed record ScheduledAction(Action Action, TimeSpan Interval, ICancelable? Cancelable);
 
     private sealed class Holder(IScheduler scheduler) : IExtension
     {

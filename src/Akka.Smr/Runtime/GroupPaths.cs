@@ -13,13 +13,13 @@ internal static class GroupPaths
     public const string Guardian = "smr";
 
     /// <summary>The name of the node liveness actor, which monitors quiesced groups, under <c>/system</c>.</summary>
-    public const string Vigil = "smr-vigil";
+    public const string NodeLiveness = "smr-vigil";
 
     /// <summary>
     /// The name of the actor that batches the messages of many groups, under <c>/system</c>. Its existence shows that the node accepts
     /// message batches.
     /// </summary>
-    public const string Post = "smr-post";
+    public const string Batcher = "smr-post";
 
     /// <summary>The name of a group's replica, under <c>/system</c>.</summary>
     public static string Replica(string group) => $"smr-replica-{group}";
@@ -28,14 +28,14 @@ internal static class GroupPaths
     public static string Proxy(string group) => $"smr-proxy-{group}";
 
     /// <summary>The name of a group's effect executor, under <c>/system</c>.</summary>
-    public static string Calls(string group) => $"smr-calls-{group}";
+    public static string EffectExecutor(string group) => $"smr-calls-{group}";
 
     /// <summary>The path of a group's replica on the given node.</summary>
     public static ActorPath ReplicaAt(Address node, string group) => AddressCache.SystemAt(node) / Replica(group);
 
     /// <summary>The path of the message batch actor on the given node.</summary>
-    public static ActorPath PostAt(Address node) => new RootActorPath(node) / "system" / Post;
+    public static ActorPath BatcherAt(Address node) => new RootActorPath(node) / "system" / Batcher;
 
     /// <summary>Returns true for the path of a plugin actor that is a sibling of the guardian, on any node.</summary>
-    public static bool IsOfPlugin(ActorPath path) => path is { Depth: 2, Parent.Name: "system" } && path.Name.StartsWith("smr-", StringComparison.Ordinal);
+    public static bool IsPluginActor(ActorPath path) => path is { Depth: 2, Parent.Name: "system" } && path.Name.StartsWith("smr-", StringComparison.Ordinal);
 }

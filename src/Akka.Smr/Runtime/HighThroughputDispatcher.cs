@@ -10,12 +10,12 @@ namespace Akka.Smr.Runtime;
 /// </summary>
 internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
 {
-    private const int MessagesInTurn = 8192;
+    private const int MessagesPerRun = 8192;
 
-    private readonly Guest _dispatcher;
+    private readonly SharedThreadDispatcher _dispatcher;
 
     private HighThroughputDispatcher(string id, BlockingDispatcherConfigurator host)
-        : base(host.Config, host.Prerequisites) => _dispatcher = new Guest(id, this, host);
+        : base(host.Config, host.Prerequisites) => _dispatcher = new SharedThreadDispatcher(id, this, host);
 
     /// <summary>
     /// Registers the dispatcher on top of the given one and returns its id. If the given dispatcher is of another type, as in a simulation,
@@ -33,15 +33,15 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
     /// <inheritdoc />
     public override MessageDispatcher Dispatcher() => _dispatcher;
 
-    private sealed class Guest : MessageDispatcher
+    private sealed class SharedThreadDispatcher : MessageDispatcher
     {
         private readonly BlockingDispatcherConfigurator _host;
 
-        public Guest(string id, HighThroughputDispatcher configurator, BlockingDispatcherConfigurator host)
+        public SharedThreadDispatcher(string id, HighThroughputDispatcher configurator, BlockingDispatcherConfigurator host)
             : base(configurator)
         {
             (Id, _host) = (id, host);
-            Throughput = MessagesInTurn;
+            Throughput = MessagesPerRun;
             ThroughputDeadlineTime = null;
             ShutdownTimeout = host.Dispatcher().ShutdownTimeout;
         }
@@ -49,6 +49,6 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
         protected override void ExecuteTask(IRunnable run) => _host.Run(run);
 
         // The host dispatcher may have no actors of its own whose termination would stop the threads.
-        protected override void Shutdown() => _host.EndThreads();
+        protected override void Shutdown() => _host.StopThreads();
     }
 }

@@ -25,7 +25,7 @@ internal static class MemberNames
     }
 
     /// <summary>Combines a name and an address into the value of the member's address field.</summary>
-    public static string Line(string name, string address) => $"{name}{Separator}{address}";
+    public static string AddressField(string name, string address) => $"{name}{Separator}{address}";
 
     /// <summary>Returns the name from a member's address field.</summary>
     public static string NameOf(Member member) => Split(member.Address).Name;

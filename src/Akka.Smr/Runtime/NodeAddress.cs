@@ -11,7 +11,7 @@ namespace Akka.Smr.Runtime;
 internal static class NodeAddress
 {
     /// <summary>Returns the normalized address. Akka.NET has already converted host names to lower case.</summary>
-    public static Address Spell(Address address)
+    public static Address Normalize(Address address)
     {
         if (!IPAddress.TryParse(address.Host, out var ip))
             return address;
@@ -20,7 +20,7 @@ internal static class NodeAddress
     }
 
     /// <summary>Normalizes an address given as text. An invalid address is returned unchanged, so that validation can report it.</summary>
-    public static string Spell(string text) => Address.TryParse(text, out var address) ? Spell(address).ToString() : text;
+    public static string Normalize(string text) => Address.TryParse(text, out var address) ? Normalize(address).ToString() : text;
 
     /// <summary>True if an address differs from the node's own only in the case of the system name, or as localhost for its IP.</summary>
     public static bool IsOtherSpelling(string text, Address own) =>

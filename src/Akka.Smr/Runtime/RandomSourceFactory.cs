@@ -31,7 +31,7 @@ internal sealed class RandomSourceFactory : IExtension
 }
 
 /// <summary>Gives each actor system its <see cref="RandomSourceFactory"/>.</summary>
-internal sealed class ChanceSourceProvider : ExtensionIdProvider<RandomSourceFactory>
+internal sealed class RandomSourceFactoryProvider : ExtensionIdProvider<RandomSourceFactory>
 {
     public override RandomSourceFactory CreateExtension(ExtendedActorSystem system) => new(system);
 }

@@ -16,17 +16,17 @@ internal static class SmrDispatchers
     public const string StateMachines = "akka.smr.dispatchers.state-machines";
 
     /// <summary>Runs the state machine on the dispatcher named in its Props, or else on <see cref="StateMachines"/>.</summary>
-    public static Props OnThreadsOfItsOwn(this Props stateMachine) =>
-        stateMachine.OnThreads(stateMachine.Deploy.Dispatcher.Length > 0 ? stateMachine.Deploy.Dispatcher : StateMachines);
+    public static Props OnStateMachineDispatcher(this Props stateMachine) =>
+        stateMachine.OnDispatcher(stateMachine.Deploy.Dispatcher.Length > 0 ? stateMachine.Deploy.Dispatcher : StateMachines);
 
     /// <summary>Creates a child actor on its parent's dispatcher.</summary>
-    public static IActorRef ActorBeside(this IActorContext context, Props props, string? name = null) =>
-        context.ActorOf(props.OnThreads(context.Dispatcher.Id), name);
+    public static IActorRef ActorOnSameDispatcher(this IActorContext context, Props props, string? name = null) =>
+        context.ActorOf(props.OnDispatcher(context.Dispatcher.Id), name);
 
     /// <summary>
     /// Runs the actor on the given dispatcher, with local scope. The scope exempts its constructor arguments from the check of
     /// <c>akka.actor.serialize-creators</c>.
     /// </summary>
-    public static Props OnThreads(this Props props, string dispatcher) =>
+    public static Props OnDispatcher(this Props props, string dispatcher) =>
         props.WithDeploy(props.Deploy.WithScope(LocalScope.Instance).WithDispatcher(dispatcher));
 }

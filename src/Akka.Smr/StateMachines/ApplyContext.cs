@@ -28,22 +28,22 @@ public sealed class ApplyContext
     }
 
     /// <summary>The log index of the command, starting at 1. In a query, the index of the last applied entry.</summary>
-    public long Index => Inside._at.Index.Value + Shift.Index;
+    public long Index => Active._at.Index.Value + Shift.Index;
 
     /// <summary>The term in which the command was logged; in a query, the last applied entry's.</summary>
-    public long Term => Inside._at.Term.Value;
+    public long Term => Active._at.Term.Value;
 
     /// <summary>
     /// Replicated time since the group was bootstrapped. It never goes backwards, advances at about the rate of real time while the group
     /// has a leader, and stops while it has none. In a query, the time of the last applied entry.
     /// </summary>
-    public TimeSpan ClusterTime => new(Inside._clusterTimeTicks + Shift.Ticks);
+    public TimeSpan ClusterTime => new(Active._clusterTimeTicks + Shift.Ticks);
 
     /// <summary>
     /// The wall-clock time of the leader that logged the command. Use it for information only: it may jump, even backwards. In a query, the
     /// time of the last applied entry.
     /// </summary>
-    public DateTimeOffset UtcNow => new(Math.Clamp(Inside._utcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
+    public DateTimeOffset UtcNow => new(Math.Clamp(Active._utcTicks, 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
 
     /// <summary>
     /// The active version of the state machine; see <see cref="StateMachineVersionAttribute"/>. A class that implements several versions
@@ -53,7 +53,7 @@ public sealed class ApplyContext
     {
         get
         {
-            _ = Inside;
+            _ = Active;
             return field;
         }
         internal set;
@@ -64,7 +64,7 @@ public sealed class ApplyContext
     {
         get
         {
-            if (Inside._phase != Phase.Command)
+            if (Active._phase != Phase.Command)
                 throw new InvalidOperationException("A query cannot generate random values. Generate them in a command, and keep them in the state.");
             return _random ??= new ReplicatedRandom(_at.Index.Value, _at.Term.Value, _hash);
         }
@@ -84,7 +84,7 @@ public sealed class ApplyContext
     /// </summary>
     internal (long Index, long Ticks) Shift { get; set; }
 
-    private ApplyContext Inside => _phase != Phase.Outside
+    private ApplyContext Active => _phase != Phase.Outside
         ? this
         : throw new InvalidOperationException("Apply can be used only while a command or a query is handled.");
 

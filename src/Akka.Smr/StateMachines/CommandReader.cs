@@ -7,7 +7,7 @@ namespace Akka.Smr.StateMachines;
 /// Deserializes user messages and finds their handlers. A replica has two readers: one in the state machine's actor, and one in the replica
 /// actor, which validates commands before they enter the log. They share no mutable state.
 /// </summary>
-internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
+internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
 {
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
@@ -44,7 +44,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             return isCommand && Find(message, isQuery: false, out _, out var invalid) is null
                 ? $"it is deserialized as another type, and {invalid}" : null;
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown) && !oneSided.InPayload(thrown, payload.Length))
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown) && !failureClassifier.InPayload(thrown, payload.Length))
         {
             return thrown.GetBaseException().Message;
         }
@@ -60,7 +60,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
         {
             return Find(Decode(payload), isQuery, out message, out invalid);
         }
-        catch (Exception thrown) when (!oneSided.InPayload(thrown, payload.Length))
+        catch (Exception thrown) when (!failureClassifier.InPayload(thrown, payload.Length))
         {
             message = string.Empty;
             invalid = $"The message can't be read: {thrown.Message}";
@@ -80,7 +80,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
             if (Find(UserPayload.Decode(serialization, payload), isQuery: false, out command, out why) is { } handler)
                 return handler;
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
             throw new UnknownCommandException($"{UserPayload.Describe(payload)} can't be read: {thrown.Message}", thrown);
         }
@@ -97,7 +97,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
         {
             return UserPayload.Decode(serialization, payload);
         }
-        catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))
+        catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
             return UserPayload.Decode(serialization, payload);
         }
@@ -110,7 +110,7 @@ internal sealed class CommandReader(HandlerTable handlers, Akka.Serialization.Se
         var handler = message is null ? null : handlers.Find(message.GetType());
         if (handler?.IsQuery == isQuery)
         {
-            invalid = handler.ObjectionTo(found) ?? string.Empty;
+            invalid = handler.ValidationError(found) ?? string.Empty;
             return invalid.Length == 0 ? handler : null;
         }
 

@@ -12,15 +12,15 @@ namespace Akka.Smr.StateMachines;
 /// means that this replica cannot continue.
 /// </summary>
 internal sealed class CommandRunner(
-    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
+    MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
 {
-    private readonly CommandReader _reader = new(definition.Handlers, serialization, oneSided);
+    private readonly CommandReader _reader = new(definition.Handlers, serialization, failureClassifier);
 
     // Sessions store outcomes, so a long failure text would be stored once per session.
-    private const int MostFailureCharacters = 1024;
+    private const int MaxFailureCharacters = 1024;
 
     /// <summary>True if the last command's handler threw partway, which may have left the state partially modified.</summary>
-    public bool IsSpoiled { get; private set; }
+    public bool NeedsRollback { get; private set; }
 
     /// <summary>True if the last command ran to completion.</summary>
     public bool IsDone { get; private set; }
@@ -29,7 +29,7 @@ internal sealed class CommandRunner(
     public UnbuiltReply? Unbuilt { get; set; }
 
     /// <summary>The pending timers and effects.</summary>
-    public ScheduledWork Agenda => definition.Agenda;
+    public ScheduledWork ScheduledWork => definition.ScheduledWork;
 
     /// <summary>Runs a command and serializes its reply. The reply's bytes are part of the replicated state.</summary>
     /// <param name="entry">The command's log entry.</param>
@@ -37,35 +37,35 @@ internal sealed class CommandRunner(
     /// <param name="read">The deserialized command, if it is already available.</param>
     public Outcome Command(Entry entry, ReadOnlyMemory<byte> payload, object? read)
     {
-        Forget();
-        Agenda.Forget();
+        ClearLastCommand();
+        ScheduledWork.ClearLastCommand();
         if (HandlerOf(entry, payload, read, out var command, out var invalid) is not { } handler)
-            return Said(ReplyKind.Invalid, entry.Id, invalid);
+            return TextOutcome(ReplyKind.Invalid, entry.Id, invalid);
 
         context.EnterCommand(entry);
-        Agenda.Enter(entry, UserPayload.FormOf(payload), serialization, entry.Kind.IsChecked ? _reader : null);
+        ScheduledWork.Enter(entry, UserPayload.FormatOf(payload), serialization, entry.Kind.IsChecked ? _reader : null);
         try
         {
             var reply = handler.Run(command);
             if (reply is CommandFailure refused)
-                return Said(ReplyKind.Failed, entry.Id, refused.Reason);
+                return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
 
             var streamed = reply as IStreamedReply;
             var bytes = Encode(streamed?.Empty ?? reply, payload, limitDepth: entry.Kind.IsChecked);
             definition.Accept?.Invoke();
-            Agenda.Accept();
+            ScheduledWork.Accept();
             IsDone = true;
             Unbuilt = streamed is null ? null : new UnbuiltReply(bytes, streamed);
             return new Outcome(ReplyKind.Done, entry.Id, bytes);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
-            IsSpoiled = definition.Accept is null;
-            return Said(ReplyKind.Failed, entry.Id, SentenceOf(thrown));
+            NeedsRollback = definition.Accept is null;
+            return TextOutcome(ReplyKind.Failed, entry.Id, MessageOf(thrown));
         }
         finally
         {
-            Agenda.Leave();
+            ScheduledWork.Leave();
             context.Leave();
         }
     }
@@ -75,19 +75,19 @@ internal sealed class CommandRunner(
         definition.Redirect?.Invoke(payload) is { } reply ? new Outcome(ReplyKind.Done, at, Encode(reply, payload)) : null;
 
     /// <summary>Replays a command that succeeded earlier, to rebuild the state that it produced.</summary>
-    public void Again(Entry entry, in DoneCommand done)
+    public void Replay(Entry entry, in DoneCommand done)
     {
         var payload = done.Body;
         var handler = _reader.Read(payload, isQuery: false, out var command, out var invalid) ?? throw new InvalidDataException(invalid);
         context.EnterCommand(entry);
-        Agenda.EnterAgain(done.TimerAnswers);
+        ScheduledWork.EnterReplay(done.TimerAnswers);
         try
         {
             handler.Run(command);
         }
         finally
         {
-            Agenda.Leave();
+            ScheduledWork.Leave();
             context.Leave();
         }
     }
@@ -96,38 +96,38 @@ internal sealed class CommandRunner(
     public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
     {
         if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid) is not { } handler)
-            return Said(ReplyKind.Invalid, position.At, invalid);
+            return TextOutcome(ReplyKind.Invalid, position.At, invalid);
 
         context.EnterQuery(position);
-        Agenda.EnterQuery();
+        ScheduledWork.EnterQuery();
         try
         {
             return handler.Run(query) switch
             {
-                CommandFailure refused => Said(ReplyKind.Failed, position.At, refused.Reason),
+                CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),
                 var reply => new Outcome(ReplyKind.Done, position.At, Encode(reply, payload)),
             };
         }
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
-            return Said(ReplyKind.Failed, position.At, SentenceOf(thrown));
+            return TextOutcome(ReplyKind.Failed, position.At, MessageOf(thrown));
         }
         finally
         {
-            Agenda.Leave();
+            ScheduledWork.Leave();
             context.Leave();
         }
     }
 
     // User code can override Exception.Message, so it may be null despite its declared type.
-    private static string SentenceOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
+    private static string MessageOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
     /// <summary>Clears the results of the last command, because the current entry has not run a user command.</summary>
-    public void Forget() => (IsSpoiled, IsDone, Unbuilt) = (false, false, null);
+    public void ClearLastCommand() => (NeedsRollback, IsDone, Unbuilt) = (false, false, null);
 
     /// <summary>Creates an outcome whose payload is a text, truncated if it is too long.</summary>
-    public static Outcome Said(ReplyKind kind, EntryId at, string sentence) =>
-        new(kind, at, Encoding.UTF8.GetBytes(sentence.Length <= MostFailureCharacters ? sentence : sentence[..MostFailureCharacters]));
+    public static Outcome TextOutcome(ReplyKind kind, EntryId at, string text) =>
+        new(kind, at, Encoding.UTF8.GetBytes(text.Length <= MaxFailureCharacters ? text : text[..MaxFailureCharacters]));
 
     /// <summary>
     /// Finds the handler of a logged command. If an entry is not vetted, a replica that cannot read or handle it skips it and continues.
@@ -152,9 +152,9 @@ internal sealed class CommandRunner(
     /// caller can read them.
     /// </summary>
     private byte[] Encode(object? reply, ReadOnlyMemory<byte> request, bool limitDepth = true) =>
-        UserPayload.Encode(serialization, Finished(reply), PayloadUse.Reply, UserPayload.FormOf(request), limitDepth);
+        UserPayload.Encode(serialization, ThrowIfTask(reply), PayloadUse.Reply, UserPayload.FormatOf(request), limitDepth);
 
-    private static object? Finished(object? reply) => reply is Task
+    private static object? ThrowIfTask(object? reply) => reply is Task
         ? throw new InvalidOperationException("A handler returned a task. Handlers must be synchronous. Do asynchronous work in the caller or in an effect.")
         : reply;
 }

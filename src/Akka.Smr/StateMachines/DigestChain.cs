@@ -19,10 +19,10 @@ internal sealed class DigestChain
     private const int BlockBytes = 4096;
 
     // A longer payload is represented by its hash, which bounds the size of a block.
-    private const int MostInline = 512;
+    private const int MaxInlineBytes = 512;
 
     // Marks a record of scheduled work in place of an outcome kind. The value enters digests, so no reply may ever use it.
-    private const ReplyKind AgendaChanged = (ReplyKind)255;
+    private const ReplyKind ScheduledWorkKind = (ReplyKind)255;
     private const int RecordBytes = (3 * sizeof(long)) + 1 + sizeof(int);
 
     // The digest of all previous blocks, followed by the entries of the incomplete block. It grows on demand, because most of a thousand
@@ -36,12 +36,12 @@ internal sealed class DigestChain
     /// <summary>
     /// Appends an entry's changes to the scheduled work, after the entry itself. Most entries make no such change and add no record.
     /// </summary>
-    public void AppendAgenda(Entry entry, ReadOnlySpan<byte> changes) => Append(entry, AgendaChanged, changes);
+    public void AppendScheduledWork(Entry entry, ReadOnlySpan<byte> changes) => Append(entry, ScheduledWorkKind, changes);
 
     /// <summary>Appends an entry and its outcome.</summary>
     public void Append(Entry entry, ReplyKind kind, ReadOnlySpan<byte> payload)
     {
-        if (payload.Length <= MostInline)
+        if (payload.Length <= MaxInlineBytes)
         {
             AppendHashed(entry, kind, payload.Length, payload);
             return;
@@ -95,6 +95,6 @@ internal sealed class DigestChain
     private void Reserve(int bytes)
     {
         if (bytes > _buffer.Length)
-            Array.Resize(ref _buffer, Math.Min(2 * bytes, DigestBytes + BlockBytes + RecordBytes + MostInline));
+            Array.Resize(ref _buffer, Math.Min(2 * bytes, DigestBytes + BlockBytes + RecordBytes + MaxInlineBytes));
     }
 }

@@ -27,18 +27,18 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     private ReadOnlyMemory<byte> Body { get; set; }
 
     /// <summary>Applies one part of the backup from which the group is bootstrapped.</summary>
-    public required Func<Entry, Outcome> TakePart { get; init; }
+    public required Func<Entry, Outcome> ApplyBackupPart { get; init; }
 
     /// <summary>The pending timers and effects.</summary>
-    public ScheduledWork Agenda => versions.Agenda;
+    public ScheduledWork ScheduledWork => versions.ScheduledWork;
 
     /// <summary>The command that the last entry ran, in the form needed to replay it after a rollback.</summary>
-    public DoneCommand Done => new(Body, Agenda.Answers);
+    public DoneCommand Done => new(Body, ScheduledWork.TimerAnswers);
 
     /// <summary>Resumes from a snapshot.</summary>
-    public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> agenda)
+    public void Restore(Position position, SessionTable sessions, ReadOnlySpan<byte> chain, ReadOnlyMemory<byte> scheduledWork)
     {
-        Agenda.Load(agenda);
+        ScheduledWork.Load(scheduledWork);
         Chain.Load(chain);
         Sessions = sessions;
         Position = position;
@@ -50,7 +50,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     public void Reset(Position position, SessionOptions? agreed)
     {
         Chain.Reset();
-        Agenda.Load(default);
+        ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);
         Position = position;
     }
@@ -63,8 +63,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (entry.IsStripped)
             throw new InvalidOperationException($"Cannot apply entry {entry} without its bytes: its payload was stripped.");
 
-        versions.Present?.Commands.Forget();
-        Agenda.Forget();
+        versions.CurrentOrNull?.Commands.ClearLastCommand();
+        ScheduledWork.ClearLastCommand();
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         var outcome = Dispatch(entry, read);
 
@@ -77,8 +77,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             Chain.Append(entry, ReplyKind.Done, (outcome = unbuilt.Build(entry.Id)).Payload.Span);
         else
             outcome = unbuilt.Discard(entry, Chain);
-        if (!Agenda.Changes.IsEmpty)
-            Chain.AppendAgenda(entry, Agenda.Changes.Span);
+        if (!ScheduledWork.Changes.IsEmpty)
+            Chain.AppendScheduledWork(entry, ScheduledWork.Changes.Span);
         Position = new Position(entry.Id, entry.ClusterTimeTicks, entry.UtcTicks);
         return outcome;
     }
@@ -86,13 +86,13 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     /// <summary>
     /// Looks up the outcome of a session command that this group cannot run now. Returns null if it was certainly never run.
     /// </summary>
-    public Outcome? Recall(ReadOnlyMemory<byte> payload)
+    public Outcome? LookUpOutcome(ReadOnlyMemory<byte> payload)
     {
         if (!SessionCommand.TryDecode(payload, out var command))
             return null;
-        if (command.SessionId == 0 && versions.Present?.Commands.Redirect(command.Body, Position.At) is { } elsewhere)
-            return elsewhere;
-        return Sessions.Recall(command, out var recorded) is { } verdict ? Remembered(verdict, recorded, Position.At) : null;
+        if (command.SessionId == 0 && versions.CurrentOrNull?.Commands.Redirect(command.Body, Position.At) is { } redirect)
+            return redirect;
+        return Sessions.Recall(command, out var recorded) is { } verdict ? OutcomeWithoutRunning(verdict, recorded, Position.At) : null;
     }
 
     private Outcome Dispatch(Entry entry, object? read)
@@ -103,11 +103,11 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return Run(entry, entry.Payload, read);
         if (kind == EntryKind.TimeDue)
-            return Elapse(entry);
+            return FireTimer(entry);
         if (kind == EntryKind.EffectAnswer)
-            return TakeAnswer(entry, read);
+            return ApplyEffectResult(entry, read);
         if (entry.Kind == EntryKind.RestorePart)
-            return TakePart(entry);
+            return ApplyBackupPart(entry);
         if (entry.Kind == EntryKind.MachineVersion)
             return ChangeVersion(entry);
         if (entry.Kind == EntryKind.OpenSession)
@@ -117,8 +117,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Sessions is { } agreed)
             Sessions.Adopt(agreed);
         return entry.Kind == EntryKind.Noop || entry.Kind == EntryKind.Configuration
-            ? NothingToDo(entry)
-            : CommandRunner.Said(ReplyKind.Invalid, entry.Id, $"This version does not support entries of kind {entry.Kind}.");
+            ? NoOp(entry)
+            : CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, $"This version does not support entries of kind {entry.Kind}.");
     }
 
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
@@ -128,10 +128,10 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     }
 
     /// <summary>Fires at most one timer per entry, so that each timer command has its own entry and its own random seed.</summary>
-    private Outcome Elapse(Entry entry)
+    private Outcome FireTimer(Entry entry)
     {
-        if (Agenda.TakeDue(entry.ClusterTimeTicks) is not { } timer)
-            return NothingToDo(entry);
+        if (ScheduledWork.TakeDue(entry.ClusterTimeTicks) is not { } timer)
+            return NoOp(entry);
         try
         {
             return Run(entry, timer.Command, read: null);
@@ -144,87 +144,87 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     }
 
     /// <summary>Applies an effect's result. Only the first result counts; a deposed leader may have produced another.</summary>
-    private Outcome TakeAnswer(Entry entry, object? read)
+    private Outcome ApplyEffectResult(Entry entry, object? read)
     {
         if (!EffectResult.TryDecode(entry.Payload, out var answer))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
+            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid effect result.");
 
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
-        return Agenda.TakeAnswer(answer) is { } command ? Run(entry, command, command.Length == answer.Command.Length ? read : null) : NothingToDo(entry);
+        return ScheduledWork.CompleteEffect(answer) is { } command ? Run(entry, command, command.Length == answer.Command.Length ? read : null) : NoOp(entry);
     }
 
     private Outcome ChangeVersion(Entry entry)
     {
         if (!VersionChange.TryDecode(entry.Payload.Span, out var version))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid state machine version.");
+            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The entry's payload is not a valid state machine version.");
 
         // Two leaders may both have proposed the same version change.
-        if (version > versions.InForce)
+        if (version > versions.ActiveVersion)
             versions.Switch(version);
-        return NothingToDo(entry);
+        return NoOp(entry);
     }
 
     private UnbuiltReply? TakeUnbuilt()
     {
-        if (versions.Present?.Commands is not { Unbuilt: { } unbuilt } commands)
+        if (versions.CurrentOrNull?.Commands is not { Unbuilt: { } unbuilt } commands)
             return null;
         commands.Unbuilt = null;
         return unbuilt;
     }
 
-    private static Outcome NothingToDo(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
+    private static Outcome NoOp(Entry entry) => new(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
 
     private Outcome RunInSession(Entry entry, object? read)
     {
         if (!SessionCommand.TryDecode(entry.Payload, out var command))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload is not a valid session command.");
+            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The payload is not a valid session command.");
 
         // A caller-named session moves with its entity, so this table must not be consulted for it. A proxy's session stays and records the
         // redirect, so that a late duplicate is not run if the entity moves back.
-        var elsewhere = versions.Present?.Commands.Redirect(command.Body, entry.Id);
-        if (elsewhere is not null && command.SessionId == 0)
-            return elsewhere.Value;
+        var redirect = versions.CurrentOrNull?.Commands.Redirect(command.Body, entry.Id);
+        if (redirect is not null && command.SessionId == 0)
+            return redirect.Value;
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
-            return Remembered(verdict, recorded, entry.Id);
-        var outcome = elsewhere ?? Run(entry, command.Body, read);
-        if (versions.Present?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
+            return OutcomeWithoutRunning(verdict, recorded, entry.Id);
+        var outcome = redirect ?? Run(entry, command.Body, read);
+        if (versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
             return outcome;
         outcome = TakeUnbuilt()?.Build(entry.Id) ?? outcome;
-        Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: elsewhere is not null || outcome.Kind != ReplyKind.Done);
+        Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
     }
 
     /// <summary>Returns the outcome of a session command that is not executed at this index.</summary>
-    private static Outcome Remembered(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
+    private static Outcome OutcomeWithoutRunning(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
     {
         return verdict switch
         {
             SessionVerdict.Replay => RecordedOutcome.Decode(recorded),
-            SessionVerdict.Forgotten => CommandRunner.Said(ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
-            SessionVerdict.FailureForgotten => CommandRunner.Said(ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
-            SessionVerdict.Stale => Judged(ReplyKind.StaleSequence),
-            SessionVerdict.Expired => Judged(ReplyKind.SessionExpired),
-            SessionVerdict.OutsideWindow => Judged(ReplyKind.OutsideWindow),
-            SessionVerdict.TableFull => Judged(ReplyKind.SessionTableFull),
-            SessionVerdict.Invalid => CommandRunner.Said(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
+            SessionVerdict.Forgotten => CommandRunner.TextOutcome(ReplyKind.ReplyForgotten, at, "It was done, but its reply is no longer retained; see sessions.max-reply-bytes."),
+            SessionVerdict.FailureForgotten => CommandRunner.TextOutcome(ReplyKind.Failed, at, "The command had no effect, but the reason is no longer retained; see sessions.max-reply-bytes."),
+            SessionVerdict.Stale => EmptyOutcome(ReplyKind.StaleSequence),
+            SessionVerdict.Expired => EmptyOutcome(ReplyKind.SessionExpired),
+            SessionVerdict.OutsideWindow => EmptyOutcome(ReplyKind.OutsideWindow),
+            SessionVerdict.TableFull => EmptyOutcome(ReplyKind.SessionTableFull),
+            SessionVerdict.Invalid => CommandRunner.TextOutcome(ReplyKind.Invalid, at, "The session name or the sequence number is invalid."),
             _ => throw new InvalidOperationException($"The session table returned the unexpected result {verdict} for entry {at}."),
         };
 
-        Outcome Judged(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);
+        Outcome EmptyOutcome(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);
     }
 
     private Outcome Open(Entry entry) => Sessions.Open(entry.Index, entry.ClusterTimeTicks) switch
     {
         SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
         SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
-        _ => CommandRunner.Said(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
+        _ => CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
     };
 
     private Outcome Close(Entry entry)
     {
         if (!SessionClosing.TryDecode(entry.Payload.Span, out var session))
-            return CommandRunner.Said(ReplyKind.Invalid, entry.Id, "The payload contains no session id.");
+            return CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "The payload contains no session id.");
         return Sessions.Close(session)
             ? new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload)
             : new Outcome(ReplyKind.SessionExpired, entry.Id, ReadOnlyMemory<byte>.Empty);

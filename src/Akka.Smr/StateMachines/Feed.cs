@@ -12,18 +12,18 @@ namespace Akka.Smr.StateMachines;
 internal sealed class Feed
 {
     // These limits affect replicated state. They must be the same on every node, so they are not settings.
-    private const int MostSubscriptions = 1000;
-    private const int MostNameBytes = 256;
+    private const int MaxSubscriptions = 1000;
+    private const int MaxNameBytes = 256;
 
     // Uncommitted changes of the current command.
     private readonly List<byte[]> _published = [];
-    private FeedState? _ordered;
+    private FeedState? _pendingState;
     private long _utcTicks;
     private long _nowTicks;
 
     // Changes since the last update was taken.
     private List<FilledChunk> _closed = [];
-    private bool _hasNews;
+    private bool _hasUpdate;
     private bool _isRestored;
 
     public FeedState State { get; private set; } = FeedState.Empty;
@@ -32,49 +32,49 @@ internal sealed class Feed
     public IReadOnlyList<byte[]> Published => _published;
 
     /// <summary>True if the current command changes the feed.</summary>
-    public bool IsChanging => _published.Count > 0 || _ordered is not null;
+    public bool IsChanging => _published.Count > 0 || _pendingState is not null;
 
     public void Enter(Entry entry) => (_utcTicks, _nowTicks) = (entry.UtcTicks, entry.ClusterTimeTicks);
 
     public void Publish(byte[] payload)
     {
-        if (payload.Length > EventBytes.MostPayload)
-            throw new InvalidOperationException($"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MostPayload}. Publish a reference to the data instead.");
+        if (payload.Length > EventBytes.MaxPayloadBytes)
+            throw new InvalidOperationException($"Cannot publish an event of {payload.Length} bytes: the limit is {EventBytes.MaxPayloadBytes}. Publish a reference to the data instead.");
         _published.Add(payload);
     }
 
     /// <summary>Executes a feed command and returns its reply.</summary>
-    public object Do(FeedCommand order)
+    public object Execute(FeedCommand command)
     {
-        if (order.Action == FeedAction.Trim)
+        if (command.Action == FeedAction.Trim)
         {
-            _ordered = State.Trim(order.Sequence);
-            return _ordered.First;
+            _pendingState = State.Trim(command.Sequence);
+            return _pendingState.First;
         }
 
-        if (string.IsNullOrEmpty(order.Subscription) || Encoding.UTF8.GetByteCount(order.Subscription) > MostNameBytes)
-            return new CommandFailure($"The name of a subscription must have 1 to {MostNameBytes} bytes.");
+        if (string.IsNullOrEmpty(command.Subscription) || Encoding.UTF8.GetByteCount(command.Subscription) > MaxNameBytes)
+            return new CommandFailure($"The name of a subscription must have 1 to {MaxNameBytes} bytes.");
         var subscriptions = State.Subscriptions;
-        var isKnown = subscriptions.TryGetValue(order.Subscription, out var passed);
+        var isKnown = subscriptions.TryGetValue(command.Subscription, out var committed);
         if (!isKnown)
-            passed = State.First - 1;
-        if (order.Action == FeedAction.Unsubscribe)
+            committed = State.First - 1;
+        if (command.Action == FeedAction.Unsubscribe)
         {
-            _ordered = State with { Subscriptions = subscriptions.Remove(order.Subscription) };
-            return passed;
+            _pendingState = State with { Subscriptions = subscriptions.Remove(command.Subscription) };
+            return committed;
         }
 
-        if (!isKnown && subscriptions.Count >= MostSubscriptions)
-            return new CommandFailure($"Cannot add a subscription: the limit of {MostSubscriptions} subscriptions has been reached.");
-        if (order.Action == FeedAction.Commit)
+        if (!isKnown && subscriptions.Count >= MaxSubscriptions)
+            return new CommandFailure($"Cannot add a subscription: the limit of {MaxSubscriptions} subscriptions has been reached.");
+        if (command.Action == FeedAction.Commit)
         {
-            if (order.Sequence > State.Last)
-                return new CommandFailure($"There is no event {order.Sequence}: the last one is {State.Last}.");
-            passed = isKnown ? Math.Max(passed, order.Sequence) : Math.Max(0, order.Sequence);
+            if (command.Sequence > State.Last)
+                return new CommandFailure($"There is no event {command.Sequence}: the last one is {State.Last}.");
+            committed = isKnown ? Math.Max(committed, command.Sequence) : Math.Max(0, command.Sequence);
         }
 
-        _ordered = State with { Subscriptions = subscriptions.SetItem(order.Subscription, passed) };
-        return passed;
+        _pendingState = State with { Subscriptions = subscriptions.SetItem(command.Subscription, committed) };
+        return committed;
     }
 
     /// <summary>Applies the changes of the current command, which has succeeded.</summary>
@@ -82,39 +82,39 @@ internal sealed class Feed
     {
         if (!IsChanging)
             return;
-        var state = _ordered ?? State;
+        var state = _pendingState ?? State;
         foreach (var payload in _published)
             state = state.Add(payload, _utcTicks, _nowTicks, _closed);
-        _hasNews |= state != State;
+        _hasUpdate |= state != State;
         State = state;
-        TakeBack();
+        DiscardPending();
     }
 
     /// <summary>Ends the current command and discards any changes that were not accepted.</summary>
-    public void TakeBack()
+    public void DiscardPending()
     {
         _published.Clear();
-        _ordered = null;
+        _pendingState = null;
     }
 
     /// <summary>Replaces the feed's state with a saved state.</summary>
     public void Load(FeedState state)
     {
         // The component that serves readers needs an update, unless the feed has never been used.
-        _hasNews = _isRestored = !state.IsUntouched || !State.IsUntouched;
+        _hasUpdate = _isRestored = !state.IsUntouched || !State.IsUntouched;
         _closed = [];
         State = state;
-        TakeBack();
+        DiscardPending();
     }
 
     /// <summary>Returns the changes since the last call, or null if there are none.</summary>
-    public FeedUpdated? TakeNews()
+    public FeedUpdated? TakeUpdate()
     {
-        if (!_hasNews)
+        if (!_hasUpdate)
             return null;
-        var news = new FeedUpdated(State, _closed) { IsRestored = _isRestored };
-        (_closed, _hasNews, _isRestored) = ([], false, false);
-        return news;
+        var update = new FeedUpdated(State, _closed) { IsRestored = _isRestored };
+        (_closed, _hasUpdate, _isRestored) = ([], false, false);
+        return update;
     }
 }
 

@@ -19,12 +19,12 @@ internal abstract class Handler(Type type, bool isQuery)
     /// <summary>
     /// Returns the reason why a message cannot be run, or null if it can. The result depends only on the message's types.
     /// </summary>
-    public virtual string? ObjectionTo(object message) => null;
+    public virtual string? ValidationError(object message) => null;
 
     /// <summary>Describes the handled type, and the types that its messages may wrap, for proxies.</summary>
     public virtual IEnumerable<HandledType> Describe() => [new HandledType(HandledType.NameOf(Type), IsQuery)];
 
-    /// <summary>Returns a copy for use by another actor, which calls only <see cref="ObjectionTo"/>.</summary>
+    /// <summary>Returns a copy for use by another actor, which calls only <see cref="ValidationError"/>.</summary>
     public virtual Handler Copy() => this;
 }
 

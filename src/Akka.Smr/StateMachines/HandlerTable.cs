@@ -9,7 +9,7 @@ namespace Akka.Smr.StateMachines;
 internal sealed class HandlerTable
 {
     // A hostile message can name any number of constructed types, so the cache is bounded.
-    private const int MostCached = 1024;
+    private const int MaxCachedTypes = 1024;
 
     private readonly List<Handler> _declared = [];
     private readonly Dictionary<Type, Handler> _byConcreteType = [];
@@ -44,7 +44,7 @@ internal sealed class HandlerTable
             return known;
 
         var found = _declared.Find(handler => handler.Type.IsAssignableFrom(concrete));
-        if (found is not null && _byConcreteType.Count < MostCached)
+        if (found is not null && _byConcreteType.Count < MaxCachedTypes)
             _byConcreteType.Add(concrete, found);
         return found;
     }

@@ -13,7 +13,7 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 internal static class LegacyJsonReader
 {
-    private const string Number = "$id";
+    private const string IdProperty = "$id";
     private const string TypeName = "$type";
 
     /// <summary>
@@ -34,7 +34,7 @@ internal static class LegacyJsonReader
             settings.DateParseHandling = DateParseHandling.None;
             var root = JsonConvert.DeserializeObject<JToken>(Encoding.UTF8.GetString(json), new JsonSerializerSettings { DateParseHandling = DateParseHandling.None });
             if (root is JContainer container)
-                Unnumber(container);
+                RemoveIds(container);
             part = root?.ToObject(type, JsonSerializer.Create(settings));
             return type.IsInstanceOfType(part);
         }
@@ -49,14 +49,14 @@ internal static class LegacyJsonReader
     /// Removes the <c>$id</c> from immutable collections. Objects carry ids so that other objects can refer to them, but the deserializer
     /// rejects an id on a dictionary that only a constructor can fill.
     /// </summary>
-    private static void Unnumber(JContainer root)
+    private static void RemoveIds(JContainer root)
     {
         foreach (var numbered in root.DescendantsAndSelf().OfType<JObject>().Where(IsImmutable).ToArray())
-            numbered.Remove(Number);
+            numbered.Remove(IdProperty);
     }
 
     private static bool IsImmutable(JObject one) =>
-        one[Number] is not null && one[TypeName]?.Value<string>()?.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal) == true;
+        one[IdProperty] is not null && one[TypeName]?.Value<string>()?.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal) == true;
 
     /// <summary>Binds types that the compiler or LINQ generated, and that cannot be constructed, to lists.</summary>
     private sealed class Binder : DefaultSerializationBinder

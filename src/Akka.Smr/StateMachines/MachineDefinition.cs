@@ -9,12 +9,12 @@ internal sealed class MachineDefinition
 {
     private bool _isClosed;
 
-    public MachineDefinition() => Agenda = new ScheduledWork { Handlers = Handlers };
+    public MachineDefinition() => ScheduledWork = new ScheduledWork { Handlers = Handlers };
 
     public HandlerTable Handlers { get; } = new();
 
     /// <summary>The pending timers and effects.</summary>
-    public ScheduledWork Agenda { get; set; }
+    public ScheduledWork ScheduledWork { get; set; }
 
     /// <summary>The version of the state machine class.</summary>
     public int Version { get; private set; } = 1;
@@ -73,13 +73,13 @@ internal sealed class MachineDefinition
     }
 
     /// <summary>Reads the versions from the class's <see cref="StateMachineVersionAttribute"/>.</summary>
-    public void Describe(Type machine)
+    public void ReadVersionAttribute(Type machine)
     {
-        if (machine.GetCustomAttributes(typeof(StateMachineVersionAttribute), inherit: true) is not [StateMachineVersionAttribute said, ..])
+        if (machine.GetCustomAttributes(typeof(StateMachineVersionAttribute), inherit: true) is not [StateMachineVersionAttribute attribute, ..])
             return;
-        (Version, Since) = (said.Version, said.Since == 0 ? said.Version : said.Since);
+        (Version, Since) = (attribute.Version, attribute.Since == 0 ? attribute.Version : attribute.Since);
         if (Since < 1 || Version < Since)
-            throw new InvalidOperationException($"{machine} declares version {said.Version} and Since = {said.Since}. Versions start at 1, and Since must not exceed the version.");
+            throw new InvalidOperationException($"{machine} declares version {attribute.Version} and Since = {attribute.Since}. Versions start at 1, and Since must not exceed the version.");
     }
 
     public void Declare(Action<IBufferWriter<byte>> digest)

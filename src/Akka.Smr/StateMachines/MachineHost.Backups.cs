@@ -19,54 +19,54 @@ internal sealed partial class MachineHost
     private SessionOptions? _agreedSessions;
 
     /// <summary>The range of indexes that the restore skipped, and that this group never has.</summary>
-    private RestoreIndexGap _lost;
+    private RestoreIndexGap _indexGap;
 
     /// <summary>Waits for a backup if the group's log does not start at the first index.</summary>
-    private void AwaitBackup(SnapshotMeta founding)
+    private void AwaitBackup(SnapshotMeta initialSnapshot)
     {
-        _mode = founding.Id.Index > LogIndex.Zero ? new MachineMode.AwaitingBackup(new MemoryStream()) : new MachineMode.Running();
-        _agreedSessions = founding.Configuration.Sessions;
-        _lost = default;
-        TellBackup(fault: null);
+        _mode = initialSnapshot.Id.Index > LogIndex.Zero ? new MachineMode.AwaitingBackup(new MemoryStream()) : new MachineMode.Running();
+        _agreedSessions = initialSnapshot.Configuration.Sessions;
+        _indexGap = default;
+        ReportBackupProgress(fault: null);
     }
 
-    private void TellBackup(string? fault)
+    private void ReportBackupProgress(string? fault)
     {
         if (_mode is MachineMode.AwaitingBackup awaiting)
             _replica.Tell(new BackupAwaited(awaiting.Received.Length, fault), _self);
     }
 
-    private Outcome TakePart(Entry entry)
+    private Outcome ApplyBackupPart(Entry entry)
     {
-        var nothingToSay = new Outcome(ReplyKind.Done, entry.Id, Protocol.Serialization.UserPayload.NullPayload);
-        if (RestorePart.IsRelease(entry.Payload.Span))
+        var emptyOutcome = new Outcome(ReplyKind.Done, entry.Id, Protocol.Serialization.UserPayload.NullPayload);
+        if (RestorePart.IsResumeMarker(entry.Payload.Span))
         {
-            _entries.Agenda.Rest(false);
-            return nothingToSay;
+            _entries.ScheduledWork.SetSuspended(false);
+            return emptyOutcome;
         }
 
         // Ignore duplicate parts: a new leader may have resumed at the same offset as the previous one.
         if (!RestorePart.TryDecode(entry.Payload, out var part)
             || _mode is not MachineMode.AwaitingBackup { Received: var backup } || part.Offset != backup.Length)
-            return nothingToSay;
+            return emptyOutcome;
         backup.Write(part.Bytes.Span);
         if (!part.IsLast)
         {
-            TellBackup(fault: null);
-            return nothingToSay;
+            ReportBackupProgress(fault: null);
+            return emptyOutcome;
         }
 
         try
         {
             Restore(Backup.Read(backup.GetBuffer().AsMemory(0, (int)backup.Length)), part.At, entry);
-            return nothingToSay;
+            return emptyOutcome;
         }
-        catch (InvalidDataException unfit)
+        catch (InvalidDataException invalid)
         {
             // All replicas reach the same result and start over.
             backup.SetLength(0);
-            TellBackup(unfit.Message);
-            return CommandRunner.Said(ReplyKind.Failed, entry.Id, unfit.Message);
+            ReportBackupProgress(invalid.Message);
+            return CommandRunner.TextOutcome(ReplyKind.Failed, entry.Id, invalid.Message);
         }
     }
 
@@ -76,8 +76,8 @@ internal sealed partial class MachineHost
         if (last < first || last > backup.Header.Last.Value)
             throw new InvalidDataException($"The backup covers indexes {first} to {backup.Header.Last}, but index {at} is to be restored. Set restore-at to an index in that range.");
 
-        Begin(backup);
-        BeginRollbackLog(TakeBase(backup.Header.Snapshot.Id.Index));
+        LoadBackupSnapshot(backup);
+        BeginRollbackLog(TakeRollbackBase(backup.Header.Snapshot.Id.Index));
         foreach (var old in backup.Entries)
         {
             if (old.Index.Value <= last)
@@ -87,47 +87,47 @@ internal sealed partial class MachineHost
         // This group's own session limits apply. Timers and effects stay suspended until an operator resumes them.
         if (_agreedSessions is { } agreed)
             _entries.Sessions.Adopt(agreed);
-        _entries.Agenda.Rest(_entries.Agenda.HasPlans);
-        _entries.Agenda.Feed.Load(_entries.Agenda.Feed.State.BeginAnew());
-        _versions.Current.Commands.Forget();
-        _entries.Agenda.Forget();
-        (_mode, _lost) = (new MachineMode.Running(), new RestoreIndexGap(last, entry.Index.Value));
-        BeginRollbackLog(TakeBase(entry.Index));
+        _entries.ScheduledWork.SetSuspended(_entries.ScheduledWork.HasPendingWork);
+        _entries.ScheduledWork.Feed.Load(_entries.ScheduledWork.Feed.State.ResetAfterRestore());
+        _versions.Current.Commands.ClearLastCommand();
+        _entries.ScheduledWork.ClearLastCommand();
+        (_mode, _indexGap) = (new MachineMode.Running(), new RestoreIndexGap(last, entry.Index.Value));
+        BeginRollbackLog(TakeRollbackBase(entry.Index));
         _log.Info("Group {0} was restored to index {1} of its backup, and continues at index {2}.", _settings.Name, last, entry.Index);
-        TellVersion();
+        ReportVersion();
     }
 
-    private void Begin(Backup backup)
+    private void LoadBackupSnapshot(Backup backup)
     {
         var snapshot = backup.Header.Snapshot;
         if (snapshot.Length == 0)
         {
             _versions.Restore(1);
-            _versions.Current.BeginAnew(snapshot.Id.Index);
+            _versions.Current.ResetToInitial(snapshot.Id.Index);
             _entries.Reset(new Position(snapshot.Id, snapshot.ClusterTimeTicks, 0), snapshot.Configuration.Sessions);
             return;
         }
 
         var restorer = new SnapshotRestorer(snapshot, ActorRefs.Nobody, _versions, _settings);
-        restorer.Take(new SnapshotRead(snapshot.Id, 0, backup.State, IsLast: true));
-        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.Agenda);
+        restorer.Apply(new SnapshotRead(snapshot.Id, 0, backup.State, IsLast: true));
+        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
     }
 
     private void RunRestored(Entry old)
     {
         _entries.Run(old);
         if (old.Kind == EntryKind.MachineVersion)
-            BeginRollbackLog(TakeBase(old.Index));
+            BeginRollbackLog(TakeRollbackBase(old.Index));
         if (_rollback is null)
             return;
         if (_versions.Current.Commands.IsDone)
-            Keep(old);
-        if (_versions.Current.Commands.IsSpoiled)
+            RecordForRollback(old);
+        if (_versions.Current.Commands.NeedsRollback)
             RollBack();
     }
 
     /// <summary>Takes an in-memory rollback base of any size, because this replica's store holds no earlier snapshot to read.</summary>
-    private Checkpoint? TakeBase(LogIndex at) => _versions.Current is { Definition.Accept: null } present
-        ? Checkpoint.Take(present.Declared, present.Codec, at, long.MaxValue)
+    private Checkpoint? TakeRollbackBase(LogIndex at) => _versions.Current is { Definition.Accept: null } current
+        ? Checkpoint.Take(current.Declared, current.Codec, at, long.MaxValue)
         : null;
 }

@@ -13,10 +13,10 @@ internal sealed partial class MachineHost
     // The batch whose last command threw. It is suspended while the rollback base is read from the store.
     private Batch? _interrupted;
 
-    private void Begin(RestoreSnapshot request)
+    private void OnRestoreSnapshot(RestoreSnapshot request)
     {
         AbandonTaking("A snapshot is being installed.");
-        ForgetApplies();
+        DropQueuedEntries();
         _interrupted = null;
         _rollback?.Reset();
         if (request.Snapshot.Length > 0)
@@ -26,18 +26,18 @@ internal sealed partial class MachineHost
         }
 
         // The empty snapshot of a new group: start from the constructor's state, at whatever index the log begins.
-        var founding = request.Snapshot;
+        var initialSnapshot = request.Snapshot;
         _versions.Restore(1);
-        _entries.Reset(new Position(founding.Id, founding.ClusterTimeTicks, 0), founding.Configuration.Sessions);
-        BeginRollbackLog(_versions.Present?.BeginAnew(founding.Id.Index));
-        AwaitBackup(founding);
-        AnswerRestored();
+        _entries.Reset(new Position(initialSnapshot.Id, initialSnapshot.ClusterTimeTicks, 0), initialSnapshot.Configuration.Sessions);
+        BeginRollbackLog(_versions.CurrentOrNull?.ResetToInitial(initialSnapshot.Id.Index));
+        AwaitBackup(initialSnapshot);
+        ReportRestored();
     }
 
     /// <summary>
     /// Drops queued entries, which the incoming snapshot covers. Queued queries and digest requests are still valid after it.
     /// </summary>
-    private void ForgetApplies()
+    private void DropQueuedEntries()
     {
         for (var count = _waiting.Count; count > 0; count--)
         {
@@ -56,13 +56,13 @@ internal sealed partial class MachineHost
         store.Tell(restorer.Request, _self);
     }
 
-    private void Take(SnapshotRead read)
+    private void OnSnapshotRead(SnapshotRead read)
     {
         if (_mode is not MachineMode.Restoring { Restorer: var restorer } || !restorer.IsExpected(read))
             return;
         try
         {
-            if (!restorer.Take(read))
+            if (!restorer.Apply(read))
             {
                 restorer.Store.Tell(restorer.Request, _self);
                 return;
@@ -70,7 +70,7 @@ internal sealed partial class MachineHost
         }
         catch (UnreadablePartException unreadable)
         {
-            throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {unreadable.Message} {UnreadablePartException.OnceItIsStored}", unreadable);
+            throw new InvalidDataException($"The {restorer.Snapshot} can't be restored: {unreadable.Message} {UnreadablePartException.RemedyForStoredState}", unreadable);
         }
         catch (Exception thrown) when (thrown is not UnknownVersionException)
         {
@@ -81,39 +81,39 @@ internal sealed partial class MachineHost
         _mode = new MachineMode.Running();
         if (restorer.IsRollback)
         {
-            RunAgain();
+            ReplaySinceBase();
             RunWaiting();
             return;
         }
 
-        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.Agenda);
-        _lost = restorer.Header.Lost;
+        _entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
+        _indexGap = restorer.Header.IndexGap;
         BeginRollbackLog(restorer.Checkpoint);
         if (restorer.Checkpoint is null)
         {
-            _rollback?.FoundLarge();
+            _rollback?.MarkLarge();
             _rollback?.Advance(restorer.Snapshot, restorer.Store);
         }
 
-        AnswerRestored();
+        ReportRestored();
     }
 
-    private void Refuse(SnapshotUnreadable unreadable)
+    private void OnSnapshotUnreadable(SnapshotUnreadable unreadable)
     {
         if (_mode is not MachineMode.Restoring { Restorer: var restorer } || restorer.Snapshot.Id != unreadable.Id)
             return;
 
         // A snapshot that a rollback cannot find may only be outdated. The next incarnation reads the snapshot that it really needs.
-        throw unreadable.Failure.IsDamage && !restorer.IsRollback
+        throw unreadable.Failure.IsCorrupt && !restorer.IsRollback
             ? new CorruptSnapshotException(unreadable.Failure.Reason)
             : new InvalidDataException($"The {restorer.Snapshot} can't be read: {unreadable.Failure.Reason}");
     }
 
-    private void AnswerRestored()
+    private void ReportRestored()
     {
-        TellVersion();
+        ReportVersion();
         var at = _entries.Position.At.Index;
-        _replica.Tell(new EntriesApplied(at, default, default) { Feed = _entries.Agenda.Feed.TakeNews() }, _self);
+        _replica.Tell(new EntriesApplied(at, default, default) { Feed = _entries.ScheduledWork.Feed.TakeUpdate() }, _self);
         RunWaiting();
     }
 

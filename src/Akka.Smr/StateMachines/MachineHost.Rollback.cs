@@ -16,14 +16,14 @@ internal sealed partial class MachineHost
     /// <summary>Starts an empty rollback log. The base may be supplied later.</summary>
     private void BeginRollbackLog(Checkpoint? @base)
     {
-        _rollback = _versions.Present is { Definition.Accept: null } ? new RollbackLog(_settings) : null;
+        _rollback = _versions.CurrentOrNull is { Definition.Accept: null } ? new RollbackLog(_settings) : null;
         if (@base is not null)
             _rollback?.Advance(@base);
     }
 
-    private void Keep(Entry entry)
+    private void RecordForRollback(Entry entry)
     {
-        _rollback!.Keep(entry, _entries.Done);
+        _rollback!.Add(entry, _entries.Done);
         if (_rollback.IsCheckpointDue && _trustsCheckpoints)
             TakeCheckpoint();
     }
@@ -34,7 +34,7 @@ internal sealed partial class MachineHost
         if (_rollback!.Checkpoint is { } checkpoint)
         {
             Restore(checkpoint);
-            RunAgain();
+            ReplaySinceBase();
             return true;
         }
 
@@ -47,10 +47,10 @@ internal sealed partial class MachineHost
     /// Replays the commands that succeeded since the base, which has just been restored. Replies, sessions and the digest stay as they are,
     /// because the failed command touched only the user's state. A new checkpoint saves the next exception from repeating this work.
     /// </summary>
-    private void RunAgain()
+    private void ReplaySinceBase()
     {
         foreach (var (entry, command) in _rollback!.Since)
-            _versions.Current.Commands.Again(entry, command);
+            _versions.Current.Commands.Replay(entry, command);
         if (_rollback.Since.Count > 0 && !_rollback.IsLarge && _trustsCheckpoints)
             TakeCheckpoint();
     }
@@ -63,7 +63,7 @@ internal sealed partial class MachineHost
         }
         catch (Exception thrown) when (_trustsCheckpoints && checkpoint.At > LogIndex.Zero)
         {
-            throw new UselessCheckpointException(checkpoint.At, thrown);
+            throw new CheckpointRestoreException(checkpoint.At, thrown);
         }
     }
 
@@ -82,10 +82,10 @@ internal sealed partial class MachineHost
             // The state and the older checkpoint are still valid. Each rollback replays everything since that checkpoint.
             _log.Error(
                 thrown, "The state machine of group {0} could not take a checkpoint at {1}, so rolling back after an exception in a handler will be slow. {2}", _settings.Name, _entries.Position.At,
-                thrown is UnreadablePartException ? $"{thrown.Message} {UnreadablePartException.WhileItLives}" : thrown.Message);
+                thrown is UnreadablePartException ? $"{thrown.Message} {UnreadablePartException.RemedyForLiveState}" : thrown.Message);
         }
 
-        _rollback!.FoundLarge();
+        _rollback!.MarkLarge();
     }
 }
 
@@ -93,5 +93,5 @@ internal sealed partial class MachineHost
 /// The user's code threw while restoring a state that it had saved. The log that produced the state still exists, so a new instance replays
 /// it and rolls back only to the state that it started with.
 /// </summary>
-internal sealed class UselessCheckpointException(LogIndex at, Exception cause)
+internal sealed class CheckpointRestoreException(LogIndex at, Exception cause)
     : Exception($"The state machine could not restore its own state as of {at}: {cause.Message}", cause);

@@ -12,7 +12,7 @@ internal sealed partial class MachineHost
 {
     private SnapshotTaker? _taker;
 
-    private void Begin(TakeSnapshot request)
+    private void OnTakeSnapshot(TakeSnapshot request)
     {
         AbandonTaking("Another snapshot was requested.");
         if (request.Snapshot.Id != _entries.Position.At)
@@ -35,11 +35,11 @@ internal sealed partial class MachineHost
 
         try
         {
-            _taker = new SnapshotTaker(request, _entries, _versions, _settings, _lost);
+            _taker = new SnapshotTaker(request, _entries, _versions, _settings, _indexGap);
         }
         catch (Exception thrown)
         {
-            TakingThrew(request.Store, request.Snapshot.Id, thrown);
+            OnTakingFailed(request.Store, request.Snapshot.Id, thrown);
             return;
         }
 
@@ -56,13 +56,13 @@ internal sealed partial class MachineHost
         }
         catch (Exception thrown)
         {
-            ForgetTaking(id);
-            TakingThrew(taker.Store, id, thrown);
+            ReleaseTaker(id);
+            OnTakingFailed(taker.Store, id, thrown);
         }
     }
 
     /// <summary>Called when the store has accepted a piece and verified that its parts can be deserialized.</summary>
-    private void Appended(EntryId id)
+    private void OnSnapshotAppended(EntryId id)
     {
         if (_taker is { IsComplete: true } taker && taker.Id == id && taker.Checkpoint is { } checkpoint)
             _rollback?.Advance(checkpoint);
@@ -71,7 +71,7 @@ internal sealed partial class MachineHost
     }
 
     /// <summary>Abandons this snapshot. The state itself is unaffected.</summary>
-    private void TakingThrew(IActorRef store, EntryId id, Exception thrown)
+    private void OnTakingFailed(IActorRef store, EntryId id, Exception thrown)
     {
         _log.Error(thrown, "The state machine of group {0} could not take its snapshot {1}", _settings.Name, id);
         Abandon(store, id, thrown.Message);
@@ -84,28 +84,28 @@ internal sealed partial class MachineHost
         if (_taker is { IsComplete: false } taker)
             Abandon(taker.Store, taker.Id, reason);
         if (_taker is not null)
-            ForgetTaking(_taker.Id);
+            ReleaseTaker(_taker.Id);
     }
 
-    private void ForgetTaking(EntryId id)
+    private void ReleaseTaker(EntryId id)
     {
         if (_taker is not { } taker || taker.Id != id)
             return;
         _taker = null;
-        taker.End();
+        taker.Release();
     }
 
     /// <summary>
     /// Called when this replica's own snapshot is durable. It becomes the rollback base of a state too large for a checkpoint.
     /// </summary>
-    private void TakeAsBase(SnapshotMeta snapshot)
+    private void OnSnapshotStored(SnapshotMeta snapshot)
     {
         if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
             return;
-        ForgetTaking(snapshot.Id);
+        ReleaseTaker(snapshot.Id);
         if (_rollback is null || taker.Checkpoint is not null)
             return;
-        _rollback.FoundLarge();
+        _rollback.MarkLarge();
         _rollback.Advance(snapshot, taker.Store);
 
         // A rollback in progress is reading the older snapshot, but the commands to replay on it were just discarded. Restart it.

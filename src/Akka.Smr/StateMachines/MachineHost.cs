@@ -23,7 +23,7 @@ internal sealed partial class MachineHost
     private readonly IActorRef _replica;
     private readonly ILoggingAdapter _log;
     private readonly EntryRunner _entries;
-    private (int Version, bool AwaitsBackup) _told;
+    private (int Version, bool AwaitsBackup) _reported;
     private MachineMode _mode = new MachineMode.Running();
 
     public MachineHost(StateMachineVersions versions, StartMachine start, IActorContext actor, ILoggingAdapter log)
@@ -33,31 +33,31 @@ internal sealed partial class MachineHost
         _self = actor.Self;
         _replica = actor.Parent;
         _log = log;
-        _entries = new EntryRunner(versions, _settings.Sessions) { TakePart = TakePart, Group = start.Group };
-        versions.RunBy(_entries);
+        _entries = new EntryRunner(versions, _settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
+        versions.SetRunner(_entries);
         _trustsCheckpoints = start.TrustsCheckpoints;
-        BeginRollbackLog(versions.Present?.InitialAt(LogIndex.Zero));
+        BeginRollbackLog(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }
 
     /// <summary>
     /// Reports the active version and its command reader to the replica, unless nothing has changed since the last report.
     /// </summary>
-    public void TellVersion()
+    public void ReportVersion()
     {
         var awaitsBackup = _mode is MachineMode.AwaitingBackup;
-        var present = (_versions.InForce, awaitsBackup);
-        if (_told == present)
+        var current = (_versions.ActiveVersion, awaitsBackup);
+        if (_reported == current)
             return;
-        _told = present;
-        var machine = awaitsBackup ? null : _versions.Present;
+        _reported = current;
+        var machine = awaitsBackup ? null : _versions.CurrentOrNull;
         _replica.Tell(
             new MachineStarted(machine?.Definition.Handlers.Describe() ?? [])
             {
                 Reader = machine?.NewReader(),
-                Version = _versions.InForce,
+                Version = _versions.ActiveVersion,
                 Newest = _versions.Newest.Definition.Version,
                 AwaitsBackup = awaitsBackup,
-                Lost = _lost,
+                IndexGap = _indexGap,
             },
             _self);
     }
@@ -85,7 +85,7 @@ internal sealed partial class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeAgenda when _mode is MachineMode.Restoring:
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork when _mode is MachineMode.Restoring:
                 // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
                 return true;
@@ -99,29 +99,29 @@ internal sealed partial class MachineHost
             case ComputeDigest digest:
                 Answer(digest);
                 return true;
-            case DescribeAgenda:
-                _replica.Tell(_entries.Agenda.Describe(), _self);
+            case DescribeScheduledWork:
+                _replica.Tell(_entries.ScheduledWork.Describe(), _self);
                 return true;
             case TakeSnapshot take:
-                Begin(take);
+                OnTakeSnapshot(take);
                 return true;
             case SnapshotAppended appended:
-                Appended(appended.Id);
+                OnSnapshotAppended(appended.Id);
                 return true;
             case SnapshotNotStored lost:
-                ForgetTaking(lost.Id);
+                ReleaseTaker(lost.Id);
                 return true;
             case SnapshotStored stored:
-                TakeAsBase(stored.Snapshot);
+                OnSnapshotStored(stored.Snapshot);
                 return true;
             case RestoreSnapshot restore:
-                Begin(restore);
+                OnRestoreSnapshot(restore);
                 return true;
             case SnapshotRead read:
-                Take(read);
+                OnSnapshotRead(read);
                 return true;
             case SnapshotUnreadable unreadable:
-                Refuse(unreadable);
+                OnSnapshotUnreadable(unreadable);
                 return true;
             default:
                 return false;
@@ -135,37 +135,37 @@ internal sealed partial class MachineHost
         while (batch.Next < entries.Length)
         {
             var entry = entries[batch.Next];
-            var outcome = _entries.Run(entry, batch.Read);
-            batch.Done(outcome);
+            var outcome = _entries.Run(entry, batch.DecodedCommand);
+            batch.Complete(outcome);
             if (outcome.Kind == ReplyKind.Failed && entry.Kind.Unchecked == EntryKind.TimeDue)
                 _log.Warning("The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}", _settings.Name, entry.Id, Encoding.UTF8.GetString(outcome.Payload.Span));
             if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0)
                 _replica.Tell(new DigestReached(entry.Index, _entries.Chain.Digest()), _self);
             if (entry.Kind == EntryKind.MachineVersion)
-                VersionChanged();
+                OnVersionChanged();
             if (_rollback is null)
                 continue;
             if (_versions.Current.Commands.IsDone)
-                Keep(entry);
-            if (_versions.Current.Commands.IsSpoiled && !RollBack())
+                RecordForRollback(entry);
+            if (_versions.Current.Commands.NeedsRollback && !RollBack())
             {
                 _interrupted = batch;
                 return;
             }
         }
 
-        _replica.Tell(batch.Applied(_entries.Position.At.Index) with { Agenda = _entries.Agenda.TakeNews(), Feed = _entries.Agenda.Feed.TakeNews() }, _self);
+        _replica.Tell(batch.Applied(_entries.Position.At.Index) with { ScheduledWork = _entries.ScheduledWork.TakeUpdate(), Feed = _entries.ScheduledWork.Feed.TakeUpdate() }, _self);
     }
 
     /// <summary>
     /// Starts a new rollback base after a version change, so that new code never replays commands from before the change.
     /// </summary>
-    private void VersionChanged()
+    private void OnVersionChanged()
     {
-        var (present, at) = (_versions.Current, _entries.Position.At);
-        BeginRollbackLog(present.Definition.Accept is null ? Checkpoint.Take(present.Declared, present.Codec, at.Index, long.MaxValue) : null);
-        _log.Info("Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, _versions.InForce, at);
-        TellVersion();
+        var (current, at) = (_versions.Current, _entries.Position.At);
+        BeginRollbackLog(current.Definition.Accept is null ? Checkpoint.Take(current.Declared, current.Codec, at.Index, long.MaxValue) : null);
+        _log.Info("Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, _versions.ActiveVersion, at);
+        ReportVersion();
     }
 
     private void Run(RunQueries request)
@@ -179,7 +179,7 @@ internal sealed partial class MachineHost
     private Outcome Answer(in PendingQuery query) =>
         _mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default) // There is no state yet.
         : query.Refusal is { } refusal
-            ? _entries.Recall(query.Payload) ?? CommandRunner.Said(ReplyKind.Invalid, EntryId.Zero, refusal)
+            ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
             : _versions.Current.Commands.Query(query.Payload, _entries.Position);
 
     private void Answer(ComputeDigest request)
@@ -197,7 +197,7 @@ internal sealed partial class MachineHost
 
     private string? DigestOfState()
     {
-        if (_versions.Present?.Definition.Digest is not { } write)
+        if (_versions.CurrentOrNull?.Definition.Digest is not { } write)
             return null;
         try
         {
@@ -220,7 +220,7 @@ internal sealed partial class MachineHost
         AbandonTaking("The state machine has failed.");
         _waiting.Clear();
         _interrupted = null;
-        _replica.Tell(new MachineFailed(_entries.Position.At.Index.Next, cause) { BlamesCheckpoint = cause is UselessCheckpointException }, _self);
+        _replica.Tell(new MachineFailed(_entries.Position.At.Index.Next, cause) { IsCausedByCheckpoint = cause is CheckpointRestoreException }, _self);
     }
 
     /// <summary>A batch of entries to apply, and the progress through it.</summary>
@@ -233,9 +233,9 @@ internal sealed partial class MachineHost
         public int Next { get; private set; }
 
         /// <summary>The command of the next entry, if the replica has already deserialized it.</summary>
-        public object? Read => Next < request.Read.Length ? request.Read.Span[Next] : null;
+        public object? DecodedCommand => Next < request.DecodedCommands.Length ? request.DecodedCommands.Span[Next] : null;
 
-        public void Done(in Outcome outcome)
+        public void Complete(in Outcome outcome)
         {
             if (request.WantReplies)
                 _outcomes[Next] = outcome;

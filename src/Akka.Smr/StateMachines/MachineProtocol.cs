@@ -19,7 +19,7 @@ internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantRepl
     /// The deserialized commands, with null for each that is not deserialized yet; empty if none is. The state machine takes ownership of
     /// the objects, and may mutate or keep them.
     /// </summary>
-    public ReadOnlyMemory<object?> Read { get; init; }
+    public ReadOnlyMemory<object?> DecodedCommands { get; init; }
 
     /// <summary>The replica's waiter id for each entry. The ids are returned with the outcomes.</summary>
     public ReadOnlyMemory<long> Waiters { get; init; }
@@ -32,7 +32,7 @@ internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantRepl
 internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiters, ReadOnlyMemory<Outcome> Outcomes) : ILocalMessage
 {
     /// <summary>The changes to the scheduled work; null if there are none.</summary>
-    public ScheduledWorkChanged? Agenda { get; init; }
+    public ScheduledWorkChanged? ScheduledWork { get; init; }
 
     /// <summary>The changes to the event feed; null if there are none.</summary>
     public FeedUpdated? Feed { get; init; }
@@ -68,7 +68,7 @@ internal sealed record QueriesRun(ReadOnlyMemory<PendingQuery> Queries, ReadOnly
 internal sealed record TakeSnapshot(SnapshotMeta Snapshot, IActorRef Store) : ILocalMessage
 {
     /// <summary>The format version that all members can read, because any of them may receive this snapshot.</summary>
-    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
+    public PayloadFormatVersion FormatVersion { get; init; } = PayloadFormatVersion.First;
 }
 
 /// <summary>
@@ -89,9 +89,9 @@ internal sealed record DigestReached(LogIndex At, ReadOnlyMemory<byte> Chain) : 
 internal sealed record MachineFailed(LogIndex At, Exception Cause) : ILocalMessage
 {
     /// <summary>
-    /// True if the next instance would get further without taking checkpoints; see <see cref="UselessCheckpointException"/>.
+    /// True if the next instance would get further without taking checkpoints; see <see cref="CheckpointRestoreException"/>.
     /// </summary>
-    public bool BlamesCheckpoint { get; init; }
+    public bool IsCausedByCheckpoint { get; init; }
 }
 
 /// <summary>
@@ -114,7 +114,7 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     public bool AwaitsBackup { get; init; }
 
     /// <summary>The range of indexes that a restore skipped, and that this group never has.</summary>
-    public RestoreIndexGap Lost { get; init; }
+    public RestoreIndexGap IndexGap { get; init; }
 }
 
 /// <summary>The first message to the state machine. The reply is <see cref="MachineStarted"/>.</summary>
@@ -128,6 +128,6 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 }
 
 /// <summary>From the state machine: progress of the restore from a backup.</summary>
-/// <param name="Taken">The number of bytes received.</param>
+/// <param name="ReceivedBytes">The number of bytes received.</param>
 /// <param name="Fault">The reason why the last backup was rejected; null if none was.</param>
-internal sealed record BackupAwaited(long Taken, string? Fault) : ILocalMessage;
+internal sealed record BackupAwaited(long ReceivedBytes, string? Fault) : ILocalMessage;

@@ -17,10 +17,10 @@ internal sealed class NonDeterministicFailure(Assembly machine)
 
     /// <summary>Returns true if an exception from a handler may be local to this replica.</summary>
     public static bool InHandler(Exception thrown) =>
-        Any(thrown, static one => IsShortageItself(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException);
+        Any(thrown, static one => IsResourceException(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException);
 
     /// <summary>Returns true if the exception reports a lack of memory or stack, which may be temporary.</summary>
-    public static bool IsShortage(Exception thrown) => Any(thrown, IsShortageItself);
+    public static bool IsResourceExhaustion(Exception thrown) => Any(thrown, IsResourceException);
 
     /// <summary>
     /// Returns true if an exception from deserializing a command may be local to this replica. The payload is untrusted, and it controls
@@ -37,7 +37,7 @@ internal sealed class NonDeterministicFailure(Assembly machine)
         _ => false,
     });
 
-    private static bool IsShortageItself(Exception thrown) => thrown is OutOfMemoryException or InsufficientExecutionStackException;
+    private static bool IsResourceException(Exception thrown) => thrown is OutOfMemoryException or InsufficientExecutionStackException;
 
     private static bool IsMissingAssembly(Exception thrown) =>
         thrown is BadImageFormatException or FileLoadException || (thrown is FileNotFoundException missing && IsAssemblyName(missing.FileName));
@@ -45,11 +45,11 @@ internal sealed class NonDeterministicFailure(Assembly machine)
     // Only a file that the runtime misses has an assembly's full name. A handler that opens a file itself breaks a different rule.
     private static bool IsAssemblyName(string? name) => name is not null && name.Contains(", Version=", StringComparison.Ordinal);
 
-    private static bool Any(Exception thrown, Func<Exception, bool> isOne)
+    private static bool Any(Exception thrown, Func<Exception, bool> predicate)
     {
         for (Exception? one = thrown; one is not null; one = one.InnerException)
         {
-            if (isOne(one) || (one is AggregateException many && many.InnerExceptions.Any(inner => Any(inner, isOne))))
+            if (predicate(one) || (one is AggregateException many && many.InnerExceptions.Any(inner => Any(inner, predicate))))
                 return true;
         }
 

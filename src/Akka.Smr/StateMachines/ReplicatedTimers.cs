@@ -21,7 +21,7 @@ namespace Akka.Smr.StateMachines;
 /// </remarks>
 public sealed class ReplicatedTimers
 {
-    private static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly MachineDefinition _machine;
 
@@ -31,7 +31,7 @@ public sealed class ReplicatedTimers
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
     /// <param name="timeout">The delay from now. Zero fires the timer right after the current command.</param>
-    public void StartSingleTimer(string key, object message, TimeSpan timeout) => _machine.Agenda.StartTimer(key, message, timeout, TimeSpan.Zero);
+    public void StartSingleTimer(string key, object message, TimeSpan timeout) => _machine.ScheduledWork.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces any timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />
@@ -47,16 +47,16 @@ public sealed class ReplicatedTimers
     /// <param name="interval">The time between runs; at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(interval, ShortestInterval);
-        _machine.Agenda.StartTimer(key, message, initialDelay, interval);
+        ArgumentOutOfRangeException.ThrowIfLessThan(interval, MinInterval);
+        _machine.ScheduledWork.StartTimer(key, message, initialDelay, interval);
     }
 
     /// <summary>Returns true if a timer with this key is pending. It can also be called in a query.</summary>
-    public bool IsTimerActive(string key) => _machine.Agenda.IsTimerActive(key);
+    public bool IsTimerActive(string key) => _machine.ScheduledWork.IsTimerActive(key);
 
     /// <summary>Cancels the timer with this key, if there is one.</summary>
-    public void Cancel(string key) => _machine.Agenda.CancelTimer(key);
+    public void Cancel(string key) => _machine.ScheduledWork.CancelTimer(key);
 
     /// <summary>Cancels all timers.</summary>
-    public void CancelAll() => _machine.Agenda.CancelAllTimers();
+    public void CancelAll() => _machine.ScheduledWork.CancelAllTimers();
 }

@@ -32,7 +32,7 @@ internal sealed class RollbackLog(GroupSettings settings)
     public bool IsLarge => _isLarge;
 
     /// <summary>Records a successful command.</summary>
-    public void Keep(Entry entry, in DoneCommand command)
+    public void Add(Entry entry, in DoneCommand command)
     {
         _since.Add((entry, command));
         _bytes += entry.Size;
@@ -46,7 +46,7 @@ internal sealed class RollbackLog(GroupSettings settings)
         Checkpoint = checkpoint;
         Stored = null;
         _isLarge = false;
-        ForgetUpTo(checkpoint.At);
+        RemoveUpTo(checkpoint.At);
     }
 
     /// <summary>Moves the base to a stored snapshot.</summary>
@@ -56,11 +56,11 @@ internal sealed class RollbackLog(GroupSettings settings)
             return;
         Checkpoint = null;
         Stored = (snapshot, store);
-        ForgetUpTo(snapshot.Id.Index);
+        RemoveUpTo(snapshot.Id.Index);
     }
 
     /// <summary>Records that the state is too large for a checkpoint.</summary>
-    public void FoundLarge() => _isLarge = true;
+    public void MarkLarge() => _isLarge = true;
 
     /// <summary>Discards the base and all commands, because a snapshot is being installed.</summary>
     public void Reset()
@@ -68,12 +68,12 @@ internal sealed class RollbackLog(GroupSettings settings)
         Checkpoint = null;
         Stored = null;
         _isLarge = false;
-        ForgetUpTo(new LogIndex(long.MaxValue));
+        RemoveUpTo(new LogIndex(long.MaxValue));
     }
 
     private LogIndex Base => Checkpoint?.At ?? Stored?.Snapshot.Id.Index ?? new LogIndex(-1);
 
-    private void ForgetUpTo(LogIndex index)
+    private void RemoveUpTo(LogIndex index)
     {
         var covered = 0;
         while (covered < _since.Count && _since[covered].Entry.Index <= index)

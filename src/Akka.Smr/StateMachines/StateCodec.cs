@@ -13,17 +13,17 @@ namespace Akka.Smr.StateMachines;
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
     /// <summary>Serializes an object.</summary>
-    public byte[] Encode(object? part, PayloadFormatVersion form)
+    public byte[] Encode(object? part, PayloadFormatVersion formatVersion)
     {
         try
         {
-            return UserPayload.Encode(serialization, part, PayloadUse.State, form);
+            return UserPayload.Encode(serialization, part, PayloadUse.State, formatVersion);
         }
-        catch (Exception) when (form != PayloadFormatVersion.First)
+        catch (Exception) when (formatVersion != PayloadFormatVersion.First)
         {
             // Format version 1 supports some unusual types that version 2 rejects, and existing states contain them. The result is verified
             // like any other part.
-            if (TryEncodeInFirstForm(part) is { } bytes)
+            if (TryEncodeInFirstFormat(part) is { } bytes)
                 return bytes;
             throw;
         }
@@ -32,24 +32,24 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
     /// <summary>Deserializes an object. Throws <see cref="UnreadablePartException"/> if that fails or yields another type.</summary>
     public object? Decode(ReadOnlyMemory<byte> bytes)
     {
-        string trouble;
+        string error;
         Exception? cause = null;
         try
         {
             var part = UserPayload.Decode(serialization, bytes);
             if (part is null ? !type.IsValueType || Nullable.GetUnderlyingType(type) is not null : type.IsInstanceOfType(part))
                 return part;
-            trouble = $"it is deserialized as {part?.GetType().ToString() ?? "nothing"}";
+            error = $"it is deserialized as {part?.GetType().ToString() ?? "nothing"}";
         }
         catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
         {
-            (trouble, cause) = (thrown.Message, thrown);
+            (error, cause) = (thrown.Message, thrown);
         }
 
-        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, trouble, cause);
+        return LegacyJsonReader.TryRead(serialization, bytes, type, out var rescued) ? rescued : throw new UnreadablePartException(type, error, cause);
     }
 
-    private byte[]? TryEncodeInFirstForm(object? part)
+    private byte[]? TryEncodeInFirstFormat(object? part)
     {
         try
         {
@@ -65,15 +65,15 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
 
 /// <summary>A part of the user's state was serialized, but its serializer cannot deserialize it.</summary>
 [ExtensionApi]
-internal sealed class UnreadablePartException(Type type, string trouble, Exception? cause = null)
-    : Exception($"{type} can't be read back from what its serializer wrote: {trouble.TrimEnd('.')}.", cause)
+internal sealed class UnreadablePartException(Type type, string error, Exception? cause = null)
+    : Exception($"{type} can't be read back from what its serializer wrote: {error.TrimEnd('.')}.", cause)
 {
     /// <summary>The remedy while the state is still in memory.</summary>
-    public const string WhileItLives =
+    public const string RemedyForLiveState =
         "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that can be deserialized, built from records, List<T> and Dictionary<string, T>.";
 
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
-    public const string OnceItIsStored =
+    public const string RemedyForStoredState =
         "The stored state is not corrupt and must not be wiped: it is restored as soon as it can be deserialized. Revert the change to the type or the serializer; " +
         "for Akka.NET's JSON serializer, add a converter that reads this type (akka.actor.serialization-settings.json.converters).";
 }

@@ -53,7 +53,7 @@ public abstract class StateMachineActor : StateMachineBase
     protected StateMachineActor()
         : base(new MachineDefinition())
     {
-        Definition.Add(new Handler<FeedCommand>(Definition.Agenda.Do, isQuery: false));
+        Definition.Add(new Handler<FeedCommand>(Definition.ScheduledWork.ExecuteFeedCommand, isQuery: false));
     }
 
     /// <summary>

@@ -25,24 +25,24 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public SessionTable Sessions => _definition.Runner!.Sessions;
 
     /// <summary>The sequence number of the last published event.</summary>
-    public long LastEvent => Agenda.Feed.State.Last;
+    public long LastEvent => ScheduledWork.Feed.State.Last;
 
     /// <summary>The pending timers with their serialized commands, ordered by due time.</summary>
     public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
-        Agenda.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));
+        ScheduledWork.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));
 
     /// <summary>The effects without a result, with their serialized messages, oldest first.</summary>
     public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
-        Agenda.Calls.Select(static call => (call.Origin, call.Message));
+        ScheduledWork.Effects.Select(static effect => (effect.Id, effect.Message));
 
     // Not cached: the definition's scheduled work is replaced by the instance that all versions of the state machine share.
-    private ScheduledWork Agenda => _definition.Agenda;
+    private ScheduledWork ScheduledWork => _definition.ScheduledWork;
 
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
     public static bool IsNonDeterministic(Exception thrown) => NonDeterministicFailure.InHandler(thrown);
 
     /// <summary>Takes the state machine's version from the <see cref="StateMachineVersionAttribute"/> of another class.</summary>
-    public void DeclareVersionOf(Type type) => _definition.Describe(type);
+    public void DeclareVersionOf(Type type) => _definition.ReadVersionAttribute(type);
 
     /// <summary>Declares the handler of a command or query.</summary>
     public void Declare(Handler handler) => _definition.Add(handler);
@@ -50,10 +50,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Declares the handler of the built-in commands that control the event feed.</summary>
     /// <param name="before">Runs before each such command.</param>
     public void DeclareFeedCommands(Action before) => Declare(new Handler<FeedCommand>(
-        order =>
+        command =>
         {
             before();
-            return Agenda.Do(order);
+            return ScheduledWork.ExecuteFeedCommand(command);
         },
         isQuery: false));
 
@@ -72,24 +72,24 @@ internal sealed class StateMachineApi(StateMachineBase machine)
 
     /// <summary>Starts or replaces a timer. An interval of zero means that it fires once.</summary>
     public void StartTimer(string key, object command, TimeSpan delay, TimeSpan interval) =>
-        Agenda.StartTimer(key, command, delay, interval);
+        ScheduledWork.StartTimer(key, command, delay, interval);
 
     /// <summary>Starts a timer that was taken from <see cref="Timers"/>, possibly of another group.</summary>
     public void ImportTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks) =>
-        Agenda.AddTimer(key, command, delayTicks, intervalTicks);
+        ScheduledWork.AddTimer(key, command, delayTicks, intervalTicks);
 
     /// <summary>Whether a timer is pending.</summary>
-    public bool IsTimerActive(string key) => Agenda.IsTimerActive(key);
+    public bool IsTimerActive(string key) => ScheduledWork.IsTimerActive(key);
 
     /// <summary>Cancels a timer if it is pending.</summary>
-    public void CancelTimer(string key) => Agenda.CancelTimer(key);
+    public void CancelTimer(string key) => ScheduledWork.CancelTimer(key);
 
     /// <summary>Starts an effect.</summary>
-    public void StartEffect(object message) => Agenda.Call(message);
+    public void StartEffect(object message) => ScheduledWork.StartEffect(message);
 
     /// <summary>Starts an effect that was taken from <see cref="Effects"/>, possibly of another group.</summary>
-    public void ImportEffect(ReadOnlyMemory<byte> message) => Agenda.AddCall(message);
+    public void ImportEffect(ReadOnlyMemory<byte> message) => ScheduledWork.AddEffect(message);
 
     /// <summary>Removes an effect, so that its result is ignored. This is not undone if the command fails.</summary>
-    public void RemoveEffect(WorkId id) => Agenda.Close(id);
+    public void RemoveEffect(WorkId id) => ScheduledWork.Close(id);
 }

@@ -9,5 +9,5 @@ public abstract partial class StateMachineBase
     /// <see cref="SmrClient.ReadEvents"/>, and the <c>Akka.Smr.Events</c> package for event streams.
     /// </summary>
     /// <param name="happened">The event. Its serialized size must be less than 64 KiB and must fit in a remoting frame.</param>
-    protected void Publish(object happened) => Definition.Agenda.Publish(happened);
+    protected void Publish(object happened) => Definition.ScheduledWork.Publish(happened);
 }

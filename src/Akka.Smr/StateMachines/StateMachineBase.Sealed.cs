@@ -96,13 +96,13 @@ public abstract partial class StateMachineBase
     protected sealed override SupervisorStrategy SupervisorStrategy() => base.SupervisorStrategy();
 
     /// <summary>Rejects Akka.NET's actor interfaces (timers, stashes, mailboxes), which would reorder messages or bypass the log.</summary>
-    private static void RefuseInterfaces(Type machine)
+    private static void RejectAkkaInterfaces(Type machine)
     {
         var akka = typeof(ActorBase).Assembly;
-        foreach (var demanded in machine.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
+        foreach (var implemented in machine.GetInterfaces().Except(typeof(ActorBase).GetInterfaces()))
         {
-            if (demanded.Assembly == akka)
-                throw new InvalidOperationException($"A state machine cannot implement {demanded.Name}, because it receives only commands from the log. Use Timers to run a command later.");
+            if (implemented.Assembly == akka)
+                throw new InvalidOperationException($"A state machine cannot implement {implemented.Name}, because it receives only commands from the log. Use Timers to run a command later.");
         }
     }
 }

@@ -36,8 +36,8 @@ public abstract partial class StateMachineBase : ActorBase
         Timers = new ReplicatedTimers(definition);
         Effects = new ReplicatedEffects(definition);
         Log = _actor.GetLogger();
-        RefuseInterfaces(GetType());
-        definition.Describe(GetType());
+        RejectAkkaInterfaces(GetType());
+        definition.ReadVersionAttribute(GetType());
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ public abstract partial class StateMachineBase : ActorBase
             return;
         }
 
-        _host.TellVersion();
+        _host.ReportVersion();
     }
 
     /// <summary>Sealed: a message that does not come through the log is never applied, because the replicas would diverge.</summary>

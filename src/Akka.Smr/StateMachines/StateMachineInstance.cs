@@ -9,24 +9,24 @@ internal sealed class StateMachineInstance
     // The state that the constructor created. Every group starts from it and can be reset to it.
     private readonly Checkpoint _initial;
     private readonly Akka.Serialization.Serialization _serialization;
-    private readonly NonDeterministicFailure _oneSided;
+    private readonly NonDeterministicFailure _failureClassifier;
 
-    public StateMachineInstance(StateMachineBase machine, Akka.Serialization.Serialization serialization, NonDeterministicFailure oneSided)
+    public StateMachineInstance(StateMachineBase machine, Akka.Serialization.Serialization serialization, NonDeterministicFailure failureClassifier)
     {
-        (_serialization, _oneSided) = (serialization, oneSided);
+        (_serialization, _failureClassifier) = (serialization, failureClassifier);
         Machine = machine;
         Definition = machine.Definition;
         Declared = Definition.Snapshot ?? throw new InvalidOperationException(
             "The state machine declares no Snapshot in its constructor. Declare one: the log cannot be compacted without it.");
         Codec = new StateCodec(serialization, Declared.PartType);
-        Commands = new CommandRunner(Definition, machine.Apply, serialization, oneSided);
+        Commands = new CommandRunner(Definition, machine.Apply, serialization, failureClassifier);
         try
         {
             _initial = Checkpoint.Take(Declared, Codec, LogIndex.Zero, long.MaxValue)!;
         }
         catch (UnreadablePartException unreadable)
         {
-            throw new InvalidOperationException($"The state machine's Snapshot can't be used: {unreadable.Message} {UnreadablePartException.WhileItLives}", unreadable);
+            throw new InvalidOperationException($"The state machine's Snapshot can't be used: {unreadable.Message} {UnreadablePartException.RemedyForLiveState}", unreadable);
         }
     }
 
@@ -41,13 +41,13 @@ internal sealed class StateMachineInstance
     public CommandRunner Commands { get; }
 
     /// <summary>Creates the reader with which the replica actor validates commands.</summary>
-    public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _oneSided);
+    public CommandReader NewReader() => new(Definition.Handlers.Copy(), _serialization, _failureClassifier);
 
     /// <summary>Returns the initial state as a checkpoint at the given index.</summary>
     public Checkpoint InitialAt(LogIndex at) => _initial.MovedTo(at);
 
     /// <summary>Resets the state machine to its initial state.</summary>
-    public Checkpoint BeginAnew(LogIndex at)
+    public Checkpoint ResetToInitial(LogIndex at)
     {
         var initial = InitialAt(at);
         initial.Restore(Declared, Codec);
@@ -55,10 +55,10 @@ internal sealed class StateMachineInstance
     }
 
     /// <summary>Imports the state of the previous version. The state is serialized and deserialized, so no objects are shared.</summary>
-    public void TakeOver(StateMachineInstance before)
+    public void UpgradeFrom(StateMachineInstance previous)
     {
-        BeginAnew(LogIndex.Zero);
-        foreach (var part in before.Declared.Take(part => before.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
-            Definition.Upgrade!.Take(before.Codec.Decode(part));
+        ResetToInitial(LogIndex.Zero);
+        foreach (var part in previous.Declared.Take(part => previous.Codec.Encode(part, Protocol.Serialization.PayloadFormatVersion.Second)))
+            Definition.Upgrade!.Import(previous.Codec.Decode(part));
     }
 }

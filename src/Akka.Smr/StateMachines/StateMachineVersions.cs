@@ -10,22 +10,22 @@ namespace Akka.Smr.StateMachines;
 internal sealed class StateMachineVersions
 {
     // The newest first.
-    private readonly List<StateMachineInstance> _copies = [];
+    private readonly List<StateMachineInstance> _instances = [];
 
     /// <summary>Creates the state machines of all versions. It must be called inside the actor of the newest version.</summary>
     public StateMachineVersions(StateMachineBase newest, Akka.Serialization.Serialization serialization, Func<Props, ActorBase> make)
     {
-        Agenda = newest.Definition.Agenda;
-        var oneSided = new NonDeterministicFailure(newest.GetType().Assembly);
+        ScheduledWork = newest.Definition.ScheduledWork;
+        var failureClassifier = new NonDeterministicFailure(newest.GetType().Assembly);
         for (var machine = newest; machine is not null;)
         {
-            _copies.Add(new StateMachineInstance(machine, serialization, oneSided));
+            _instances.Add(new StateMachineInstance(machine, serialization, failureClassifier));
             if (machine.Definition.Upgrade is not { } upgrade)
                 break;
-            if (make(upgrade.Before) is not StateMachineBase before || before.Definition.Version >= machine.Definition.Since)
-                throw new InvalidOperationException($"{machine.GetType()} names {upgrade.Before.Type} as its previous version, but that must be a state machine with a version below {machine.Definition.Since}.");
+            if (make(upgrade.Previous) is not StateMachineBase before || before.Definition.Version >= machine.Definition.Since)
+                throw new InvalidOperationException($"{machine.GetType()} names {upgrade.Previous.Type} as its previous version, but that must be a state machine with a version below {machine.Definition.Since}.");
             before.Definition.Close();
-            before.Definition.Agenda = Agenda;
+            before.Definition.ScheduledWork = ScheduledWork;
             (before.Apply.CommandEntered, before.Apply.QueryEntered) = (newest.Apply.CommandEntered, newest.Apply.QueryEntered);
             machine = before;
         }
@@ -34,36 +34,36 @@ internal sealed class StateMachineVersions
     }
 
     /// <summary>The pending timers and effects, shared by all versions.</summary>
-    public ScheduledWork Agenda { get; }
+    public ScheduledWork ScheduledWork { get; }
 
     /// <summary>The state machine of the newest version that this code can run.</summary>
-    public StateMachineInstance Newest => _copies[0];
+    public StateMachineInstance Newest => _instances[0];
 
     /// <summary>The active version.</summary>
-    public int InForce { get; private set; }
+    public int ActiveVersion { get; private set; }
 
     /// <summary>The state machine of the active version; null if this code cannot run it.</summary>
-    public StateMachineInstance? Present { get; private set; }
+    public StateMachineInstance? CurrentOrNull { get; private set; }
 
     /// <summary>
     /// The state machine of the active version. Throws <see cref="UnknownVersionException"/> if this code cannot run it, which stops the
     /// replica until another version is installed.
     /// </summary>
-    public StateMachineInstance Current => Present ?? throw new UnknownVersionException(
-        $"the group runs version {InForce} of its state machine, but the code on this node {(InForce > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_copies[^1].Definition.Since}")}.");
+    public StateMachineInstance Current => CurrentOrNull ?? throw new UnknownVersionException(
+        $"the group runs version {ActiveVersion} of its state machine, but the code on this node {(ActiveVersion > Newest.Definition.Version ? $"supports only versions up to {Newest.Definition.Version}" : $"supports only versions from {_instances[^1].Definition.Since}")}.");
 
     /// <summary>Gives the state machines of all versions their runner.</summary>
-    public void RunBy(EntryRunner runner)
+    public void SetRunner(EntryRunner runner)
     {
-        foreach (var copy in _copies)
-            copy.Definition.Runner = runner;
+        foreach (var instance in _instances)
+            instance.Definition.Runner = runner;
     }
 
     /// <summary>Activates a version without converting the state. The caller must restore the state next.</summary>
     public void Restore(int version)
     {
-        InForce = version;
-        Use(PlaceOf(version));
+        ActiveVersion = version;
+        Use(IndexOf(version));
     }
 
     /// <summary>
@@ -72,8 +72,8 @@ internal sealed class StateMachineVersions
     /// </summary>
     public void Switch(int version)
     {
-        var (from, to) = (PlaceOf(InForce), PlaceOf(version));
-        InForce = version;
+        var (from, to) = (IndexOf(ActiveVersion), IndexOf(version));
+        ActiveVersion = version;
         if (to is not { } target)
         {
             Use(null);
@@ -81,28 +81,28 @@ internal sealed class StateMachineVersions
             return;
         }
 
-        for (var place = from - 1; place >= target; place--)
-            _copies[place.Value].TakeOver(_copies[place.Value + 1]);
+        for (var index = from - 1; index >= target; index--)
+            _instances[index.Value].UpgradeFrom(_instances[index.Value + 1]);
         if (from is null)
-            _copies[target].BeginAnew(default);
+            _instances[target].ResetToInitial(default);
         Use(target);
     }
 
-    private void Use(int? place)
+    private void Use(int? index)
     {
-        Present = place is { } known ? _copies[known] : null;
-        if (Present is not { } present)
+        CurrentOrNull = index is { } known ? _instances[known] : null;
+        if (CurrentOrNull is not { } current)
             return;
-        Agenda.Handlers = present.Definition.Handlers;
-        present.Machine.Apply.Version = InForce;
+        ScheduledWork.Handlers = current.Definition.Handlers;
+        current.Machine.Apply.Version = ActiveVersion;
     }
 
-    private int? PlaceOf(int version)
+    private int? IndexOf(int version)
     {
-        for (var i = 0; i < _copies.Count; i++)
+        for (var i = 0; i < _instances.Count; i++)
         {
-            if (_copies[i].Definition.Since <= version)
-                return _copies[i].Definition.Version >= version ? i : null;
+            if (_instances[i].Definition.Since <= version)
+                return _instances[i].Definition.Version >= version ? i : null;
         }
 
         return null;

@@ -34,7 +34,7 @@ internal sealed class UnbuiltReply(byte[] head, IStreamedReply reply)
         WriteTo(hash);
         chain.AppendHashed(entry, ReplyKind.Done, Length, hash.Digest());
         var detail = $"It was done, but its reply has {Length} bytes, which is too large; see max-command-bytes.";
-        return CommandRunner.Said(ReplyKind.ReplyTooLarge, entry.Id, detail);
+        return CommandRunner.TextOutcome(ReplyKind.ReplyTooLarge, entry.Id, detail);
     }
 
     private void WriteTo(IBufferWriter<byte> destination)

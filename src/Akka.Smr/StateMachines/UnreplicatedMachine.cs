@@ -36,12 +36,12 @@ internal sealed class UnreplicatedMachine
     public int NewestVersion => Versions.Newest.Definition.Version;
 
     /// <summary>The cluster time, in ticks, at which the first timer is due; null if there is no timer.</summary>
-    public long? NextTimerDue => Agenda.Describe().Due.Span is [var first, ..] ? first : null;
+    public long? NextTimerDue => ScheduledWork.Describe().Due.Span is [var first, ..] ? first : null;
 
     /// <summary>The messages of the effects without a result, oldest first.</summary>
-    public IEnumerable<object> PendingEffects => Agenda.Describe().Opened.Select(call => Decode(call.Message)!);
+    public IEnumerable<object> PendingEffects => ScheduledWork.Describe().Opened.Select(effect => Decode(effect.Message)!);
 
-    private ScheduledWork Agenda => Versions.Agenda;
+    private ScheduledWork ScheduledWork => Versions.ScheduledWork;
 
     /// <summary>Activates a version without transferring the state.</summary>
     public void Restore(int version) => Versions.Restore(version);
@@ -58,24 +58,24 @@ internal sealed class UnreplicatedMachine
         Decode(Versions.Current.Commands.Query(query, new Position(at, clusterTimeTicks, utcTicks)));
 
     /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
-    public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => Agenda.TakeDue(clusterTimeTicks)!.Command;
+    public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks)!.Command;
 
     /// <summary>Removes the oldest effect without a result and returns its message; null if there is none.</summary>
     public object? TakeEffect()
     {
-        if (Agenda.Describe().Opened is not [var call, ..])
+        if (ScheduledWork.Describe().Opened is not [var effect, ..])
             return null;
-        Agenda.Close(call.Origin);
-        return Decode(call.Message);
+        ScheduledWork.Close(effect.Id);
+        return Decode(effect.Message);
     }
 
     /// <summary>Returns the events that were published since the last call.</summary>
     public List<object> TakeEvents()
     {
-        var news = Agenda.Feed.TakeNews();
+        var update = ScheduledWork.Feed.TakeUpdate();
         var events = new List<object>();
-        var sequence = news?.Closed is [{ Chunk.First: var first }, ..] ? first : Agenda.Feed.State.Open.First;
-        foreach (var chunk in (news?.Closed ?? []).Select(static filled => filled.Events).Append(Agenda.Feed.State.Open.Events))
+        var sequence = update?.Closed is [{ Chunk.First: var first }, ..] ? first : ScheduledWork.Feed.State.Open.First;
+        foreach (var chunk in (update?.Closed ?? []).Select(static filled => filled.Events).Append(ScheduledWork.Feed.State.Open.Events))
         {
             for (var rest = chunk; EventBytes.TryRead(ref rest, out _, out var payload); sequence++)
             {
@@ -84,7 +84,7 @@ internal sealed class UnreplicatedMachine
             }
         }
 
-        _lastTakenEvent = Agenda.Feed.State.Last;
+        _lastTakenEvent = ScheduledWork.Feed.State.Last;
         return events;
     }
 

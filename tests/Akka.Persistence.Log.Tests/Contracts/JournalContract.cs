@@ -13,11 +13,11 @@ public abstract class JournalContract : IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly string _config;
-    private readonly Lacks _lacks;
+    private readonly Lacks _limitations;
     private Node? _node;
 
     /// <summary>Creates an empty folder and gets the configuration for it.</summary>
-    protected JournalContract(Func<string, string> configure, Lacks lacks = Lacks.Nothing) => (_config, _lacks) = (configure(_folder.Path), lacks);
+    protected JournalContract(Func<string, string> configure, Lacks limitations = Lacks.Nothing) => (_config, _limitations) = (configure(_folder.Path), limitations);
 
     private Node Node => _node ??= new Node(_config);
 
@@ -40,14 +40,14 @@ public abstract class JournalContract : IDisposable
     [InlineData(2, 4, 0, 1, 0)]
     [InlineData(3, 2, long.MaxValue, 1, 0)]
     [InlineData(6, long.MaxValue, long.MaxValue, 1, 0)]
-    public void Events_are_replayed_within_bounds(long from, long to, long most, int first, int last)
+    public void Events_are_replayed_within_bounds(long from, long to, long max, int first, int last)
     {
         Write([1], [2], [3], [4, 5]);
-        Assert.Equal((Range(first, last), from > 5 && Has(Lacks.HighestBehindTheLast) ? 0 : 5), Replay(from, to, most));
+        Assert.Equal((Range(first, last), from > 5 && Has(Lacks.HighestAfterLastEvent) ? 0 : 5), Replay(from, to, max));
     }
 
     [Fact]
-    public void Nothing_is_known_of_an_id_that_has_written_nothing()
+    public void Unknown_persistence_id_has_no_events()
     {
         Write([1]);
         Assert.Equal(("", 0), Replay(id: "p%"));
@@ -66,7 +66,7 @@ public abstract class JournalContract : IDisposable
         Write([1], [2], [3], [4], [5]);
         Delete(upTo);
         Assert.Equal((Range((int)Math.Min(upTo, 5) + 1, 5), 5), Replay());
-        if (Has(Lacks.LifeAfterDeletion))
+        if (Has(Lacks.WritesAfterDeletion))
             return;
         Write([6], [7]);
         Assert.Equal((Range((int)Math.Min(upTo, 5) + 1, 7), 7), Replay());
@@ -90,10 +90,10 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Events_come_back_as_they_were()
+    public void Events_round_trip()
     {
         var probe = Node.CreateTestProbe();
-        object[] events = ["text", new byte[] { 0, 1, 255 }, Array.Empty<byte>(), new Letter("dear", probe.Ref), new string('x', 100_000)];
+        object[] events = ["text", new byte[] { 0, 1, 255 }, Array.Empty<byte>(), new ActorRefPayload("dear", probe.Ref), new string('x', 100_000)];
         Write(probe, Id, [.. events.Select((payload, i) => Atomic(Id, (i + 1, payload)))]);
         Expect(probe, [.. events.Select(static _ => typeof(WriteMessageSuccess))]);
 
@@ -105,12 +105,12 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void What_cannot_be_serialized_is_rejected_alone()
+    public void Unserializable_write_is_rejected_without_affecting_others()
     {
         if (Has(Lacks.Serialization))
             return;
         var probe = Node.CreateTestProbe();
-        var bad = new Letter(Letter.Unwritable, probe.Ref);
+        var bad = new ActorRefPayload(ActorRefPayload.Unwritable, probe.Ref);
         Write(probe, Id, [Atomic(Id, (1, "a")), Atomic(Id, (2, "b"), (3, bad)), Atomic(Id, (4, "d"))]);
         Expect(probe, typeof(WriteMessageSuccess), typeof(WriteMessageRejected), typeof(WriteMessageRejected), typeof(WriteMessageSuccess));
         Assert.Equal(("1 4", 4), Replay());
@@ -121,7 +121,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Messages_that_are_not_persisted_come_back_in_their_place()
+    public void Deferred_messages_are_returned_in_order()
     {
         var probe = Node.CreateTestProbe();
         Node.Journal.Tell(new WriteMessages([new Loop("x"), Atomic(Id, (1, "a")), new Loop("y")], probe.Ref, 1));
@@ -145,7 +145,7 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
-    public void Many_actors_write_at_once_and_each_has_its_own_answers_in_order()
+    public void Concurrent_writers_each_get_their_replies_in_order()
     {
         var probes = Enumerable.Range(0, 30).Select(_ => Node.CreateTestProbe()).ToArray();
         for (var i = 0; i < probes.Length; i++)
@@ -174,7 +174,7 @@ public abstract class JournalContract : IDisposable
         Assert.Equal(answers, answers.Select(_ => probe.ReceiveOne(TimeSpan.FromSeconds(20)).GetType()));
     }
 
-    private bool Has(Lacks lack) => _lacks.HasFlag(lack);
+    private bool Has(Lacks limitation) => _limitations.HasFlag(limitation);
 
     private void Restart()
     {
@@ -202,17 +202,17 @@ public abstract class JournalContract : IDisposable
         Assert.Equal(upTo, probe.ExpectMsg<DeleteMessagesSuccess>().ToSequenceNr);
     }
 
-    private (string Numbers, long Highest) Replay(long from = 1, long to = long.MaxValue, long most = long.MaxValue, string id = Id)
+    private (string Numbers, long Highest) Replay(long from = 1, long to = long.MaxValue, long max = long.MaxValue, string id = Id)
     {
         var highest = 0L;
-        var numbers = string.Join(' ', Replayed(id, from, to, most, found => highest = found).Select(static read => read.SequenceNr));
+        var numbers = string.Join(' ', Replayed(id, from, to, max, found => highest = found).Select(static read => read.SequenceNr));
         return (numbers, highest);
     }
 
-    private List<IPersistentRepresentation> Replayed(string id, long from = 1, long to = long.MaxValue, long most = long.MaxValue, Action<long>? highest = null)
+    private List<IPersistentRepresentation> Replayed(string id, long from = 1, long to = long.MaxValue, long max = long.MaxValue, Action<long>? highest = null)
     {
         var probe = Node.CreateTestProbe();
-        Node.Journal.Tell(new ReplayMessages(from, to, most, id, probe.Ref));
+        Node.Journal.Tell(new ReplayMessages(from, to, max, id, probe.Ref));
         var read = new List<IPersistentRepresentation>();
         while (true)
         {

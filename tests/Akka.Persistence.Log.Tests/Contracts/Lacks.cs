@@ -16,13 +16,13 @@ public enum Lacks
     Writers = 4,
 
     /// <summary>It does not report the highest sequence number when a replay starts after the last event.</summary>
-    HighestBehindTheLast = 8,
+    HighestAfterLastEvent = 8,
 
     /// <summary>It fails a write that contains only deferred messages.</summary>
     EmptyWrites = 16,
 
     /// <summary>After all events were deleted, it also deletes events written later.</summary>
-    LifeAfterDeletion = 32,
+    WritesAfterDeletion = 32,
 
     /// <summary>It returns snapshots below the requested minimum sequence number.</summary>
     LowerBounds = 64,

@@ -12,8 +12,8 @@ internal sealed class Node(string config) : TestKit.Xunit2.TestKit(Configuration
           persistence.publish-plugin-commands = on
           persistence.journal-plugin-fallback.replay-filter.mode = fail
           actor {
-            serializers.letter = "{{typeof(LetterSerializer).AssemblyQualifiedName}}"
-            serialization-bindings { "{{typeof(Letter).AssemblyQualifiedName}}" = letter }
+            serializers.letter = "{{typeof(ActorRefPayloadSerializer).AssemblyQualifiedName}}"
+            serialization-bindings { "{{typeof(ActorRefPayload).AssemblyQualifiedName}}" = letter }
           }
         }
         """).WithFallback(LogPersistence.DefaultConfig);

@@ -11,16 +11,16 @@ public abstract class SnapshotStoreContract : IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly string _config;
-    private readonly Lacks _lacks;
+    private readonly Lacks _limitations;
     private Node _node;
     private TestProbe _probe;
 
     /// <summary>
     /// Creates an empty folder, gets the configuration for it, and saves snapshots 11 to 15 with timestamps a minute apart.
     /// </summary>
-    protected SnapshotStoreContract(Func<string, string> configure, Lacks lacks = Lacks.Nothing)
+    protected SnapshotStoreContract(Func<string, string> configure, Lacks limitations = Lacks.Nothing)
     {
-        (_config, _lacks) = (configure(_folder.Path), lacks);
+        (_config, _limitations) = (configure(_folder.Path), limitations);
         _node = new Node(_config);
         _probe = _node.CreateTestProbe();
         for (var number = 11; number <= 15; number++)
@@ -35,7 +35,7 @@ public abstract class SnapshotStoreContract : IDisposable
     }
 
     [Fact]
-    public void The_snapshot_with_the_highest_number_that_fits_is_loaded()
+    public void Latest_snapshot_that_matches_the_criteria_is_loaded()
     {
         Assert.Equal("s15", Load());
         Assert.Equal("s13", Load(maxNumber: 13));
@@ -43,7 +43,7 @@ public abstract class SnapshotStoreContract : IDisposable
         Assert.Equal("s13", Load(maxTime: TimeOf(13)));
         Assert.Equal("s12", Load(maxNumber: 12, maxTime: TimeOf(13)));
         Assert.Equal("s12", Load(minNumber: 12, maxNumber: 12));
-        if (!_lacks.HasFlag(Lacks.LowerBounds))
+        if (!_limitations.HasFlag(Lacks.LowerBounds))
             Assert.Null(Load(minNumber: 16));
         Assert.Null(Load(maxNumber: 7));
         Assert.Null(Load(to: 7));
@@ -77,18 +77,18 @@ public abstract class SnapshotStoreContract : IDisposable
     }
 
     [Fact]
-    public void A_snapshot_takes_the_place_of_one_with_its_number()
+    public void Snapshot_replaces_one_with_the_same_sequence_number()
     {
         Save(Id, 15, "other", TimeOf(20));
         Assert.Equal("other", Load());
     }
 
     [Fact]
-    public void Snapshots_come_back_as_they_were()
+    public void Snapshots_round_trip()
     {
         var big = new byte[1_000_000];
         new Random(1).NextBytes(big);
-        object[] snapshots = [big, Array.Empty<byte>(), new Letter("dear", _probe.Ref)];
+        object[] snapshots = [big, Array.Empty<byte>(), new ActorRefPayload("dear", _probe.Ref)];
         string[] ids = ["/user/a b\\c:*?\"<>|%.é", new string('x', 200), "p2"];
         foreach (var (id, snapshot) in ids.Zip(snapshots))
         {
@@ -98,9 +98,9 @@ public abstract class SnapshotStoreContract : IDisposable
     }
 
     [Fact]
-    public void Snapshots_are_there_after_a_restart()
+    public void Snapshots_survive_a_restart()
     {
-        if (_lacks.HasFlag(Lacks.Durability))
+        if (_limitations.HasFlag(Lacks.Durability))
             return;
         _node.Dispose();
         _node = new Node(_config);

@@ -48,11 +48,11 @@ internal sealed class SimulatedDisk : IDisk
     /// <summary>
     /// Returns the disk as it is after a power cut. With a random source, some unflushed changes survive, including deletions.
     /// </summary>
-    public SimulatedDisk AfterPowerCut(Random? chance, int faultAt = 0, Fault fault = Fault.PowerCut)
+    public SimulatedDisk AfterPowerCut(Random? random, int faultAt = 0, Fault fault = Fault.PowerCut)
     {
         var next = new SimulatedDisk { Folder = Folder, FaultAt = faultAt, Fault = fault };
-        foreach (var (name, file) in _flushedNames.Where(named => _names.ContainsKey(named.Key) || chance?.Next(2) != 0))
-            next._names[name] = next._flushedNames[name] = file.AfterPowerCut(chance);
+        foreach (var (name, file) in _flushedNames.Where(named => _names.ContainsKey(named.Key) || random?.Next(2) != 0))
+            next._names[name] = next._flushedNames[name] = file.AfterPowerCut(random);
         return next;
     }
 
@@ -70,7 +70,7 @@ internal sealed class SimulatedDisk : IDisk
         {
             if (fault == Fault.ShortWrite)
                 file.Write(bytes[..(bytes.Length / 2)], at);
-            throw Refuse(fault);
+            throw CreateFaultException(fault);
         }
 
         file.Write(bytes, at);
@@ -86,8 +86,8 @@ internal sealed class SimulatedDisk : IDisk
     {
         if (IsFaulty() is { } fault and (Fault.Error or Fault.PowerCut))
         {
-            file.Forget();
-            throw Refuse(fault);
+            file.DiscardDirtyFlags();
+            throw CreateFaultException(fault);
         }
 
         file.Flush();
@@ -102,9 +102,9 @@ internal sealed class SimulatedDisk : IDisk
     public IReadOnlyList<string> Files(string folder) =>
         [.. _names.Keys.Where(path => Path.GetDirectoryName(path) == folder).Select(static path => Path.GetFileName(path))];
 
-    public bool IsEmpty(string path) => Find(path) is not { Seen.Length: > 0 };
+    public bool IsEmpty(string path) => Find(path) is not { Visible.Length: > 0 };
 
-    public byte[]? Read(string path) => Find(path)?.Seen.ToArray();
+    public byte[]? Read(string path) => Find(path)?.Visible.ToArray();
 
     public void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
@@ -142,10 +142,10 @@ internal sealed class SimulatedDisk : IDisk
     private void Step()
     {
         if (IsFaulty() is { } fault and (Fault.Error or Fault.PowerCut))
-            throw Refuse(fault);
+            throw CreateFaultException(fault);
     }
 
-    private SimulatedFaultException Refuse(Fault fault)
+    private SimulatedFaultException CreateFaultException(Fault fault)
     {
         if (!IsDead)
         {

@@ -7,44 +7,44 @@ internal sealed class SimulatedFile
 
     private readonly HashSet<int> _dirty = [];
 
-    public byte[] Seen { get; set; } = [];
+    public byte[] Visible { get; set; } = [];
 
     public byte[] Flushed { get; private set; } = [];
 
     public void Write(ReadOnlySpan<byte> bytes, long at)
     {
-        if (Seen.Length < at + bytes.Length)
+        if (Visible.Length < at + bytes.Length)
             Resize(at + bytes.Length);
-        bytes.CopyTo(Seen.AsSpan((int)at));
+        bytes.CopyTo(Visible.AsSpan((int)at));
         for (var sector = (int)at / Sector; sector * Sector < at + bytes.Length; sector++)
             _dirty.Add(sector);
     }
 
     public void Resize(long length)
     {
-        var bytes = Seen;
+        var bytes = Visible;
         Array.Resize(ref bytes, (int)length);
-        Seen = bytes;
+        Visible = bytes;
     }
 
     /// <summary>Makes the writes since the last flush durable.</summary>
     public void Flush()
     {
         var flushed = Flushed;
-        Array.Resize(ref flushed, Seen.Length);
-        foreach (var at in _dirty.Select(static sector => sector * Sector).Where(at => at < Seen.Length))
-            Seen.AsSpan(at, Math.Min(Sector, Seen.Length - at)).CopyTo(flushed.AsSpan(at));
+        Array.Resize(ref flushed, Visible.Length);
+        foreach (var at in _dirty.Select(static sector => sector * Sector).Where(at => at < Visible.Length))
+            Visible.AsSpan(at, Math.Min(Sector, Visible.Length - at)).CopyTo(flushed.AsSpan(at));
         Flushed = flushed;
         _dirty.Clear();
     }
 
     /// <summary>Simulates a failed flush. As on Linux, the dirty sectors are marked clean and will not be written.</summary>
-    public void Forget() => _dirty.Clear();
+    public void DiscardDirtyFlags() => _dirty.Clear();
 
     /// <summary>Returns an independent copy.</summary>
     public SimulatedFile Copy()
     {
-        var copy = new SimulatedFile { Seen = [.. Seen], Flushed = [.. Flushed] };
+        var copy = new SimulatedFile { Visible = [.. Visible], Flushed = [.. Flushed] };
         copy._dirty.UnionWith(_dirty);
         return copy;
     }
@@ -52,20 +52,20 @@ internal sealed class SimulatedFile
     /// <summary>
     /// Returns the file as it is after a power cut. With a random source, some unflushed sectors survive; otherwise none do.
     /// </summary>
-    public SimulatedFile AfterPowerCut(Random? chance)
+    public SimulatedFile AfterPowerCut(Random? random)
     {
         var left = Flushed.ToArray();
-        if (chance is not null && !Seen.AsSpan().SequenceEqual(Flushed))
+        if (random is not null && !Visible.AsSpan().SequenceEqual(Flushed))
         {
-            if (chance.Next(2) == 0)
-                Array.Resize(ref left, Seen.Length);
-            for (var at = 0; at < Math.Min(left.Length, Seen.Length); at += Sector)
+            if (random.Next(2) == 0)
+                Array.Resize(ref left, Visible.Length);
+            for (var at = 0; at < Math.Min(left.Length, Visible.Length); at += Sector)
             {
-                if (chance.Next(2) == 0)
-                    Seen.AsSpan(at, Math.Min(Sector, Math.Min(left.Length, Seen.Length) - at)).CopyTo(left.AsSpan(at));
+                if (random.Next(2) == 0)
+                    Visible.AsSpan(at, Math.Min(Sector, Math.Min(left.Length, Visible.Length) - at)).CopyTo(left.AsSpan(at));
             }
         }
 
-        return new SimulatedFile { Seen = left, Flushed = [.. left] };
+        return new SimulatedFile { Visible = left, Flushed = [.. left] };
     }
 }

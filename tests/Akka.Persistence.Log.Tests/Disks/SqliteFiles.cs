@@ -18,7 +18,7 @@ internal static unsafe partial class SqliteFiles
     private const int Ok = 0;
     private const int ShortRead = 522;
     private static readonly ConcurrentDictionary<string, SimulatedDisk> Disks = new(StringComparer.Ordinal);
-    private static readonly Random Chance = new(1);
+    private static readonly Random RandomBytes = new(1);
     private static readonly IoMethods* Methods = MakeMethods();
     private static readonly int Registered = Register();
 
@@ -131,23 +131,23 @@ internal static unsafe partial class SqliteFiles
     private static int Access(Vfs* files, byte* name, int flags, int* result)
     {
         var path = Marshal.PtrToStringUTF8((nint)name)!;
-        *result = DiskOf(path).Find(path) is { Seen.Length: > 0 } ? 1 : 0;
+        *result = DiskOf(path).Find(path) is { Visible.Length: > 0 } ? 1 : 0;
         return Ok;
     }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static int FullPath(Vfs* files, byte* name, int most, byte* full)
+    private static int FullPath(Vfs* files, byte* name, int maxLength, byte* full)
     {
         var path = Marshal.PtrToStringUTF8((nint)name)!;
-        full[Encoding.UTF8.GetBytes(path, new Span<byte>(full, most))] = 0;
+        full[Encoding.UTF8.GetBytes(path, new Span<byte>(full, maxLength))] = 0;
         return Ok;
     }
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Randomness(Vfs* files, int count, byte* bytes)
     {
-        lock (Chance)
-            Chance.NextBytes(new Span<byte>(bytes, count));
+        lock (RandomBytes)
+            RandomBytes.NextBytes(new Span<byte>(bytes, count));
         return count;
     }
 
@@ -175,7 +175,7 @@ internal static unsafe partial class SqliteFiles
     private static int Read(OpenFile* file, byte* bytes, int count, long at)
     {
         var target = new Span<byte>(bytes, count);
-        var seen = Of(file).File.Seen;
+        var seen = Of(file).File.Visible;
         target.Clear();
         var there = (int)Math.Clamp(seen.Length - at, 0, count);
         if (there > 0)
@@ -216,7 +216,7 @@ internal static unsafe partial class SqliteFiles
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int Size(OpenFile* file, long* size)
     {
-        *size = Of(file).File.Seen.Length;
+        *size = Of(file).File.Visible.Length;
         return Ok;
     }
 

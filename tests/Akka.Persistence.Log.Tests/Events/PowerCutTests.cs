@@ -10,7 +10,7 @@ public class PowerCutTests
     private const int Operations = 12;
 
     [Fact]
-    public void The_power_may_fail_at_every_step()
+    public void Acknowledged_operations_survive_a_power_cut_at_any_step()
     {
         for (var step = 1; ; step++)
         {
@@ -19,8 +19,8 @@ public class PowerCutTests
             if (!disk.IsDead)
                 break;
             // Unflushed data is lost entirely or in part.
-            foreach (var chance in new[] { null, new Random(step), new Random(-step) })
-                AssertIsOneOf(states, disk.AfterPowerCut(chance), $"step {step}");
+            foreach (var random in new[] { null, new Random(step), new Random(-step) })
+                AssertIsOneOf(states, disk.AfterPowerCut(random), $"step {step}");
         }
     }
 
@@ -28,7 +28,7 @@ public class PowerCutTests
     [InlineData(Fault.Error)]
     [InlineData(Fault.Full)]
     [InlineData(Fault.ShortWrite)]
-    public void A_call_may_fail_at_every_step(Fault fault)
+    public void Acknowledged_operations_survive_an_IO_error_at_any_step(Fault fault)
     {
         for (var step = 1; ; step++)
         {
@@ -38,7 +38,7 @@ public class PowerCutTests
                 break;
             AssertIsOneOf(states, disk, $"step {step}, while it runs");
             AssertIsOneOf(states, disk.AfterPowerCut(null), $"step {step}, after a power cut");
-            AssertLasts(disk.AfterKill, $"step {step}");
+            AssertRecoveredStateIsDurable(disk.AfterKill, $"step {step}");
         }
     }
 
@@ -47,14 +47,14 @@ public class PowerCutTests
     /// </summary>
     private static List<Model> Run(SimulatedDisk disk, int seed)
     {
-        using var subject = Subject.On(disk);
+        using var subject = StorageUnderTest.On(disk);
         var model = Model.Empty;
         foreach (var operation in Operation.Mixed(Operations, seed))
         {
             var next = model.After(operation);
             try
             {
-                subject.Do(operation);
+                subject.Execute(operation);
             }
             catch (Exception) when (disk.IsDead)
             {
@@ -76,20 +76,20 @@ public class PowerCutTests
     /// If a process is killed after a failed call, the next process can see data that is not on the disk. Everything that this next process
     /// reads must then be durable.
     /// </summary>
-    private static void AssertLasts(SimulatedDisk? killed, string when)
+    private static void AssertRecoveredStateIsDurable(SimulatedDisk? killed, string when)
     {
         if (killed is null)
             return;
-        using var first = Subject.On(killed);
+        using var first = StorageUnderTest.On(killed);
         var found = first.Describe();
         var cut = killed.AfterPowerCut(null);
-        using var second = Subject.On(cut);
+        using var second = StorageUnderTest.On(cut);
         Assert.True(found == second.Describe(), $"{when}: read\n{found}\nand lost some of it");
     }
 
     private static void AssertIsOneOf(List<Model> states, SimulatedDisk disk, string when)
     {
-        using var subject = Subject.On(disk);
+        using var subject = StorageUnderTest.On(disk);
         var found = subject.Describe();
         Assert.True(states.Exists(state => state.Describe() == found), $"{when}: found\n{found}\nand not\n{string.Join("\nor\n", states.Select(static state => state.Describe()))}");
     }

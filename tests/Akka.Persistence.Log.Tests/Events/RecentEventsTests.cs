@@ -13,19 +13,19 @@ public sealed class RecentEventsTests
     private static readonly string[] Ids = [.. Enumerable.Range(0, 6).Select(static number => $"actor {number}")];
 
     [Fact]
-    public void Events_are_read_in_order_wherever_they_stand()
+    public void Events_are_read_in_order_across_both_tables()
     {
         using var file = Open(new SimulatedDisk());
         for (var number = 1; number <= 9; number++)
             Write(file, Ids, number, bytes: number % 3 == 0 ? RecentEvents.MaxEventBytes + 1 : 10);
 
-        Assert.All(Ids, id => Assert.Equal([2, 3, 4, 5, 6], NumbersOf(file.Read(id, 2, 8, most: 5))));
-        Assert.All(Ids, id => Assert.Equal([7, 8], NumbersOf(file.Read(id, 7, 8, most: 5))));
+        Assert.All(Ids, id => Assert.Equal([2, 3, 4, 5, 6], NumbersOf(file.Read(id, 2, 8, maxCount: 5))));
+        Assert.All(Ids, id => Assert.Equal([7, 8], NumbersOf(file.Read(id, 7, 8, maxCount: 5))));
         Assert.Throws<RefusedException>(() => Write(file, Ids, 8));
     }
 
     [Fact]
-    public void What_is_deleted_leaves_the_file()
+    public void Deleted_events_are_removed_from_both_tables()
     {
         var disk = new SimulatedDisk();
         using (var file = Open(disk))
@@ -35,13 +35,13 @@ public sealed class RecentEventsTests
                 Delete(file, id, 1);
         }
 
-        Assert.Equal("0", Ask(disk, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM recent)"));
+        Assert.Equal("0", Query(disk, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM recent)"));
     }
 
     [Theory]
     [InlineData(300, 1)]
     [InlineData(200, 3)]
-    public void They_go_to_their_places_when_there_are_many_ids_or_bytes(int ids, int flushes)
+    public void Recent_events_move_to_the_main_table_above_the_id_or_byte_limit(int ids, int flushes)
     {
         var disk = new SimulatedDisk();
         using (var file = Open(disk))
@@ -50,13 +50,13 @@ public sealed class RecentEventsTests
                 Write(file, Enumerable.Range(0, ids).Select(static id => $"{id}"), number, bytes: 2000);
         }
 
-        Assert.Equal(("0", $"{ids * flushes}"), (Ask(disk, "SELECT count(*) FROM recent"), Ask(disk, "SELECT count(*) FROM events")));
+        Assert.Equal(("0", $"{ids * flushes}"), (Query(disk, "SELECT count(*) FROM recent"), Query(disk, "SELECT count(*) FROM events")));
     }
 
     [Theory]
     [InlineData(3, "1")]
     [InlineData(6, "2")]
-    public void A_crash_leaves_the_newer_format_only_after_many_wrote_at_once_and_until_it_is_opened(int ids, string format)
+    public void Crash_leaves_format_2_only_after_a_flush_of_many_ids_and_reopening_reverts_it(int ids, string format)
     {
         var disk = new SimulatedDisk();
         using (var file = Open(disk))
@@ -65,13 +65,13 @@ public sealed class RecentEventsTests
             Write(file, Ids[..ids], 2);
         }
 
-        Assert.Equal(format, Ask(disk, "PRAGMA user_version"));
+        Assert.Equal(format, Query(disk, "PRAGMA user_version"));
         Open(disk).Dispose();
-        Assert.Equal("1", Ask(disk, "PRAGMA user_version"));
+        Assert.Equal("1", Query(disk, "PRAGMA user_version"));
     }
 
     [Fact]
-    public async Task A_journal_that_ends_in_good_order_leaves_the_first_format()
+    public async Task Clean_shutdown_leaves_format_1()
     {
         var disk = new SimulatedDisk();
         var file = Open(disk);
@@ -79,16 +79,16 @@ public sealed class RecentEventsTests
         var log = new EventLog(() => file);
         Assert.Single(await log.Read(Ids[^1], 1, 1, 1));
 
-        Assert.True(log.End(TimeSpan.FromSeconds(30)));
+        Assert.True(log.Stop(TimeSpan.FromSeconds(30)));
 
-        Assert.Equal(("1", "6"), (Ask(disk, "PRAGMA user_version"), Ask(disk, "SELECT count(*) FROM events")));
+        Assert.Equal(("1", "6"), (Query(disk, "PRAGMA user_version"), Query(disk, "SELECT count(*) FROM events")));
     }
 
     [Theory]
     [InlineData(Fault.PowerCut)]
     [InlineData(Fault.Error)]
     [InlineData(Fault.Full)]
-    public void What_was_flushed_is_there_whatever_fails_at_whichever_step(Fault fault)
+    public void Flushed_events_survive_a_fault_at_any_step(Fault fault)
     {
         for (var step = 1; ; step++)
         {
@@ -122,7 +122,7 @@ public sealed class RecentEventsTests
             using var ending = Open(disk);
             Write(ending, Ids, 3);
             flushed++;
-            ending.Tidy();
+            ending.PrepareForClose();
         }
         catch (Exception failure) when (failure is IOException || disk.IsDead)
         {
@@ -138,11 +138,11 @@ public sealed class RecentEventsTests
         return JournalFile.Open($"{disk.Folder}/events.db", isChecked: true, disk, SqliteFiles.Name);
     }
 
-    private static string? Ask(SimulatedDisk disk, string question)
+    private static string? Query(SimulatedDisk disk, string sql)
     {
         using var database = Database.Open($"{disk.Folder}/events.db", SqliteFiles.Name);
         database.Run("PRAGMA locking_mode = EXCLUSIVE");
-        return database.Run(question);
+        return database.Run(sql);
     }
 
     private static void Write(JournalFile file, IEnumerable<string> ids, long number, int bytes = 500)

@@ -15,7 +15,7 @@ public sealed class RefusalTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_second_writer_of_an_event_fails_alone()
+    public void Duplicate_sequence_number_fails_only_that_write()
     {
         using var node = new Node(Configurations.Log(_folder.Path));
         Write(node, "p", 1);
@@ -40,7 +40,7 @@ public sealed class RefusalTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_folder_is_named_by_its_key()
+    public void Missing_folder_setting_is_reported_with_its_key()
     {
         using var node = new Node("");
         var missing = Assert.Throws<ConfigurationException>(() => LogFolders.PathOf(node.Sys, ConfigurationFactory.Empty));

@@ -14,15 +14,15 @@ public sealed class ProcessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_process_may_be_killed_at_any_moment()
+    public async Task Acknowledged_operations_survive_a_kill_at_any_moment()
     {
         const int seed = 3;
-        var chance = new Random(seed);
+        var random = new Random(seed);
         var done = 0;
         for (var round = 0; round < 6; round++)
         {
             using var worker = Program.Start("work", _folder.Path, $"{seed}", $"{done}");
-            for (var lines = chance.Next(1, 100); lines > 0; lines--)
+            for (var lines = random.Next(1, 100); lines > 0; lines--)
                 done = int.Parse((await worker.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
             worker.Kill();
             // Operations that the worker reported before it was killed also count.
@@ -40,7 +40,7 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_process_is_refused_and_told_what_to_do()
+    public async Task Second_process_on_one_folder_is_rejected_with_the_remedy()
     {
         var folder = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
         try
@@ -56,7 +56,7 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task Writes_go_on_while_the_application_blocks_the_thread_pool()
+    public async Task Writes_complete_while_the_thread_pool_is_blocked()
     {
         using var blocked = Program.Start("blocked", _folder.Path);
         Assert.Equal("50 of 50", await blocked.StandardOutput.ReadLineAsync());
@@ -68,7 +68,7 @@ public sealed class ProcessTests : IDisposable
         var folder = new LogFolder(_folder.Path, true, PhysicalDisk.Instance);
         try
         {
-            using var subject = new Subject(folder.Events, folder.Snapshots);
+            using var subject = new StorageUnderTest(folder.Events, folder.Snapshots);
             return subject.Describe();
         }
         finally

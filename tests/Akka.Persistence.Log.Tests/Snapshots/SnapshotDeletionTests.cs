@@ -16,15 +16,15 @@ public class SnapshotDeletionTests
     [InlineData(1, 2, 3)]
     [InlineData(3, 2, 1)]
     [InlineData(2, 3, 1)]
-    public void The_latest_snapshot_goes_last(int first, int second, int third)
+    public void Latest_snapshot_is_deleted_last(int first, int second, int third)
     {
         var saved = new SimulatedDisk();
         var model = Model.Empty;
-        using (var subject = Subject.On(saved))
+        using (var subject = StorageUnderTest.On(saved))
         {
             foreach (var save in new[] { first, second, third }.Select(static number => DeleteAll with { Kind = OperationKind.SaveSnapshot, Number = number }))
             {
-                subject.Do(save);
+                subject.Execute(save);
                 model = model.After(save);
             }
         }
@@ -33,9 +33,9 @@ public class SnapshotDeletionTests
         for (var step = 1; ; step++)
         {
             var disk = saved.AfterPowerCut(null, step, Fault.Error);
-            using (var subject = Subject.On(disk))
+            using (var subject = StorageUnderTest.On(disk))
             {
-                if (Record.Exception(() => subject.Do(DeleteAll)) is null)
+                if (Record.Exception(() => subject.Execute(DeleteAll)) is null)
                 {
                     Assert.True(step > 3, $"It has ended after {step} steps.");
                     return;
@@ -45,7 +45,7 @@ public class SnapshotDeletionTests
             var killed = disk.AfterKill!;
             foreach (var next in Enumerable.Range(0, 16).Select(seed => killed.AfterPowerCut(new Random(seed))).Append(killed))
             {
-                using var subject = Subject.On(next);
+                using var subject = StorageUnderTest.On(next);
                 Assert.Contains(subject.Describe(), allowed);
             }
         }

@@ -21,13 +21,13 @@ internal sealed record Operation(OperationKind Kind, string Id, long Number, int
     /// <summary>Returns an infinite sequence of operations.</summary>
     public static IEnumerable<Operation> From(int seed)
     {
-        var chance = new Random(seed);
+        var random = new Random(seed);
         var highest = new Dictionary<string, long>();
         while (true)
         {
-            var id = Ids[chance.Next(Ids.Count)];
+            var id = Ids[random.Next(Ids.Count)];
             var written = highest.GetValueOrDefault(id);
-            var kind = chance.Next(10) switch
+            var kind = random.Next(10) switch
             {
                 0 or 1 when written > 0 => OperationKind.Delete,
                 2 when written > 0 => OperationKind.SaveSnapshot,
@@ -36,12 +36,12 @@ internal sealed record Operation(OperationKind Kind, string Id, long Number, int
             };
             if (kind != OperationKind.Write)
             {
-                yield return new Operation(kind, id, kind == OperationKind.SaveSnapshot ? written : chance.NextInt64(1, written + 1), 0, chance.Next(3000));
+                yield return new Operation(kind, id, kind == OperationKind.SaveSnapshot ? written : random.NextInt64(1, written + 1), 0, random.Next(3000));
                 continue;
             }
 
-            var count = chance.Next(1, 5);
-            yield return new Operation(kind, id, written + 1, count, chance.Next(1500));
+            var count = random.Next(1, 5);
+            yield return new Operation(kind, id, written + 1, count, random.Next(1500));
             highest[id] = written + count;
         }
     }

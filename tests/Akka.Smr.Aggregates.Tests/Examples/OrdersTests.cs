@@ -8,7 +8,7 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 [Trait("Category", "Slow")]
 public sealed class OrdersTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>The example's assembly in its own output folder, for the same configuration and framework as these tests.</summary>
     private static string Program
@@ -22,27 +22,27 @@ public sealed class OrdersTests
     }
 
     [Fact]
-    public async Task The_books_say_what_the_customers_were_told_whatever_happens_to_nodes()
+    public async Task Totals_match_acknowledged_orders_while_nodes_are_killed_join_and_leave()
     {
         var folder = Directory.CreateTempSubdirectory("smr-orders-");
-        using var story = Process.Start(new ProcessStartInfo("dotnet", [Program, "1000"])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [Program, "1000"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["PORTS"] = string.Join(' ', FreePorts.Take(4)), ["DATA"] = folder.FullName },
         })!;
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(RunTimeout);
         try
         {
-            var (said, wrong) = (story.StandardOutput.ReadToEndAsync(patience.Token), story.StandardError.ReadToEndAsync(patience.Token));
-            await story.WaitForExitAsync(patience.Token);
-            Assert.True(story.ExitCode == 0, await said + await wrong);
-            Assert.Equal(5, (await said).Split('\n').Count(line => line.Contains("the books match", StringComparison.Ordinal)));
+            var (stdout, stderr) = (process.StandardOutput.ReadToEndAsync(timeout.Token), process.StandardError.ReadToEndAsync(timeout.Token));
+            await process.WaitForExitAsync(timeout.Token);
+            Assert.True(process.ExitCode == 0, await stdout + await stderr);
+            Assert.Equal(5, (await stdout).Split('\n').Count(line => line.Contains("the books match", StringComparison.Ordinal)));
         }
         finally
         {
-            if (!story.HasExited)
-                story.Kill(entireProcessTree: true);
+            if (!process.HasExited)
+                process.Kill(entireProcessTree: true);
             folder.Delete(recursive: true);
         }
     }

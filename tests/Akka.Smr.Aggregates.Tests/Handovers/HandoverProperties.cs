@@ -24,8 +24,8 @@ public sealed class HandoverProperties(OneSystem one)
     private readonly List<RegionEvent>[] _feeds = [[], [], []];
     private readonly Dictionary<int, int> _plan = Ids.ToDictionary(id => Slices.Of(id), _ => 1);
     private readonly Dictionary<string, int> _written = Ids.ToDictionary(id => id, _ => 0);
-    private readonly List<(int Shard, object Question)> _said = [];
-    private readonly List<HandoverProtocol> _errands = [];
+    private readonly List<(int Shard, object Question)> _sent = [];
+    private readonly List<HandoverProtocol> _protocols = [];
     private RegionHandover _handover = new(0, 1, 2, []);
     private int _moved;
 
@@ -36,12 +36,12 @@ public sealed class HandoverProperties(OneSystem one)
     [Hazard(75)]
     public void No_slice_is_served_twice_and_each_aggregate_has_one_history(int seed)
     {
-        var chance = new Random(seed);
-        Begin(chance);
+        var random = new Random(seed);
+        StartHandover(random);
         for (var step = 0; _handover.Number < 25; step++)
         {
             Assert.InRange(step, 0, 50_000);
-            Step(chance);
+            Step(random);
             Assert.All(_plan.Keys, slice => Assert.InRange(Servers(slice).Count, 0, 1));
         }
 
@@ -49,43 +49,43 @@ public sealed class HandoverProperties(OneSystem one)
         Assert.All(Ids, id => Assert.Equal(_written[id], _shards[_plan[Slices.Of(id)] - 1].Ask(id, new GetBalance())));
         foreach (var wanted in new[] { Ids, Ids[..1], Ids[2..4] })
         {
-            var events = Weave(chance, wanted).ToLookup(read => read.Happened.AggregateId);
+            var events = MergeFeeds(random, wanted).ToLookup(read => read.Happened.AggregateId);
             Assert.All(wanted, id => Assert.Equal(Enumerable.Range(1, _written[id]), events[id].Select(read => (int)read.Happened.Sequence)));
             Assert.All(events, own => Assert.All(own.Zip(own.Skip(1)), pair => Assert.True(pair.First.SliceOffset < pair.Second.SliceOffset)));
         }
     }
 
-    private static T Pick<T>(Random chance, IReadOnlyList<T> all) => all[chance.Next(all.Count)];
+    private static T Pick<T>(Random random, IReadOnlyList<T> all) => all[random.Next(all.Count)];
 
     private List<int> Servers(int slice) => [.. _shards.Where(shard => shard.Tell(new GetSliceOwner(slice)) is WrongShard said && said.Shard == shard.Number).Select(shard => shard.Number)];
 
-    private void Step(Random chance)
+    private void Step(Random random)
     {
-        var errand = Pick(chance, _errands);
-        switch (chance.Next(100))
+        var protocol = Pick(random, _protocols);
+        switch (random.Next(100))
         {
             case < 20:
-                Write(Pick(chance, _shards), Pick(chance, Ids));
+                Write(Pick(random, _shards), Pick(random, Ids));
                 break;
-            case < 32 when _said.Count > 0:
-                var (shard, question) = _said[^(1 + chance.Next(Math.Min(_said.Count, chance.Next(2) == 0 ? 20 : 500)))];
+            case < 32 when _sent.Count > 0:
+                var (shard, question) = _sent[^(1 + random.Next(Math.Min(_sent.Count, random.Next(2) == 0 ? 20 : 500)))];
                 _shards[shard - 1].Tell(question);
                 break;
             case < 34:
-                Pick(chance, _shards).Restart();
+                Pick(random, _shards).Restart();
                 break;
-            case < 37 when _errands.Count < 3:
-                _errands.Add(new HandoverProtocol(_handover, pieceBytes: 300 + chance.Next(3000)));
+            case < 37 when _protocols.Count < 3:
+                _protocols.Add(new HandoverProtocol(_handover, chunkBytes: 300 + random.Next(3000)));
                 break;
             case 37:
-                errand.Close();
+                protocol.Close();
                 break;
             case 38 or 39:
-                _said.Add(errand.Next);
-                errand.Fail("By chance.");
+                _sent.Add(protocol.Next);
+                protocol.Fail("By chance.");
                 break;
             default:
-                Carry(errand, chance);
+                DeliverNext(protocol, random);
                 break;
         }
     }
@@ -102,55 +102,55 @@ public sealed class HandoverProperties(OneSystem one)
         }
 
         var feed = _feeds[shard.Number - 1];
-        feed.Add(new RegionEvent(shard.Number, feed.Count + 1, shard.Lone.TakeEvents().Single()));
+        feed.Add(new RegionEvent(shard.Number, feed.Count + 1, shard.Inner.TakeEvents().Single()));
     }
 
-    private void Carry(HandoverProtocol errand, Random chance)
+    private void DeliverNext(HandoverProtocol protocol, Random random)
     {
-        _said.Add(errand.Next);
-        var reply = _shards[errand.Next.Shard - 1].Tell(errand.Next.Question);
+        _sent.Add(protocol.Next);
+        var reply = _shards[protocol.Next.Shard - 1].Tell(protocol.Next.Question);
         Assert.Null(reply as Exception);
-        if (chance.Next(10) > 0)
-            errand.Hear(reply);
-        if (errand.Outcome is not { } outcome)
+        if (random.Next(10) > 0)
+            protocol.OnReply(reply);
+        if (protocol.Outcome is not { } outcome)
             return;
-        _errands.Remove(errand);
+        _protocols.Remove(protocol);
         if (outcome.Number != _handover.Number)
             return;
         foreach (var slice in outcome.Slices)
             _plan[slice] = _handover.To;
         _moved += outcome.Slices.Count;
         Assert.All(_plan, slice => Assert.Equal([slice.Value], Servers(slice.Key)));
-        Begin(chance);
+        StartHandover(random);
     }
 
-    private void Begin(Random chance)
+    private void StartHandover(Random random)
     {
-        var from = _plan[Slices.Of(Pick(chance, Ids))];
-        _handover = new RegionHandover(_handover.Number + 1, from, 1 + ((from + chance.Next(2)) % 3), [.. _plan.Keys.Where(slice => _plan[slice] == from && chance.Next(4) > 0).Order()]);
-        _errands.Add(new HandoverProtocol(_handover, pieceBytes: 1000));
+        var from = _plan[Slices.Of(Pick(random, Ids))];
+        _handover = new RegionHandover(_handover.Number + 1, from, 1 + ((from + random.Next(2)) % 3), [.. _plan.Keys.Where(slice => _plan[slice] == from && random.Next(4) > 0).Order()]);
+        _protocols.Add(new HandoverProtocol(_handover, chunkBytes: 1000));
     }
 
     /// <summary>Reads the feeds at random speeds. Every few events, restarts from the positions of the last event.</summary>
-    private List<RegionEvent> Weave(Random chance, string[] wanted)
+    private List<RegionEvent> MergeFeeds(Random random, string[] wanted)
     {
-        var (told, all) = (new List<RegionEvent>(), wanted.Sum(id => _written[id]));
-        while (told.Count < all)
+        var (delivered, all) = (new List<RegionEvent>(), wanted.Sum(id => _written[id]));
+        while (delivered.Count < all)
         {
-            var places = told.LastOrDefault()?.Places ?? new Dictionary<int, long>();
-            var (weaver, enough) = (new FeedMerger(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, told.Count + 1 + chance.Next(30)));
+            var places = delivered.LastOrDefault()?.Places ?? new Dictionary<int, long>();
+            var (merger, enough) = (new FeedMerger(places, read => wanted.Contains(read.Happened.AggregateId)), Math.Min(all, delivered.Count + 1 + random.Next(30)));
             var unread = _shards.Select(shard => new Queue<RegionEvent>(_feeds[shard.Number - 1].Skip((int)places.GetValueOrDefault(shard.Number)))).ToList();
             var pages = new FeedPage?[_feeds.Length];
-            while (told.Count < enough)
+            while (delivered.Count < enough)
             {
-                var feed = Pick(chance, [.. Enumerable.Range(0, pages.Length).Where(feed => unread[feed].Count > 0 && pages[feed] is not { Passed.Task.IsCompleted: false })]);
+                var feed = Pick(random, [.. Enumerable.Range(0, pages.Length).Where(feed => unread[feed].Count > 0 && pages[feed] is not { Consumed.Task.IsCompleted: false })]);
                 var page = pages[feed] = new FeedPage();
-                for (var size = 1 + chance.Next(3); size > 0 && unread[feed].TryDequeue(out var next); size--)
+                for (var size = 1 + random.Next(3); size > 0 && unread[feed].TryDequeue(out var next); size--)
                     page.With(next);
-                told.AddRange(weaver.Add(page).Take(enough - told.Count));
+                delivered.AddRange(merger.Add(page).Take(enough - delivered.Count));
             }
         }
 
-        return told;
+        return delivered;
     }
 }

@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Tests.Handovers;
 public sealed class HandoverRules
 {
     private readonly ActorSystem _system;
-    private readonly List<(int Shard, object Question)> _said = [];
+    private readonly List<(int Shard, object Question)> _sent = [];
     private LoggedShard _one;
     private LoggedShard _two;
     private long _handovers;
@@ -27,26 +27,26 @@ public sealed class HandoverRules
     }
 
     [Fact]
-    public void A_slice_is_served_by_the_giver_then_by_nobody_then_by_the_taker()
+    public void Slice_is_served_by_the_source_then_by_no_shard_then_by_the_target()
     {
         _one.Run("a", new Deposit(5));
         _one.Run("stays", new Deposit(1));
-        var errand = Halt("a");
+        var protocol = RunUntilOutOfService("a");
         Assert.All([_one, _two], shard => Assert.Equal(new WrongShard(0), shard.Run("a", new Deposit(1))));
         Assert.All([_one, _two], shard => Assert.Equal(new WrongShard(0, IsQuery: true), shard.Ask("a", new GetBalance())));
         Assert.Equal(2, _one.Run("stays", new Deposit(1)));
 
-        Assert.Equal([Slices.Of("a")], Finish(errand));
+        Assert.Equal([Slices.Of("a")], Finish(protocol));
 
         Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(1)));
         Assert.Equal(6, _two.Run("a", new Deposit(1)));
-        Assert.Equal((1, 1), (_one.Lone.Machine.Count.All, _two.Lone.Machine.Count.All));
+        Assert.Equal((1, 1), (_one.Inner.Machine.Count.All, _two.Inner.Machine.Count.All));
     }
 
     [Fact]
     public void The_tombstone_of_an_ended_import_survives_snapshots_and_handovers()
     {
-        _one.Run("a", new ImportEvents(0, [new PastEvent(new Deposited(5), 1), new PastEvent(new Deposited(1), 1)]) { IsWhole = true });
+        _one.Run("a", new ImportEvents(0, [new ImportedEvent(new Deposited(5), 1), new ImportedEvent(new Deposited(1), 1)]) { IsComplete = true });
         _one.Run("native", new Deposit(1));
         _one.Restart();
         Assert.Equal(0L, _one.Ask("a", GetEndedImport.Instance));
@@ -56,7 +56,7 @@ public sealed class HandoverRules
         _one.Restart();
         Assert.Equal((2L, 0L), (_one.Ask("a", GetEndedImport.Instance), _one.Ask("native", GetEndedImport.Instance)));
 
-        Finish(Begin("a"));
+        Finish(StartHandover("a"));
         Assert.Equal(2L, _two.Ask("a", GetEndedImport.Instance));
     }
 
@@ -64,44 +64,44 @@ public sealed class HandoverRules
     [InlineData("a", "s")]
     [InlineData("a\nb", "s")]
     [InlineData("a", "s\nt")]
-    public void A_callers_session_goes_along_and_comes_back(string id, string session)
+    public void Named_session_moves_with_its_slice_in_both_directions(string id, string session)
     {
         _one.Run(id, new Deposit(5), session, 1);
-        var errand = Halt(id);
+        var protocol = RunUntilOutOfService(id);
         Assert.Equal(new WrongShard(0), _one.Run(id, new Deposit(1), session, 2));
-        Finish(errand);
+        Finish(protocol);
 
         Assert.Equal(new WrongShard(2), _one.Run(id, new Deposit(1), session, 2));
         Assert.Equal(new WrongShard(2), _one.Recall(id, new Deposit(5), session, 1));
         Assert.Equal((5, 6), (_two.Run(id, new Deposit(5), session, 1), _two.Run(id, new Deposit(1), session, 2)));
-        Finish(Begin(id, from: 2));
+        Finish(StartHandover(id, from: 2));
         Assert.Equal(6, _one.Run(id, new Deposit(1), session, 2));
         Assert.Equal(0, _two.Sessions.Count);
     }
 
     [Fact]
-    public void A_session_that_has_expired_does_not_open_again_elsewhere()
+    public void Expired_session_does_not_reopen_on_the_target_shard()
     {
         _one.Run("a", new Deposit(5), "early", 1);
-        _one.Pass(3000);
+        _one.AdvanceTime(3000);
         _one.Run("a", new Deposit(5), "on the way", 1);
-        _one.Pass(3000);
-        var errand = Halt("a");
-        _one.Pass(3000);
-        Finish(errand);
+        _one.AdvanceTime(3000);
+        var protocol = RunUntilOutOfService("a");
+        _one.AdvanceTime(3000);
+        Finish(protocol);
 
         Assert.All(["early", "on the way"], session => Assert.Equal(ReplyKind.SessionExpired, _two.Run("a", new Deposit(5), session, 1)));
     }
 
     [Fact]
-    public void A_late_copy_of_what_a_proxy_was_sent_away_with_is_not_run_when_the_slice_is_back()
+    public void Late_duplicate_of_a_redirected_command_is_not_applied_after_the_slice_returns()
     {
         var session = _one.OpenSession();
         _one.Run("a", new Deposit(1), session, 1);
-        Finish(Begin("a"));
+        Finish(StartHandover("a"));
         Assert.Equal(1, _one.Run("a", new Deposit(1), session, 1));
         Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(5), session, 2));
-        Finish(Begin("a", from: 2));
+        Finish(StartHandover("a", from: 2));
 
         _one.Run("a", new Deposit(5), session, 2);
 
@@ -109,28 +109,28 @@ public sealed class HandoverRules
     }
 
     [Fact]
-    public void A_timer_goes_off_once_after_the_time_that_it_had_left()
+    public void Moved_timer_fires_once_after_its_remaining_time()
     {
-        _two.Pass(1000);
+        _two.AdvanceTime(1000);
         _one.Run("a", new Hold("x", 7, Seconds: 10));
-        _one.Pass(4);
-        var errand = Halt("a");
-        Assert.Null(_one.Pass(60));
-        Finish(errand);
+        _one.AdvanceTime(4);
+        var protocol = RunUntilOutOfService("a");
+        Assert.Null(_one.AdvanceTime(60));
+        Finish(protocol);
 
-        Assert.Equal([null, 0, null, null], [_two.Pass(5.9), _two.Pass(0.1), _two.Pass(60), _one.Pass(60)]);
+        Assert.Equal([null, 0, null, null], [_two.AdvanceTime(5.9), _two.AdvanceTime(0.1), _two.AdvanceTime(60), _one.AdvanceTime(60)]);
     }
 
     [Fact]
-    public void A_call_keeps_its_key_and_is_answered_once()
+    public void Moved_effect_keeps_its_idempotency_key_and_is_answered_once()
     {
         _one.Run("a", new Remind("pay"));
         var first = _one.Calls.Single();
-        var errand = Halt("a");
+        var protocol = RunUntilOutOfService("a");
         _one.Answer(first, new Deposit(100));
-        Finish(errand);
+        Finish(protocol);
         Assert.Equal(first.Key, _two.Calls.Single().Key);
-        Finish(Begin("a", from: 2));
+        Finish(StartHandover("a", from: 2));
         Assert.Equal(first.Key, _one.Calls.Single().Key);
 
         _one.Answer(first, new Deposit(100));
@@ -141,17 +141,17 @@ public sealed class HandoverRules
     }
 
     [Fact]
-    public void Index_and_time_of_an_aggregate_go_on_from_where_they_were()
+    public void Index_and_cluster_time_of_an_aggregate_continue_across_handovers()
     {
         (_one, _two) = Shards<Clock>();
         for (var i = 0; i < 100; i++)
-            _one.Pass(1);
+            _one.AdvanceTime(1);
         var before = (Moment)_one.Run("a", new Count(0))!;
-        Finish(Begin("a"));
-        _two.Pass(2);
+        Finish(StartHandover("a"));
+        _two.AdvanceTime(2);
         var there = (Moment)_two.Run("a", new Count(0))!;
-        _one.Pass(500);
-        Finish(Begin("a", from: 2));
+        _one.AdvanceTime(500);
+        Finish(StartHandover("a", from: 2));
         var back = (Moment)_one.Run("a", new Count(0))!;
 
         Assert.Equal([100, 102, 102, 600], [before.Seconds, there.Seconds, back.Seconds, ((Moment)_one.Run("stays", new Count(0))!).Seconds]);
@@ -160,110 +160,110 @@ public sealed class HandoverRules
 
     [Fact]
     [Hazard(75)]
-    public void A_merge_that_failed_once_loses_nothing_in_the_next()
+    public void Merge_retried_after_a_failure_loses_nothing()
     {
         _one.Run("a", new Hold("x", 5, Seconds: 10));
-        var failing = Halt("a");
+        var failing = RunUntilOutOfService("a");
         Until(failing, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
-        _said.Add(failing.Next);
+        _sent.Add(failing.Next);
         failing.Fail("It was cut off.");
         Assert.Empty(Finish(failing));
         Assert.Equal(95, _one.Run("a", new Deposit(100)));
 
         // Every request of the first handover, including the chunk that was lost, is redelivered before every step of the second.
-        var late = _said.ToList();
-        var errand = Begin("a");
-        Until(errand, _ =>
+        var late = _sent.ToList();
+        var protocol = StartHandover("a");
+        Until(protocol, _ =>
         {
             late.ForEach(said => Shard(said.Shard).Tell(said.Question));
             return false;
         });
 
-        Assert.Equal([95, 100, null], [_two.Ask("a", new GetBalance()), _two.Pass(10), _one.Pass(10)]);
-        Assert.Equal(0, _one.Lone.Machine.Count.All);
+        Assert.Equal([95, 100, null], [_two.Ask("a", new GetBalance()), _two.AdvanceTime(10), _one.AdvanceTime(10)]);
+        Assert.Equal(0, _one.Inner.Machine.Count.All);
     }
 
     [Fact]
-    public void What_was_taken_is_not_refused_afterwards()
+    public void Accepted_batch_stays_accepted_when_its_acknowledgement_is_lost()
     {
         _one.Run("a", new Deposit(5));
-        var errand = Halt("a");
-        Until(errand, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
-        _two.Tell(errand.Next.Question);
+        var protocol = RunUntilOutOfService("a");
+        Until(protocol, question => question is TransferChunk piece && piece.Offset + piece.Bytes.Length == piece.Length);
+        _two.Tell(protocol.Next.Question);
 
-        errand.Fail("Its answer was lost.");
+        protocol.Fail("Its answer was lost.");
 
-        Assert.Single(Finish(errand));
+        Assert.Single(Finish(protocol));
         Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(1)));
     }
 
     [Fact]
-    public void Pieces_that_do_not_make_the_whole_are_refused()
+    public void Batch_with_a_corrupt_chunk_is_rejected()
     {
         _one.Run("a", new Deposit(5));
-        var errand = Halt("a");
-        Until(errand, question => question is TransferChunk);
-        var piece = (TransferChunk)errand.Next.Question;
+        var protocol = RunUntilOutOfService("a");
+        Until(protocol, question => question is TransferChunk);
+        var piece = (TransferChunk)protocol.Next.Question;
 
-        errand.Hear(_two.Tell(piece with { Bytes = new byte[piece.Bytes.Length] }));
+        protocol.OnReply(_two.Tell(piece with { Bytes = new byte[piece.Bytes.Length] }));
 
-        Assert.Empty(Finish(errand));
-        Assert.Equal(("The aggregates were damaged on their way.", 5), (errand.Refusal, _one.Ask("a", new GetBalance())));
+        Assert.Empty(Finish(protocol));
+        Assert.Equal(("The aggregates were damaged on their way.", 5), (protocol.Refusal, _one.Ask("a", new GetBalance())));
     }
 
     [Fact]
-    public void Aggregates_go_only_to_a_shard_of_their_version_and_a_new_version_keeps_an_open_leg()
+    public void Target_must_run_the_same_version_and_an_upgrade_keeps_the_open_batch()
     {
         (_one, _two) = Shards<CounterV2>();
-        _one.Lone.Restore(1);
-        _two.Lone.Restore(1);
+        _one.Inner.Restore(1);
+        _two.Inner.Restore(1);
         _one.Run("a", new Count(5));
-        var errand = Halt("a");
-        _one.Lone.SwitchTo(2);
+        var protocol = RunUntilOutOfService("a");
+        _one.Inner.SwitchTo(2);
         Assert.Equal(new WrongShard(0), _one.Run("a", new Count(1)));
-        Assert.Empty(Finish(errand));
-        Assert.Contains("of version 2, and shard 2 runs version 1", errand.Refusal, StringComparison.Ordinal);
+        Assert.Empty(Finish(protocol));
+        Assert.Contains("of version 2, and shard 2 runs version 1", protocol.Refusal, StringComparison.Ordinal);
 
-        errand = Begin("a");
-        Until(errand, _ => errand.Refusal is not null);
-        _two.Lone.SwitchTo(2);
-        Finish(errand);
+        protocol = StartHandover("a");
+        Until(protocol, _ => protocol.Refusal is not null);
+        _two.Inner.SwitchTo(2);
+        Finish(protocol);
 
         Assert.Equal(new CountV2(5, 100), _two.Ask("a", new GetCount()));
     }
 
     [Fact]
-    public void What_can_not_become_bytes_stays()
+    public void Slice_that_cannot_be_serialized_stays_on_the_source_shard()
     {
         (_one, _two) = Shards<Counter>();
-        _one.Lone.Restore(2);
+        _one.Inner.Restore(2);
         _one.Run("a", new Count(-5));
-        _one.Lone.SwitchTo(3);
-        var errand = Begin("a");
+        _one.Inner.SwitchTo(3);
+        var protocol = StartHandover("a");
 
-        Assert.Empty(Finish(errand));
-        Assert.Contains("It never was negative.", errand.Refusal, StringComparison.Ordinal);
+        Assert.Empty(Finish(protocol));
+        Assert.Contains("It never was negative.", protocol.Refusal, StringComparison.Ordinal);
         Assert.Equal(new WrongShard(1), _one.Tell(new GetSliceOwner(Slices.Of("a"))));
     }
 
     [Fact]
-    public void A_large_shard_goes_in_legs_of_about_one_piece_and_takes_its_weight_along()
+    public void Large_shard_moves_in_batches_of_about_one_chunk_and_its_size_statistics_follow()
     {
         for (var i = 0; i < 3000; i++)
             _one.Run($"{i}", new Deposit(i));
         var before = (ShardStats)_one.Tell(new GetShardStats())!;
 
-        Finish(new HandoverProtocol(new RegionHandover(1, 1, 2, [.. Enumerable.Range(0, Slices.Count)]), pieceBytes: 16_000));
+        Finish(new HandoverProtocol(new RegionHandover(1, 1, 2, [.. Enumerable.Range(0, Slices.Count)]), chunkBytes: 16_000));
 
-        var legs = _said.Select(said => said.Question).OfType<TransferChunk>().Where(piece => piece.Offset == 0).ToList();
-        Assert.InRange(legs.Max(piece => piece.Length), 8_000, 48_000);
-        Assert.InRange(before.Bytes / (double)legs.Sum(piece => piece.Length), 0.8, 2);
+        var batches = _sent.Select(said => said.Question).OfType<TransferChunk>().Where(piece => piece.Offset == 0).ToList();
+        Assert.InRange(batches.Max(piece => piece.Length), 8_000, 48_000);
+        Assert.InRange(before.Bytes / (double)batches.Sum(piece => piece.Length), 0.8, 2);
         Assert.Equal(new ShardStats(0, 0, 0, 3000, default), _one.Tell(new GetShardStats()));
         Assert.Equal(before with { Commands = 0 }, _two.Tell(new GetShardStats()));
     }
 
     [Fact]
-    public void Sessions_weigh_so_much_that_a_shard_splits_before_it_has_no_room_for_another()
+    public void Sessions_count_toward_shard_size_so_that_it_splits_before_the_session_limit()
     {
         for (var i = 0; i < 100; i++)
             _one.Run("a", new Deposit(1), $"{i}", 1);
@@ -278,33 +278,33 @@ public sealed class HandoverRules
 
     private LoggedShard Shard(int number) => number == 1 ? _one : _two;
 
-    private HandoverProtocol Begin(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), pieceBytes: 150);
+    private HandoverProtocol StartHandover(string id, int from = 1) => new(new RegionHandover(++_handovers, from, 3 - from, [Slices.Of(id)]), chunkBytes: 150);
 
     /// <summary>Starts a handover and runs it until the slice is out of service.</summary>
-    private HandoverProtocol Halt(string id)
+    private HandoverProtocol RunUntilOutOfService(string id)
     {
-        var errand = Begin(id);
-        Until(errand, _ => _one.Tell(new GetSliceOwner(Slices.Of(id))) is WrongShard(0, _));
-        return errand;
+        var protocol = StartHandover(id);
+        Until(protocol, _ => _one.Tell(new GetSliceOwner(Slices.Of(id))) is WrongShard(0, _));
+        return protocol;
     }
 
-    private IReadOnlyList<int> Finish(HandoverProtocol errand)
+    private IReadOnlyList<int> Finish(HandoverProtocol protocol)
     {
-        Until(errand, _ => false);
-        return errand.Outcome!.Slices;
+        Until(protocol, _ => false);
+        return protocol.Outcome!.Slices;
     }
 
-    private void Until(HandoverProtocol errand, Predicate<object> isNext)
+    private void Until(HandoverProtocol protocol, Predicate<object> isNext)
     {
-        while (!isNext(errand.Next.Question) && errand.Outcome is null)
+        while (!isNext(protocol.Next.Question) && protocol.Outcome is null)
         {
-            Assert.InRange(_said.Count, 0, 2000);
-            _said.Add(errand.Next);
-            var reply = Shard(errand.Next.Shard).Tell(errand.Next.Question);
+            Assert.InRange(_sent.Count, 0, 2000);
+            _sent.Add(protocol.Next);
+            var reply = Shard(protocol.Next.Shard).Tell(protocol.Next.Question);
             if (reply is Exception failed)
-                errand.Fail(failed.Message);
+                protocol.Fail(failed.Message);
             else
-                errand.Hear(reply);
+                protocol.OnReply(reply);
         }
     }
 

@@ -29,32 +29,32 @@ internal sealed class LoggedShard
     public LoggedShard(ActorSystem system, Props aggregate, int number)
     {
         (_system, Number) = (system, number);
-        _make = () => new InMemoryShard(system, aggregate, new ShardOptions { Number = number, MostAwake = 3 });
-        (Lone, _runner) = Start();
+        _make = () => new InMemoryShard(system, aggregate, new ShardOptions { Number = number, MaxActive = 3 });
+        (Inner, _runner) = Start();
     }
 
     public int Number { get; }
 
-    public InMemoryShard Lone { get; private set; }
+    public InMemoryShard Inner { get; private set; }
 
     public TimeSpan Time { get; set; }
 
     public SessionTable Sessions => _runner.Sessions;
 
     /// <summary>The pending effects, each with the idempotency key that the effect handler receives.</summary>
-    public IReadOnlyList<(WorkId Origin, AggregateCall Call, string Key)> Calls =>
+    public IReadOnlyList<(WorkId Origin, AggregateEffect Call, string Key)> Calls =>
     [
-        .. from open in Lone.Agenda.Calls
-           let call = (AggregateCall)UserPayload.Decode(_system.Serialization, open.Message)!
-           select (open.Origin, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Origin)),
+        .. from open in Inner.Agenda.Effects
+           let call = (AggregateEffect)UserPayload.Decode(_system.Serialization, open.Message)!
+           select (open.Id, call, call.Key.Length > 0 ? call.Key : IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_runner.Group), open.Id)),
     ];
 
     /// <summary>
     /// Returns the reply. For a failure, returns an exception with its message. For any other outcome, returns the reply kind.
     /// </summary>
-    public object? Tell(object message) => message is ReadCargo or GetShardStats or AggregateQuery
-        ? Read(Lone.Copy.Commands.Query(Lone.Encode(message), _runner.Position))
-        : Apply(EntryKind.VettedCommand, Lone.Encode(message));
+    public object? Tell(object message) => message is ReadTransferChunk or GetShardStats or AggregateQuery
+        ? Read(Inner.Copy.Commands.Query(Inner.Encode(message), _runner.Position))
+        : Apply(EntryKind.VettedCommand, Inner.Encode(message));
 
     public object? Run(string id, object command) => Tell(new AggregateCommand(id, command));
 
@@ -65,9 +65,9 @@ internal sealed class LoggedShard
 
     /// <summary>Runs a command in a proxy's session.</summary>
     public object? Run(string id, object command, long session, long sequence) =>
-        Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode());
+        Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode());
 
-    public object? Recall(string id, object command, string session, long sequence) => _runner.Recall(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
+    public object? Recall(string id, object command, string session, long sequence) => _runner.LookUpOutcome(Named(id, command, session, sequence)) is { } outcome ? Read(outcome) : null;
 
     public long OpenSession()
     {
@@ -76,38 +76,38 @@ internal sealed class LoggedShard
     }
 
     /// <summary>Advances time and returns the reply of the first timer that is due, or null if none is.</summary>
-    public object? Pass(double seconds)
+    public object? AdvanceTime(double seconds)
     {
         Time += TimeSpan.FromSeconds(seconds);
         return Apply(EntryKind.TimeDue, []);
     }
 
-    public void Answer((WorkId Origin, AggregateCall Call, string Key) open, object answer) =>
-        Apply(EntryKind.EffectAnswer, EffectResult.Encode(open.Origin, Lone.Encode(new AggregateAnswer(open.Call.Id, answer, open.Call.Born))));
+    public void Answer((WorkId Origin, AggregateEffect Call, string Key) open, object answer) =>
+        Apply(EntryKind.EffectAnswer, EffectResult.Encode(open.Origin, Inner.Encode(new AggregateEffectResult(open.Call.Id, answer, open.Call.CreatedAtIndex))));
 
     /// <summary>Restarts from a snapshot, like another replica that has no other data.</summary>
     public void Restart()
     {
         var (sessions, agenda) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
-        var (parts, digest, before) = (Lone.Save(), Lone.Digest(), _runner);
+        var (parts, digest, before) = (Inner.Save(), Inner.Digest(), _runner);
         before.Sessions.Save(sessions);
-        before.Agenda.Save(agenda);
-        (Lone, _runner) = Start();
-        Lone.Load(parts);
+        before.ScheduledWork.Save(agenda);
+        (Inner, _runner) = Start();
+        Inner.Load(parts);
         _runner.Restore(before.Position, SessionTable.Load(sessions.WrittenSpan, new SessionOptions()), before.Chain.Saved, agenda.WrittenMemory);
-        Lone.TakeEvents();
-        Assert.Equal(digest, Lone.Digest());
+        Inner.TakeEvents();
+        Assert.Equal(digest, Inner.Digest());
     }
 
     private byte[] Named(string id, object command, string session, long sequence) =>
-        new SessionCommand(0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Lone.Encode(new AggregateCommand(id, command))).Encode();
+        new SessionCommand(0, Encoding.UTF8.GetBytes(SessionNames.Of(id, session)), sequence, 0, Inner.Encode(new AggregateCommand(id, command))).Encode();
 
     private (InMemoryShard, EntryRunner) Start()
     {
-        var lone = _make();
-        var runner = new EntryRunner(lone.Versions, new SessionOptions()) { TakePart = _ => default, Group = new GroupId(Guid.Empty, Number) };
-        lone.Versions.RunBy(runner);
-        return (lone, runner);
+        var inner = _make();
+        var runner = new EntryRunner(inner.Versions, new SessionOptions()) { ApplyBackupPart = _ => default, Group = new GroupId(Guid.Empty, Number) };
+        inner.Versions.SetRunner(runner);
+        return (inner, runner);
     }
 
     private object? Apply(EntryKind kind, byte[] payload) =>

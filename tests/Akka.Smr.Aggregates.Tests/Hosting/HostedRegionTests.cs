@@ -23,7 +23,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
     private string[] Members => [$"n1=akka.tcp://shop@127.0.0.1:{_ports[0]}"];
 
     [Fact]
-    public async Task A_region_keeps_its_aggregates_in_a_folder_and_a_node_without_any_asks_it()
+    public async Task Region_persists_aggregates_in_its_data_folder_and_serves_a_proxy_node()
     {
         var first = await StartNode();
         Assert.Equal(1, await Tell(first, 1));
@@ -36,7 +36,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_folder_counts_under_any_storage_name()
+    public async Task Data_folder_is_used_with_a_custom_storage_name()
     {
         var first = await StartNode();
         Assert.Equal(1, await Tell(first, 1));
@@ -46,7 +46,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_storage_with_another_folder_keeps_it()
+    public async Task Folder_configured_for_the_storage_overrides_the_data_folder()
     {
         var host = await StartNode($"""
             akka.smr.region.group.storage-name = shared
@@ -58,7 +58,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_shop_of_the_manual_sells()
+    public async Task Hosted_shop_example_of_the_manual_accepts_an_order()
     {
         var host = await Start(_ports[0], akka => HostedShop.Configure(akka, Members, _folder));
 
@@ -80,7 +80,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     private static Task<int> Tell(IHost host, int number) =>
-        host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(new ShardingEnvelope("order-1", new Add(number)), RegionNodes.Patience);
+        host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(new ShardingEnvelope("order-1", new Add(number)), RegionNodes.DefaultTimeout);
 
     private Task<IHost> StartNode(string hocon = "") => Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
     {
@@ -96,7 +96,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
         builder.Services.AddAkka("shop", akka => configure(akka.WithRemoting("127.0.0.1", port)));
         var host = builder.Build();
         _hosts.Add(host);
-        await host.StartAsync().WaitAsync(RegionNodes.Patience);
+        await host.StartAsync().WaitAsync(RegionNodes.DefaultTimeout);
         return host;
     }
 }

@@ -37,7 +37,7 @@ public sealed class RegionMistakeTests
     }
 
     [Fact]
-    public async Task A_section_whose_name_differs_in_case_is_named() => Assert.Contains(
+    public async Task Section_whose_name_differs_in_case_is_reported() => Assert.Contains(
         "akka.smr.regions.Orders does not apply to \"orders\"",
         await Refusal(options => options.InMemory = true, $"akka.smr.regions.Orders.members = \"n1=akka.tcp://shop@127.0.0.1:{_port}\""));
 
@@ -61,7 +61,7 @@ public sealed class RegionMistakeTests
 
         string[] settings = ["akka.smr.region.growth.merge-after = 10", "akka.smr.regions.orders.group.request-timeout = 5000"];
         foreach (var setting in settings)
-            Assert.StartsWith($"{setting} has no unit", $"{((Warning)await inbox.ReceiveAsync(RegionNodes.Patience)).Message}");
+            Assert.StartsWith($"{setting} has no unit", $"{((Warning)await inbox.ReceiveAsync(RegionNodes.DefaultTimeout)).Message}");
         await system.Terminate();
     }
 
@@ -73,7 +73,7 @@ public sealed class RegionMistakeTests
             .WithAggregates<Ledger>("orders", configure: configure)
             .AddHocon(hocon, HoconAddMode.Prepend));
         using var host = builder.Build();
-        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => host.StartAsync().WaitAsync(RegionNodes.Patience));
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => host.StartAsync().WaitAsync(RegionNodes.DefaultTimeout));
         await host.StopAsync();
         return refusal.Message;
     }

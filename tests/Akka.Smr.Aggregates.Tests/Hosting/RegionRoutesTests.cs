@@ -14,12 +14,12 @@ namespace Akka.Smr.Aggregates.Tests.Hosting;
 [Trait("Category", "Slow")]
 public sealed class RegionRoutesTests
 {
-    private const string Patient = "away-after = 10 m, replace-after = 20 m, growth.weigh-interval = 1 s";
+    private const string LongTimeouts = "away-after = 10 m, replace-after = 20 m, growth.weigh-interval = 1 s";
 
     [Fact]
-    public async Task An_operator_holds_the_plan_moves_splits_and_merges_by_hand_and_empties_a_node()
+    public async Task Endpoints_pause_rebalancing_move_split_and_merge_shards_and_drain_a_node()
     {
-        await using var nodes = new RegionNodes(founders: 2, more: $"{Patient}, replicas = 1").StartFounders();
+        await using var nodes = new RegionNodes(initialNodes: 2, more: $"{LongTimeouts}, replicas = 1").StartInitialNodes();
         await using var site = await Serve(nodes);
         await nodes.Until("n1", plan => plan.IsFounded && !plan.IsMoving);
 
@@ -58,26 +58,26 @@ public sealed class RegionRoutesTests
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_request_is_said_and_changes_nothing()
+    public async Task Invalid_request_returns_an_error_and_changes_nothing()
     {
-        await using var nodes = new RegionNodes(founders: 1, more: Patient).StartFounders();
+        await using var nodes = new RegionNodes(initialNodes: 1, more: LongTimeouts).StartInitialNodes();
         await using var site = await Serve(nodes);
         var before = await nodes.Until("n1", plan => plan.IsFounded);
 
-        await Says(site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
-        await Says(site.Post("orders/admin/hold", ""), HttpStatusCode.BadRequest, "needs a token");
-        await Says(site.Change("seats", "hold", ""), HttpStatusCode.NotFound, "was not started on this node");
-        await Says(site.Change("orders", "split", "{"), HttpStatusCode.BadRequest, "is not JSON");
-        await Says(site.Change("orders", "split", """{"shard":"one"}"""), HttpStatusCode.BadRequest, "shard must be a whole number");
-        await Says(site.Change("orders", "split", """{"shard":4294967297}"""), HttpStatusCode.BadRequest, "shard must be the number of a group");
-        await Says(site.Change("orders", "merge", """{"shard":1}"""), HttpStatusCode.BadRequest, "into must be the number of a group");
-        await Says(site.Change("orders", "dismiss", "{}"), HttpStatusCode.BadRequest, "node must be the name of a node");
-        await Says(site.Change("orders", "dismiss", """{"node":"n9"}"""), HttpStatusCode.Conflict, "has no node n9; it has n1");
+        await AssertError(site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
+        await AssertError(site.Post("orders/admin/hold", ""), HttpStatusCode.BadRequest, "needs a token");
+        await AssertError(site.Change("seats", "hold", ""), HttpStatusCode.NotFound, "was not started on this node");
+        await AssertError(site.Change("orders", "split", "{"), HttpStatusCode.BadRequest, "is not JSON");
+        await AssertError(site.Change("orders", "split", """{"shard":"one"}"""), HttpStatusCode.BadRequest, "shard must be a whole number");
+        await AssertError(site.Change("orders", "split", """{"shard":4294967297}"""), HttpStatusCode.BadRequest, "shard must be the number of a group");
+        await AssertError(site.Change("orders", "merge", """{"shard":1}"""), HttpStatusCode.BadRequest, "into must be the number of a group");
+        await AssertError(site.Change("orders", "dismiss", "{}"), HttpStatusCode.BadRequest, "node must be the name of a node");
+        await AssertError(site.Change("orders", "dismiss", """{"node":"n9"}"""), HttpStatusCode.Conflict, "has no node n9; it has n1");
 
         Assert.Equal(before.Version, (long)(await site.Get("orders/plan"))["version"]!);
     }
 
-    private static async Task Says(Task<HttpResponseMessage> asked, HttpStatusCode status, string words)
+    private static async Task AssertError(Task<HttpResponseMessage> asked, HttpStatusCode status, string words)
     {
         var answer = await Answer(asked, status);
         Assert.Contains(words, (string?)(answer["detail"] ?? answer["error"]), StringComparison.Ordinal);
@@ -95,7 +95,7 @@ public sealed class RegionRoutesTests
     private static async Task<Site> Serve(RegionNodes nodes)
     {
         var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);
-        await Patience.Until("all shards are weighed", () => region.Load(), load => load is { Value.Shards.Count: 4 }, RegionNodes.Patience);
+        await Polling.Until("all shards are weighed", () => region.GetLoad(), load => load is { Value.Shards.Count: 4 }, RegionNodes.DefaultTimeout);
         return await Site.Start(nodes.System("n1"), app =>
         {
             app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymous();

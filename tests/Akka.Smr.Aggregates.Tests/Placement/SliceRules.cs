@@ -14,10 +14,10 @@ public sealed class SliceRules
     [InlineData("Bestellung-ä", 825)]
     [InlineData("注文-1", 109)]
     [InlineData("\U0001F600", 902)]
-    public void An_id_is_in_its_slice_for_ever(string id, int slice) => Assert.Equal(slice, Slices.Of(id));
+    public void Slice_of_an_id_never_changes(string id, int slice) => Assert.Equal(slice, Slices.Of(id));
 
     [Fact]
-    public void A_long_id_is_read_to_its_end()
+    public void Long_id_is_hashed_in_full()
     {
         var long1 = new string('x', 5000) + "1";
         Assert.Equal(713, Slices.Of(long1));
@@ -25,7 +25,7 @@ public sealed class SliceRules
     }
 
     [Fact]
-    public void Ids_that_people_count_up_are_spread_evenly()
+    public void Sequential_ids_are_spread_evenly()
     {
         var sizes = new int[Slices.Count];
         for (var i = 0; i < 100 * Slices.Count; i++)

@@ -21,23 +21,23 @@ public sealed class StoredPlanRules
     private static readonly RegionNode Node = new("n1", "akka.tcp://s@h:1", "z") { IsLeaving = true, HeardAt = TimeSpan.FromSeconds(5) };
     private static readonly RegionGroup Group = new(3, ["n1", "n2"]) { Joining = "n4", Leaving = "n1", HasMoved = true };
     private static readonly RegionPlan Plan = new() { Version = 7, Replicas = 3, IsHeld = true, Nodes = [Node], Groups = [Group], Slices = [3, 3] };
-    private static readonly RegionParameters Terms = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
+    private static readonly RegionParameters Parameters = new(3, 32, 5) { Moves = 2, AwayAfter = TimeSpan.FromSeconds(20), GoneAfter = TimeSpan.FromMinutes(30) };
 
     private static readonly RegionHandover Handover = new(9, 3, 4, [5, 6]);
-    private static readonly TransferBatchId Leg = new(9, 70);
-    private static readonly TransferDecision Verdict = new(Leg, "no", 7);
-    private static readonly TransferChunk Piece = new(Leg, "AB", 9, 3, new byte[] { 251, 239, 190 });
+    private static readonly TransferBatchId BatchId = new(9, 70);
+    private static readonly TransferDecision Decision = new(BatchId, "no", 7);
+    private static readonly TransferChunk Chunk = new(BatchId, "AB", 9, 3, new byte[] { 251, 239, 190 });
     private static readonly ShardLoad Load = new(5, 1, 2, 3, 4);
 
-    private const string LegJson = """{"Handover":9,"Index":70}""";
-    private const string VerdictJson = $$"""{"Leg":{{LegJson}},"Refusal":"no","Mark":7}""";
-    private const string PieceJson = $$"""{"Leg":{{LegJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
+    private const string BatchIdJson = """{"Handover":9,"Index":70}""";
+    private const string DecisionJson = $$"""{"Leg":{{BatchIdJson}},"Refusal":"no","Mark":7}""";
+    private const string ChunkJson = $$"""{"Leg":{{BatchIdJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
     private const string LoadJson = """{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4}""";
     private const string LimitsJson = """{"WeighInterval":"00:00:20","SplitAboveBytes":67108864,"SplitAboveCommands":5000,"MergeAfter":"00:10:00","MinShards":0,"MaxShards":256}""";
     private const string HandoverJson = """{"Number":9,"From":3,"To":4,"Slices":[5,6]}""";
 
     private const string PlanJson = """{"Version":7,"Replicas":3,"IsHeld":true,"Nodes":[{"Name":"n1","Address":"akka.tcp://s@h:1","Zone":"z","IsLeaving":true,"HeardAt":"00:00:05"}],"Groups":[{"Number":3,"Members":["n1","n2"],"Joining":"n4","Leaving":"n1","HasMoved":true}],"Slices":[3,3]}""";
-    private const string TermsJson = """{"Nodes":3,"Shards":32,"Replicas":5,"Moves":2,"AwayAfter":"00:00:20","GoneAfter":"00:30:00"}""";
+    private const string ParametersJson = """{"Nodes":3,"Shards":32,"Replicas":5,"Moves":2,"AwayAfter":"00:00:20","GoneAfter":"00:30:00"}""";
 
     private readonly OneSystem _one;
     private readonly PlanSerializer _serializer;
@@ -48,7 +48,7 @@ public sealed class StoredPlanRules
         (_one, _serializer) = (one, new PlanSerializer((ExtendedActorSystem)one.System));
     }
 
-    internal static IReadOnlyList<(string Manifest, string Json, object Message)> Forms =>
+    internal static IReadOnlyList<(string Manifest, string Json, object Message)> Formats =>
     [
         ("bring-in-1", """{"Group":3,"Node":"n1","Address":"a","At":["b","c"]}""", new AddReplica(3, "n1", "a", ["b", "c"])),
         ("brought-in-1", """{"Group":3,"Node":"n1"}""", new ReplicaAdded(3, "n1")),
@@ -58,7 +58,7 @@ public sealed class StoredPlanRules
         ("hold-1", """{"IsHeld":true}""", new HoldPlan(IsHeld: true)),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
-        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{TermsJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat("n1", "a", "z", Terms, 6) { IsKeeper = true }),
+        ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat("n1", "a", "z", Parameters, 6) { IsKeeper = true }),
         ("get-1", """{"Known":6}""", new GetPlan(6)),
         ("show-1", "{}", new ShowPlan()),
         ("news-1", $$"""{"Plan":{{PlanJson}}}""", new PlanUpdate(Plan)),
@@ -66,7 +66,7 @@ public sealed class StoredPlanRules
         ("read-plan-1", """{"Offset":8,"MostBytes":16}""", new ReadPlan(8, 16)),
         ("page-1", """{"Stamp":-5,"Length":9,"Bytes":"AQ=="}""", new PlanPage(-5, 9, [1])),
         ("plan-1", PlanJson, Plan),
-        ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{TermsJson}}}""", new PlanState(Plan, Terms)),
+        ("state-1", $$"""{"Plan":{{PlanJson}},"Terms":{{ParametersJson}}}""", new PlanState(Plan, Parameters)),
         ("plan-1", $$"""{"Version":8,"Replicas":3,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"Handovers":[{{HandoverJson}}]}""", new RegionPlan { Version = 8, Replicas = 3, Handovers = [Handover] }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":["a"],"ToAt":["b"]}""", new RunHandover(Handover, ["a"], ["b"])),
         ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandedOver(9, [5])),
@@ -79,23 +79,23 @@ public sealed class StoredPlanRules
         ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardStats(1, 2, 3, 4, default)),
         ("where-is-1", """{"Slice":5}""", new GetSliceOwner(5)),
         ("elsewhere-1", """{"Shard":4,"IsQuery":true}""", new WrongShard(4, true)),
-        ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{VerdictJson}},"Next":2}""", new AdvanceHandover(Handover, Verdict, 2)),
-        ("giving-1", $$"""{"Open":{{LegJson}},"Slices":[5]}""", new HandoverProgress(Leg, [5])),
-        ("read-cargo-1", $$"""{"Leg":{{LegJson}},"Mark":1,"Offset":2,"MostBytes":3}""", new ReadCargo(Leg, 1, 2, 3)),
-        ("piece-1", PieceJson, Piece),
-        ("refuse-leg-1", $$"""{"Leg":{{LegJson}},"Why":"no"}""", new RefuseLeg(Leg, "no")),
-        ("receipt-1", $$"""{"Bytes":0,"Verdict":{{VerdictJson}}}""", new TransferAck(0, Verdict)),
+        ("give-1", $$"""{"What":{{HandoverJson}},"Heard":{{DecisionJson}},"Next":2}""", new AdvanceHandover(Handover, Decision, 2)),
+        ("giving-1", $$"""{"Open":{{BatchIdJson}},"Slices":[5]}""", new HandoverProgress(BatchId, [5])),
+        ("read-cargo-1", $$"""{"Leg":{{BatchIdJson}},"Mark":1,"Offset":2,"MostBytes":3}""", new ReadTransferChunk(BatchId, 1, 2, 3)),
+        ("piece-1", ChunkJson, Chunk),
+        ("refuse-leg-1", $$"""{"Leg":{{BatchIdJson}},"Why":"no"}""", new RejectTransferBatch(BatchId, "no")),
+        ("receipt-1", $$"""{"Bytes":0,"Verdict":{{DecisionJson}}}""", new TransferAck(0, Decision)),
         (
             "holdings-1",
-            $$$"""{"Come":{"5":{"Index":1,"Ticks":-2,"Trail":[{"Shard":3,"Offset":4}]}},"Gone":{"5":0},"Leaving":{"Id":{{{LegJson}}},"To":4,"Slices":{},"Timers":[{"Key":"k","LeftTicks":1,"IntervalTicks":2,"Command":""}],"Calls":["AQ=="]},"Closed":8,"Arriving":[{{{PieceJson}}}],"Decided":{{{VerdictJson}}}}""",
+            $$$"""{"Come":{"5":{"Index":1,"Ticks":-2,"Trail":[{"Shard":3,"Offset":4}]}},"Gone":{"5":0},"Leaving":{"Id":{{{BatchIdJson}}},"To":4,"Slices":{},"Timers":[{"Key":"k","LeftTicks":1,"IntervalTicks":2,"Command":""}],"Calls":["AQ=="]},"Closed":8,"Arriving":[{{{ChunkJson}}}],"Decided":{{{DecisionJson}}}}""",
             new SliceOwnership
             {
-                Come = Of(new SlicePast(1, -2, [new FeedPlace(3, 4)])),
+                Come = Of(new SliceOffsets(1, -2, [new ShardFeedOffset(3, 4)])),
                 Gone = Of(0),
-                Leaving = new TransferBatch(Leg, 4, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
+                Leaving = new TransferBatch(BatchId, 4, SliceOwnership.Untouched.Come, [new SuspendedTimer("k", 1, 2, default)], [[1]]),
                 Closed = 8,
-                Arriving = [Piece],
-                Decided = Verdict,
+                Arriving = [Chunk],
+                Decided = Decision,
             }),
         (
             "state-1",
@@ -107,9 +107,9 @@ public sealed class StoredPlanRules
     ];
 
     [Fact]
-    public void The_forms_never_change()
+    public void Serialized_formats_never_change()
     {
-        foreach (var (manifest, json, message) in Forms)
+        foreach (var (manifest, json, message) in Formats)
         {
             Assert.Same(_serializer.GetType(), _one.System.Serialization.FindSerializerFor(message).GetType());
             Assert.Equal(manifest, _serializer.Manifest(message));
@@ -123,19 +123,19 @@ public sealed class StoredPlanRules
     [InlineData("plan-1", "null")]
     [InlineData("plan-1", """{"Version":"x"}""")]
     [InlineData("enlist-9", "{}")]
-    public void What_makes_no_sense_is_refused_by_the_exception_that_harms_no_connection(string manifest, string json) =>
+    public void Invalid_input_throws_SerializationException_which_keeps_the_connection_open(string manifest, string json) =>
         Assert.Throws<SerializationException>(() => _serializer.FromBinary(Encoding.UTF8.GetBytes(json), manifest));
 
     [Fact]
-    public void Nor_does_that_of_a_cargo()
+    public void Transfer_payload_format_never_changes()
     {
-        var leg = """{"Id":{"Handover":9,"Index":70},"To":4,"Slices":{},"Timers":[],"Calls":[]}"""u8;
-        byte[] bytes = [8, 2, 18, (byte)leg.Length, .. leg, 26, 8, 10, 6, 10, 1, (byte)'a', 18, 1, 7, 34, 1, 3];
+        var batch = """{"Id":{"Handover":9,"Index":70},"To":4,"Slices":{},"Timers":[],"Calls":[]}"""u8;
+        byte[] bytes = [8, 2, 18, (byte)batch.Length, .. batch, 26, 8, 10, 6, 10, 1, (byte)'a', 18, 1, 7, 34, 1, 3];
 
-        var cargo = TransferPayload.Read(bytes);
+        var payload = TransferPayload.Read(bytes);
 
-        Assert.Equal((2, Leg, "a", 1), (cargo.Version, cargo.Leg.Id, cargo.Aggregates.Aggregates.Single().Id, cargo.Sessions.Length));
-        Assert.Equal(bytes, cargo.Write());
+        Assert.Equal((2, BatchId, "a", 1), (payload.Version, payload.Batch.Id, payload.Aggregates.Aggregates.Single().Id, payload.Sessions.Length));
+        Assert.Equal(bytes, payload.Write());
     }
 
     private static ImmutableSortedDictionary<int, T> Of<T>(T value) => ImmutableSortedDictionary<int, T>.Empty.Add(5, value);

@@ -11,7 +11,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 public sealed class ClusterTests
 {
     [Fact]
-    public async Task The_nodes_with_the_role_found_it_and_their_zones_are_roles()
+    public async Task Nodes_with_the_role_bootstrap_the_region_and_take_their_zones_from_roles()
     {
         var ports = FreePorts.Take(5);
         string[] roles = ["back, zone-a", "back, zone-b", "back, zone-c", "back, zone-d", "front"];
@@ -22,7 +22,7 @@ public sealed class ClusterTests
 
             // The last node makes the same call but hosts no aggregates.
             for (var i = 0; i < orders.Length; i++)
-                Assert.Equal(i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.Patience));
+                Assert.Equal(i + 1, await orders[^(i + 1)].Ask<int>(new ShardingEnvelope("order-1", new Add(i)), RegionNodes.DefaultTimeout));
             var plan = (await Smr.Get(systems[4]).Region("orders").Plan()).Value!;
             Assert.Equal(["zone-a", "zone-b", "zone-c", "zone-d"], plan.Nodes.Select(node => node.Zone).Order());
 

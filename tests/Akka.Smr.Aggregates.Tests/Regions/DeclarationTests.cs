@@ -10,7 +10,7 @@ public sealed class DeclarationTests
     [Fact]
     public void A_query_that_is_declared_before_a_wider_command_is_answered() => SimulatedWorld.Run(1, world =>
     {
-        var region = new SimulatedRegion(world, 3, "shards = 1") { Aggregate = Props.Create<Wide>() }.Begun();
+        var region = new SimulatedRegion(world, 3, "shards = 1") { Aggregate = Props.Create<Wide>() }.StartAll();
 
         Assert.Equal(("answered", "done"), (region.Ask<string>("a", new GetHistory()), region.Ask<string>("a", new Add(1))));
     });

@@ -19,7 +19,7 @@ public sealed class ErasingWorldTests
     private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public void Only_its_name_in_the_register_stays_and_it_can_come_back() => SimulatedWorld.Run(1, world =>
+    public void Moved_member_leaves_only_its_registry_entry_and_can_move_back() => SimulatedWorld.Run(1, world =>
     {
         var region = WithEvents(world);
         Assert.All(["-events", "-snaps", "-snap-", ":mark"], part => Assert.Contains(StoredOn(world), id => id.Contains(part, StringComparison.Ordinal)));
@@ -29,11 +29,11 @@ public sealed class ErasingWorldTests
 
         Assert.Equal([Register], StoredOn(world));
         Assert.Contains("smr:orders.0:n1", world["n1"].Disk.PersistenceIds);
-        ComeBack(region);
+        MoveBack(region);
     });
 
     [Fact]
-    public void A_node_that_was_down_meanwhile_erases_after_its_start() => SimulatedWorld.Run(2, world =>
+    public void Node_that_was_down_during_the_move_erases_the_data_after_it_starts() => SimulatedWorld.Run(2, world =>
     {
         var region = WithEvents(world);
         region.Kill("n1");
@@ -46,7 +46,7 @@ public sealed class ErasingWorldTests
     });
 
     [Fact]
-    public void It_can_be_switched_off() => SimulatedWorld.Run(3, world =>
+    public void Erase_after_of_zero_disables_erasing() => SimulatedWorld.Run(3, world =>
     {
         var region = WithEvents(world, "erase-after = 0 s");
 
@@ -61,7 +61,7 @@ public sealed class ErasingWorldTests
     /// corrupt, and eventually no old data remains.
     /// </summary>
     [Fact]
-    public void It_may_be_cut_off_after_every_step() => SimulatedWorld.Run(4, world =>
+    public void Erasing_survives_a_crash_after_any_step() => SimulatedWorld.Run(4, world =>
     {
         var region = WithEvents(world);
         var disk = world["n1"].Disk;
@@ -83,7 +83,7 @@ public sealed class ErasingWorldTests
             region.Start("n1");
             if (!isWanted)
                 world.RunUntil(() => !disk.IsWriting && StoredOn(world) is [Register], Long);
-            ComeBack(region, isOnItsWay: isWanted);
+            MoveBack(region, isAlreadyMoving: isWanted);
 
             bool HasChanged()
             {
@@ -96,7 +96,7 @@ public sealed class ErasingWorldTests
     });
 
     [Fact]
-    public void What_fails_is_tried_again() => SimulatedWorld.Run(5, world =>
+    public void Failed_erasing_is_retried() => SimulatedWorld.Run(5, world =>
     {
         var region = WithEvents(world);
         Move(region, "n1", "n4");
@@ -112,14 +112,14 @@ public sealed class ErasingWorldTests
     });
 
     [Fact]
-    public void An_old_plan_erases_nothing() => SimulatedWorld.Run(6, world =>
+    public void Stale_plan_erases_nothing() => SimulatedWorld.Run(6, world =>
     {
         var region = WithEvents(world, "erase-after = 0 s");
         var old = Move(region, "n1", "n4");
         var system = world["n1"].System;
 
         // The plan moves the shard back to n1, but the shard's group has not been updated yet.
-        region.Order(region => region.Move(1, "n4", "n1"));
+        region.RunAdmin(region => region.Move(1, "n4", "n1"));
         system.ActorOf(ShardDataCleaner.Props(RegionExtension.Of(system).GroupsOf("orders"), old, 1));
 
         for (var end = world.Now + AWhile; world.Now < end; world.RunFor(TimeSpan.FromMilliseconds(10)))
@@ -127,7 +127,7 @@ public sealed class ErasingWorldTests
     });
 
     [Fact]
-    public void A_shard_that_is_wanted_back_meanwhile_waits_for_the_end() => SimulatedWorld.Run(7, world =>
+    public void Shard_moved_back_during_erasing_starts_only_after_erasing_completes() => SimulatedWorld.Run(7, world =>
     {
         var region = WithEvents(world);
         Move(region, "n1", "n4");
@@ -139,7 +139,7 @@ public sealed class ErasingWorldTests
 
         Assert.Equal([Register], StoredOn(world));
         world["n1"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(1));
-        ComeBack(region, isOnItsWay: true);
+        MoveBack(region, isAlreadyMoving: true);
     });
 
     private static SimulatedRegion WithEvents(SimulatedWorld world, string more = "")
@@ -148,7 +148,7 @@ public sealed class ErasingWorldTests
         foreach (var node in region.Nodes.Take(3))
             region.Start(node);
         region.Until(plan => plan.IsFounded, Long);
-        region.Order(region => region.Hold());
+        region.RunAdmin(region => region.PauseRebalancing());
         region.Start("n4");
         for (var i = 0; i < Remarks; i++)
             region.Ask<int>("order", new Remark(new string('x', 33_000)));
@@ -159,14 +159,14 @@ public sealed class ErasingWorldTests
 
     private static RegionPlan Move(SimulatedRegion region, string from, string to)
     {
-        region.Order(region => region.Move(1, from, to));
+        region.RunAdmin(region => region.Move(1, from, to));
         return region.Until(plan => !plan.IsMoving, Long);
     }
 
-    private static void ComeBack(SimulatedRegion region, bool isOnItsWay = false)
+    private static void MoveBack(SimulatedRegion region, bool isAlreadyMoving = false)
     {
-        if (!isOnItsWay)
-            region.Order(region => region.Move(1, "n4", "n1"));
+        if (!isAlreadyMoving)
+            region.RunAdmin(region => region.Move(1, "n4", "n1"));
         var plan = region.Until(plan => !plan.IsMoving && region.StatusOf(1, "n1") is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0 }, Long);
         Assert.Contains("n1", plan.Groups[1].Members);
         Assert.Equal(Remarks, region.Events(through: "n1").Count);

@@ -13,19 +13,19 @@ public sealed class LargePlanWorldTests
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
     [Fact]
-    public void It_reaches_nodes_and_proxies() => SimulatedWorld.Run(1, world =>
+    public void Large_plan_reaches_nodes_and_proxies() => SimulatedWorld.Run(1, world =>
     {
-        var region = Begin(world, Small);
+        var region = StartRegion(world, Small);
         region.StartProxy("n4");
 
         Assert.Equal((1, 2), (region.Ask<int>("a", new Add(1), "n1"), region.Ask<int>("a", new Add(2), "n4")));
     });
 
     [Fact]
-    public void An_operator_sees_what_was_ordered_and_what_has_moved_is_erased() => SimulatedWorld.Run(2, world =>
+    public void Admin_commands_return_the_large_plan_and_data_of_moved_members_is_erased() => SimulatedWorld.Run(2, world =>
     {
-        var region = Begin(world, Small);
-        Assert.True(Done(world, region.Operator("n2").Hold()).IsHeld);
+        var region = StartRegion(world, Small);
+        Assert.True(Done(world, region.Operator("n2").PauseRebalancing()).IsHeld);
         region.Start("n4");
         world.RunFor(TimeSpan.FromSeconds(3));
         Assert.Contains("smr:orders.1:n1", world["n1"].Disk.PersistenceIds);
@@ -37,9 +37,9 @@ public sealed class LargePlanWorldTests
     });
 
     [Fact]
-    public void A_region_that_has_split_past_the_limit_comes_back_from_a_restart() => SimulatedWorld.Run(3, world =>
+    public void Region_whose_plan_outgrew_the_reply_limit_recovers_from_a_restart() => SimulatedWorld.Run(3, world =>
     {
-        var region = Begin(world, "group.max-command-bytes = 3 KiB");
+        var region = StartRegion(world, "group.max-command-bytes = 3 KiB");
         Assert.Equal(1, region.Ask<int>("a", new Add(1)));
         Assert.True(world.RunUntil(InOneReply(world), Long).IsDone);
         for (var shard = 1; world.RunUntil(InOneReply(world), Long).IsDone; shard++)
@@ -55,9 +55,9 @@ public sealed class LargePlanWorldTests
     });
 
     [Fact]
-    public void An_order_that_fails_with_a_long_sentence_is_not_told_as_done() => SimulatedWorld.Run(4, world =>
+    public void Admin_command_that_fails_with_a_long_message_is_reported_as_failed() => SimulatedWorld.Run(4, world =>
     {
-        var region = Begin(world, "group.max-command-bytes = 512 B");
+        var region = StartRegion(world, "group.max-command-bytes = 512 B");
 
         var answer = world.RunUntil(region.Operator("n1").Move(1, new string('x', 300), "n2"), Long);
 
@@ -65,7 +65,7 @@ public sealed class LargePlanWorldTests
         Assert.StartsWith("A member can't move from xxx", answer.Detail, StringComparison.Ordinal);
     });
 
-    private static SimulatedRegion Begin(SimulatedWorld world, string more)
+    private static SimulatedRegion StartRegion(SimulatedWorld world, string more)
     {
         var region = new SimulatedRegion(world, nodes: 4, more);
         foreach (var node in region.Nodes.Take(3))

@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 public sealed class LocalTests
 {
     [Fact]
-    public async Task An_actor_system_without_remoting_is_a_region_of_its_own()
+    public async Task Actor_system_without_remoting_runs_a_single_node_region()
     {
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString("""
             akka {
@@ -23,6 +23,6 @@ public sealed class LocalTests
             """).WithFallback(SmrDefaults.Config));
         var orders = Smr.Get(system).StartAggregates("orders", Props.Create<Ledger>());
 
-        Assert.Equal(1, await orders.Ask<int>(new ShardingEnvelope("order-1", new Add(1)), RegionNodes.Patience));
+        Assert.Equal(1, await orders.Ask<int>(new ShardingEnvelope("order-1", new Add(1)), RegionNodes.DefaultTimeout));
     }
 }

@@ -9,8 +9,8 @@ public sealed class MovingTests
     [Fact]
     public async Task A_node_that_joins_takes_its_share_and_one_that_died_is_replaced()
     {
-        await using var nodes = new RegionNodes(founders: 3, later: 1).StartFounders();
-        var told = 0;
+        await using var nodes = new RegionNodes(initialNodes: 3, later: 1).StartInitialNodes();
+        var written = 0;
         await Tell("n1");
         nodes.Start("n4");
 
@@ -26,11 +26,11 @@ public sealed class MovingTests
 
         async Task Tell(string node)
         {
-            told++;
+            written++;
             for (var i = 0; i < 12; i++)
-                Assert.Equal(told, await nodes.Ask<int>(node, $"order-{i}", new Add(told)));
+                Assert.Equal(written, await nodes.Ask<int>(node, $"order-{i}", new Add(written)));
             for (var i = 0; i < 12; i++)
-                Assert.Equal(Enumerable.Range(1, told), (await nodes.Ask<History>(node, $"order-{i}", new GetHistory())).Numbers);
+                Assert.Equal(Enumerable.Range(1, written), (await nodes.Ask<History>(node, $"order-{i}", new GetHistory())).Numbers);
         }
     }
 }

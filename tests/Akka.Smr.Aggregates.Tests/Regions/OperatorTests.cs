@@ -9,14 +9,14 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 public sealed class OperatorTests
 {
     [Fact]
-    public async Task An_operator_holds_a_region_moves_a_member_and_empties_a_node()
+    public async Task Operator_pauses_rebalancing_moves_a_member_and_drains_a_node()
     {
-        await using var nodes = new RegionNodes(founders: 4, more: "shards = 3").StartFounders();
+        await using var nodes = new RegionNodes(initialNodes: 4, more: "shards = 3").StartInitialNodes();
         Assert.Equal(1, await nodes.Ask<int>("n1", "order-1", new Add(1)));
         var region = Smr.Get(nodes.System("n1")).Region(RegionNodes.Region);
 
         // A manual move works while rebalancing is paused, and is not undone.
-        var plan = (await region.Hold()).Value!;
+        var plan = (await region.PauseRebalancing()).Value!;
         Assert.True(plan.IsHeld);
         var group = plan.Groups[1];
         var free = plan.Nodes.Select(node => node.Name).Except(group.Members).Single();
@@ -30,9 +30,9 @@ public sealed class OperatorTests
         Assert.Contains("n9 is not a member of the group", wrong.Detail, StringComparison.Ordinal);
 
         // A dismissed node hands over all of its replicas, including those that it leads.
-        await region.Release();
+        await region.ResumeRebalancing();
         var leaver = plan.Groups[0].Members[0];
-        Assert.Equal(SmrOutcome.Done, (await region.Dismiss(leaver)).Outcome);
+        Assert.Equal(SmrOutcome.Done, (await region.Drain(leaver)).Outcome);
         plan = await nodes.Until("n2", plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Contains(leaver)));
         Assert.All(plan.Groups, group => Assert.Equal(3, group.Members.Count));
         Assert.Equal(2, await nodes.Ask<int>(leaver, "order-1", new Add(2)));
@@ -40,9 +40,9 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Leaderships_go_to_those_who_stand_first_in_the_plan()
+    public async Task Leadership_returns_to_the_first_member_listed_in_the_plan()
     {
-        await using var nodes = new RegionNodes(founders: 3, more: "shards = 3").StartFounders();
+        await using var nodes = new RegionNodes(initialNodes: 3, more: "shards = 3").StartInitialNodes();
         for (var i = 0; i < 12; i++)
             await nodes.Ask<int>("n1", $"order-{i}", new Add(1));
         var smr = Smr.Get(nodes.System("n1"));
@@ -54,7 +54,7 @@ public sealed class OperatorTests
         foreach (var group in plan.Groups.Skip(1))
             await Leads(group);
 
-        Task Leads(RegionGroup group) => Patience.Until(
-            $"{group.Members[0]} leads", () => smr.Status($"{RegionNodes.Region}.{group.Number}"), status => status.Leader == group.Members[0], RegionNodes.Patience);
+        Task Leads(RegionGroup group) => Polling.Until(
+            $"{group.Members[0]} leads", () => smr.Status($"{RegionNodes.Region}.{group.Number}"), status => status.Leader == group.Members[0], RegionNodes.DefaultTimeout);
     }
 }

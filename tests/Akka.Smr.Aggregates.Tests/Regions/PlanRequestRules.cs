@@ -20,11 +20,11 @@ public sealed class PlanRequestRules
     [InlineData(10, 10, 100)]
     [InlineData(1000, 1024, 3000)]
     [InlineData(1000, 1024, 92_000)]
-    public void A_plan_arrives_as_it_is(int nodes, int shards, int mostBytes)
+    public void Plan_read_in_pages_equals_the_original(int nodes, int shards, int maxBytes)
     {
         var plan = PlanOf(nodes, shards);
 
-        Assert.Equal(Json(plan), Json(Ask(new ShowPlan(), Pages(_ => plan, mostBytes)).Value));
+        Assert.Equal(Json(plan), Json(Ask(new ShowPlan(), Pages(_ => plan, maxBytes)).Value));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class PlanRequestRules
     }
 
     [Fact]
-    public void Beacons_make_nobody_begin_anew()
+    public void Node_heartbeats_do_not_restart_paging()
     {
         var plan = PlanOf(30, 10);
 
@@ -46,17 +46,17 @@ public sealed class PlanRequestRules
     }
 
     [Fact]
-    public void A_plan_that_never_rests_is_given_up() =>
+    public void Paging_fails_if_the_plan_keeps_changing() =>
         Assert.EndsWith("the plan changes faster than its pages can be read.", Ask(new ShowPlan(), Pages(page => PlanOf(10, 10) with { Version = page })).Detail, StringComparison.Ordinal);
 
     [Theory]
     [InlineData(6, true)]
     [InlineData(7, false)]
-    public void Only_a_newer_plan_is_news(long known, bool isNews) =>
-        Assert.Equal(isNews, Assert.IsType<PlanUpdate>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
+    public void Update_contains_the_plan_only_if_it_is_newer(long known, bool isUpdate) =>
+        Assert.Equal(isUpdate, Assert.IsType<PlanUpdate>(Ask(new SmrQuery(new GetPlan(known), ReadConsistency.Local), Pages(_ => PlanOf(3, 2))).Value).Plan is not null);
 
     [Fact]
-    public void An_order_that_an_older_version_has_done_is_not_told_as_rejected()
+    public void Admin_command_applied_by_a_version_without_paging_reports_unknown_instead_of_rejected()
     {
         var answer = Ask(new HoldPlan(IsHeld: true), _ => Results.Rejected(SmrRejection.NotHandled, "No handler."), MessageKind.Command);
 
@@ -65,7 +65,7 @@ public sealed class PlanRequestRules
     }
 
     [Fact]
-    public void Pages_that_make_no_sense_throw_nothing() =>
+    public void Invalid_pages_report_an_unreadable_reply_without_throwing() =>
         Assert.Equal(UnknownReason.UnreadableReply, Ask(new ShowPlan(), _ => Results.Done(new PlanPage(1, 3, [1, 2, 3]), EntryId.Zero)).Unknown);
 
     private static RegionPlan PlanOf(int nodes, int shards)
@@ -81,20 +81,20 @@ public sealed class PlanRequestRules
         };
     }
 
-    private static string Json(object? plan) => JsonSerializer.Serialize(Assert.IsType<RegionPlan>(plan), PlanSerializer.Form);
+    private static string Json(object? plan) => JsonSerializer.Serialize(Assert.IsType<RegionPlan>(plan), PlanSerializer.JsonOptions);
 
     /// <summary>Replies with pages of the plan that <paramref name="planAfter"/> returns for the number of pages read so far.</summary>
-    private static Func<ReadPlan, SmrResult<object?>> Pages(Func<int, RegionPlan> planAfter, int mostBytes = 100)
+    private static Func<ReadPlan, SmrResult<object?>> Pages(Func<int, RegionPlan> planAfter, int maxBytes = 100)
     {
         var pages = 0;
-        return read => read.MostBytes > mostBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
+        return read => read.MostBytes > maxBytes ? TooLarge : Results.Done(PackedPlan.PageOf(planAfter(pages++), read), EntryId.Zero);
     }
 
     private static SmrResult<object?> Ask(object message, Func<ReadPlan, SmrResult<object?>> pages, MessageKind handling = MessageKind.Query)
     {
-        var (keepers, asker) = (new Keepers(), new Asker());
-        PlanRequest.Send(keepers, message, handling, asker);
-        while (keepers.Requests.TryDequeue(out var request))
+        var (coordinator, asker) = (new FakeCoordinator(), new Asker());
+        PlanRequest.Send(coordinator, message, handling, asker);
+        while (coordinator.Requests.TryDequeue(out var request))
             request.Caller.Answer(((request.Message as SmrQuery)?.Message ?? request.Message) is ReadPlan read ? pages(read) : TooLarge);
         return Assert.Single(asker.Answers);
     }
@@ -106,7 +106,7 @@ public sealed class PlanRequestRules
         public override void Answer(in SmrResult<object?> result) => Answers.Add(result);
     }
 
-    private sealed class Keepers : MinimalActorRef
+    private sealed class FakeCoordinator : MinimalActorRef
     {
         public Queue<ClientRequest> Requests { get; } = [];
 

@@ -16,7 +16,7 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     private readonly RegionNodes _nodes = three.Nodes;
 
     [Fact]
-    public async Task Every_event_comes_once_and_a_reader_goes_on_where_it_was()
+    public async Task Every_event_is_delivered_once_and_a_reader_resumes_from_its_position()
     {
         await AddToAll(1);
         await AddToAll(2);
@@ -34,7 +34,7 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
     }
 
     [Fact]
-    public async Task Those_of_an_aggregate_that_goes_to_and_fro_keep_their_order_by_id_and_by_tag()
+    public async Task Events_of_an_aggregate_that_moves_between_shards_stay_in_order_by_id_and_by_tag()
     {
         var (smr, slice) = (Smr.Get(_nodes.System("n4")), Slices.Of("moved"));
         using var materializer = _nodes.System("n4").Materializer();
@@ -52,11 +52,11 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         Assert.Equal([2, 4, 6], await Numbers(smr.AggregateEventsByTag(RegionNodes.Region, "even").Where(read => read.Happened.AggregateId == "moved"), 3));
 
         async Task<IEnumerable<int>> Numbers(Source<RegionEvent, NotUsed> events, int count) =>
-            await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(5 * RegionNodes.Patience);
+            await events.Take(count).Select(read => ((Added)read.Happened.Event).Number).RunWith(Sink.Seq<int>(), materializer).WaitAsync(5 * RegionNodes.DefaultTimeout);
     }
 
     [Fact]
-    public async Task Readers_share_the_slices_out_and_each_goes_on_behind_its_last_event()
+    public async Task Readers_partition_the_slices_and_each_resumes_after_its_last_event()
     {
         var smr = Smr.Get(_nodes.System("n4"));
         using var materializer = _nodes.System("n4").Materializer();
@@ -73,57 +73,57 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
         Assert.Equal(lower.Order(), others.Select(read => read.Happened.AggregateId).Order());
 
         async Task<IReadOnlyList<RegionEvent>> Take(Source<RegionEvent, NotUsed> events, int count) =>
-            await events.Where(read => ids.Contains(read.Happened.AggregateId)).Take(count).RunWith(Sink.Seq<RegionEvent>(), materializer).WaitAsync(RegionNodes.Patience);
+            await events.Where(read => ids.Contains(read.Happened.AggregateId)).Take(count).RunWith(Sink.Seq<RegionEvent>(), materializer).WaitAsync(RegionNodes.DefaultTimeout);
     }
 
     [Fact]
     public async Task A_reader_finds_the_shards_of_a_plan_that_is_too_large_for_one_reply()
     {
-        await using var nodes = new RegionNodes(founders: 1, more: "group.max-command-bytes = 2 KiB").StartFounders();
+        await using var nodes = new RegionNodes(initialNodes: 1, more: "group.max-command-bytes = 2 KiB").StartInitialNodes();
         using var materializer = nodes.System("n1").Materializer();
         await nodes.Ask<int>("n1", "one", new Add(1));
 
-        var read = await Smr.Get(nodes.System("n1")).AggregateEvents(RegionNodes.Region).RunWith(Sink.First<RegionEvent>(), materializer).WaitAsync(RegionNodes.Patience);
+        var read = await Smr.Get(nodes.System("n1")).AggregateEvents(RegionNodes.Region).RunWith(Sink.First<RegionEvent>(), materializer).WaitAsync(RegionNodes.DefaultTimeout);
 
         Assert.Equal("one", read.Happened.AggregateId);
     }
 
     [Fact]
-    public void The_places_of_an_event_count_those_that_were_passed_over_and_are_no_part_of_it()
+    public void Positions_of_an_event_include_filtered_events_and_do_not_affect_equality()
     {
-        var weaver = new FeedMerger(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");
+        var merger = new FeedMerger(new Dictionary<int, long> { [1] = 4, [3] = 9 }, read => read.Happened.AggregateId == "wanted");
         var wanted = new RegionEvent(2, 1, new AggregateEvent("wanted", 1, new Added(1)));
 
-        Assert.Empty(weaver.Add(new FeedPage().With(new RegionEvent(1, 5, new AggregateEvent("other", 1, new Added(1))))));
-        var told = Assert.Single(weaver.Add(new FeedPage().With(wanted).With(new RegionEvent(2, 2, new AggregateEvent("later", 1, new Added(1))))));
+        Assert.Empty(merger.Add(new FeedPage().With(new RegionEvent(1, 5, new AggregateEvent("other", 1, new Added(1))))));
+        var delivered = Assert.Single(merger.Add(new FeedPage().With(wanted).With(new RegionEvent(2, 2, new AggregateEvent("later", 1, new Added(1))))));
 
-        Assert.Equal(new Dictionary<int, long> { [1] = 5, [2] = 1, [3] = 9 }, told.Places.ToDictionary());
-        Assert.Equal(wanted, told);
+        Assert.Equal(new Dictionary<int, long> { [1] = 5, [2] = 1, [3] = 9 }, delivered.Places.ToDictionary());
+        Assert.Equal(wanted, delivered);
     }
 
     [Fact]
     public void A_skipped_event_releases_the_events_that_wait_for_it_and_a_failure_waits_for_them()
     {
-        var weaver = new FeedMerger(new Dictionary<int, long>(), static _ => true);
-        var moved = new RegionEvent(2, 1, new AggregateEvent("moved", 2, new Added(1)) { Follows = [new FeedPlace(1, 1)] });
+        var merger = new FeedMerger(new Dictionary<int, long>(), static _ => true);
+        var moved = new RegionEvent(2, 1, new AggregateEvent("moved", 2, new Added(1)) { Follows = [new ShardFeedOffset(1, 1)] });
         var failure = new InvalidDataException();
 
-        Assert.Empty(weaver.Add(new FeedPage().With(moved).With(2, FeedEntry.Failed(failure))));
-        Assert.Null(weaver.Failure);
+        Assert.Empty(merger.Add(new FeedPage().With(moved).With(2, FeedEntry.Failed(failure))));
+        Assert.Null(merger.Failure);
 
-        Assert.Equal([moved], weaver.Add(new FeedPage().With(1, new FeedEntry(1, 0, null, null))));
-        Assert.Same(failure, weaver.Failure);
+        Assert.Equal([moved], merger.Add(new FeedPage().With(1, new FeedEntry(1, 0, null, null))));
+        Assert.Same(failure, merger.Failure);
     }
 
     [Theory]
     [InlineData(-1, 5, "first")]
     [InlineData(6, 5, "last")]
     [InlineData(0, 1024, "last")]
-    public void What_is_no_range_of_slices_is_refused(int first, int last, string wrong) =>
+    public void Invalid_slice_range_is_refused(int first, int last, string wrong) =>
         Assert.Throws<ArgumentOutOfRangeException>(wrong, () => Smr.Get(_nodes.System("n4")).AggregateEventsBySlices(RegionNodes.Region, first, last));
 
     [Fact]
-    public void Who_reads_must_have_started_the_region() =>
+    public void Reading_a_region_that_was_not_started_throws() =>
         Assert.Contains("StartAggregatesProxy", Assert.Throws<InvalidOperationException>(() => Smr.Get(_nodes.System("n1")).AggregateEvents("others")).Message, StringComparison.Ordinal);
 
     private async Task AddToAll(int number)
@@ -141,6 +141,6 @@ public sealed class RegionEventsTests(RegionTests.ThreeNodes three) : IClassFixt
             .Where(read => read.Happened.AggregateId.StartsWith("heard-", StringComparison.Ordinal))
             .Take(count)
             .RunWith(Sink.Seq<RegionEvent>(), materializer)
-            .WaitAsync(RegionNodes.Patience);
+            .WaitAsync(RegionNodes.DefaultTimeout);
     }
 }

@@ -12,27 +12,27 @@ internal sealed class RegionNodes : IAsyncDisposable
 {
     public const string Region = "orders";
 
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
 
     private readonly int[] _ports;
-    private readonly int _founders;
+    private readonly int _initialNodes;
     private readonly string _more;
     private readonly Dictionary<string, ActorSystem> _systems = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
 
-    /// <param name="founders">The number of nodes that bootstrap the region: n1, n2 and so on.</param>
+    /// <param name="initialNodes">The number of nodes that bootstrap the region: n1, n2 and so on.</param>
     /// <param name="later">The number of additional nodes to reserve ports for.</param>
     /// <param name="more">Additional HOCON for the region's section.</param>
-    public RegionNodes(int founders, int later = 0, string more = "") => (_founders, _ports, _more) = (founders, FreePorts.Take(founders + later), more);
+    public RegionNodes(int initialNodes, int later = 0, string more = "") => (_initialNodes, _ports, _more) = (initialNodes, FreePorts.Take(initialNodes + later), more);
 
     public IActorRef this[string node] => _refs[node];
 
     public ActorSystem System(string node) => _systems[node];
 
     /// <summary>Starts the nodes that bootstrap the region.</summary>
-    public RegionNodes StartFounders()
+    public RegionNodes StartInitialNodes()
     {
-        for (var number = 1; number <= _founders; number++)
+        for (var number = 1; number <= _initialNodes; number++)
             Start($"n{number}");
         return this;
     }
@@ -49,18 +49,18 @@ internal sealed class RegionNodes : IAsyncDisposable
         return _refs[node] = Smr.Get(system).StartAggregatesProxy(Region);
     }
 
-    public Task<T> Ask<T>(string node, string id, object message) => this[node].Ask<T>(new ShardingEnvelope(id, message), Patience);
+    public Task<T> Ask<T>(string node, string id, object message) => this[node].Ask<T>(new ShardingEnvelope(id, message), DefaultTimeout);
 
     /// <summary>Queries the plan from the coordinator group through the given node.</summary>
     public async Task<RegionPlan> Plan(string node)
     {
-        var news = await Smr.Get(System(node)).Client($"{Region}.0").Query<PlanUpdate>(new GetPlan(-1));
-        return news.Value?.Plan ?? new RegionPlan();
+        var update = await Smr.Get(System(node)).Client($"{Region}.0").Query<PlanUpdate>(new GetPlan(-1));
+        return update.Value?.Plan ?? new RegionPlan();
     }
 
     /// <summary>Waits until the plan satisfies the predicate.</summary>
     public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight) =>
-        (await Cluster.Tests.Patience.Until("the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), Patience)).Plan;
+        (await Cluster.Tests.Polling.Until("the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), DefaultTimeout)).Plan;
 
     public Task Kill(string node) => _systems.Remove(node, out var system) ? system.Terminate() : Task.CompletedTask;
 
@@ -80,7 +80,7 @@ internal sealed class RegionNodes : IAsyncDisposable
           smr {
             node-name = {{node}}
             regions.{{Region}} {
-              members = [{{string.Join(", ", Enumerable.Range(1, _founders).Select(number => $"\"n{number}=akka.tcp://shop@127.0.0.1:{_ports[number - 1]}\""))}}]
+              members = [{{string.Join(", ", Enumerable.Range(1, _initialNodes).Select(number => $"\"n{number}=akka.tcp://shop@127.0.0.1:{_ports[number - 1]}\""))}}]
               zone = "{{zone}}"
               shards = 4
               beacon-interval = 200 ms

@@ -44,7 +44,7 @@ public sealed class RegionReaderTests : IAsyncLifetime
     {
         await Write(shard: 1, Note.Small);
         await Write(shard: 2, Note.Large, Note.Large, Note.Large, Note.Large);
-        using var timeout = new CancellationTokenSource(RegionNodes.Patience);
+        using var timeout = new CancellationTokenSource(RegionNodes.DefaultTimeout);
         while (await Record.ExceptionAsync(() => Smr.Client($"{Region}.2").ReadEvents(0)) is not SmrEventsGoneException)
             timeout.Token.ThrowIfCancellationRequested();
 
@@ -99,16 +99,16 @@ public sealed class RegionReaderTests : IAsyncLifetime
 
     private async Task Write(int shard, params Note[] notes)
     {
-        var id = Enumerable.Range(0, 100).Select(number => $"id-{number}").First(id => Slices.FirstShardOf(Slices.Of(id), 2) == shard);
+        var id = Enumerable.Range(0, 100).Select(number => $"id-{number}").First(id => Slices.InitialShardOf(Slices.Of(id), 2) == shard);
         foreach (var note in notes)
-            await _notes.Ask<bool>(new ShardingEnvelope(id, note), RegionNodes.Patience);
+            await _notes.Ask<bool>(new ShardingEnvelope(id, note), RegionNodes.DefaultTimeout);
     }
 
     private async Task<(List<RegionEvent> Events, Exception? Failure)> Read(Source<RegionEvent, NotUsed> stream)
     {
         var events = new List<RegionEvent>();
         var reading = stream.RunForeach(events.Add, _system.Materializer());
-        return (events, await Record.ExceptionAsync(() => reading.WaitAsync(RegionNodes.Patience)));
+        return (events, await Record.ExceptionAsync(() => reading.WaitAsync(RegionNodes.DefaultTimeout)));
     }
 
     private sealed class Notebook : Aggregate<int>

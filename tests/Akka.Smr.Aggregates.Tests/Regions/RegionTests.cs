@@ -24,7 +24,7 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
     }
 
     [Fact]
-    public async Task A_command_in_a_session_is_done_once_and_the_session_belongs_to_the_aggregate()
+    public async Task Session_command_is_applied_once_and_sessions_are_scoped_to_the_aggregate()
     {
         for (var i = 0; i < 2; i++)
         {
@@ -37,7 +37,7 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
     }
 
     [Fact]
-    public async Task Who_is_refused_learns_why()
+    public async Task Refused_or_rejected_command_reports_the_reason()
     {
         Assert.Equal("too late", (await Assert.ThrowsAsync<SmrCommandFailedException>(() => _nodes.Ask<int>("n1", "refusing", new Deny("too late")))).Message);
 
@@ -47,13 +47,13 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
         var large = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes.Ask<int>("n1", "refusing", new Remark(new string('x', 200_000))));
         Assert.StartsWith($"{typeof(Remark)} has 200", large.Message, StringComparison.Ordinal);
 
-        var lost = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes["n4"].Ask<int>(new Add(1), RegionNodes.Patience));
+        var lost = await Assert.ThrowsAsync<SmrRejectedException>(() => _nodes["n4"].Ask<int>(new Add(1), RegionNodes.DefaultTimeout));
         Assert.Equal(SmrRejection.NotHandled, lost.Reason);
         Assert.Contains("names no aggregate", lost.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task All_nodes_come_to_the_same_plan()
+    public async Task All_nodes_converge_on_the_same_plan()
     {
         var plans = new[] { await _nodes.Plan("n1"), await _nodes.Plan("n2"), await _nodes.Plan("n3"), await _nodes.Plan("n4") };
 
@@ -65,12 +65,12 @@ public sealed class RegionTests(RegionTests.ThreeNodes three) : IClassFixture<Re
     /// <summary>Three nodes that host aggregates, and one proxy node.</summary>
     public sealed class ThreeNodes : IAsyncLifetime
     {
-        internal RegionNodes Nodes { get; } = new(founders: 3, later: 1);
+        internal RegionNodes Nodes { get; } = new(initialNodes: 3, later: 1);
 
         public async Task InitializeAsync()
         {
-            Nodes.StartFounders().StartProxy("n4");
-            await Nodes["n4"].Ask<int>(new ShardingEnvelope("first", new Add(1)), RegionNodes.Patience);
+            Nodes.StartInitialNodes().StartProxy("n4");
+            await Nodes["n4"].Ask<int>(new ShardingEnvelope("first", new Add(1)), RegionNodes.DefaultTimeout);
         }
 
         public async Task DisposeAsync() => await Nodes.DisposeAsync();

@@ -11,7 +11,7 @@ public sealed class RegionWorldTests
 {
     private const int ManyEvents = 120;
 
-    private static readonly string[] Founders = ["n1", "n2", "n3"];
+    private static readonly string[] InitialNodes = ["n1", "n2", "n3"];
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
     /// <summary>The seeds to run. SMR_REGION_SEEDS sets their number and SMR_REGION_FROM the first seed.</summary>
@@ -30,10 +30,10 @@ public sealed class RegionWorldTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Each_aggregate_has_one_history_whatever_nodes_do(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Each_aggregate_has_one_history_while_nodes_join_fail_and_leave(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var region = new SimulatedRegion(world, nodes: 5);
-        foreach (var node in Founders)
+        foreach (var node in InitialNodes)
             region.Start(node);
         Writer[] writers = [.. Enumerable.Range(1, 4).Select(number => new Writer(world, region, $"order-{number}"))];
         foreach (var writer in writers)
@@ -41,32 +41,32 @@ public sealed class RegionWorldTests
         region.Until(plan => plan.IsFounded, Long);
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        region.HasTroubles = true;
+        region.InjectsFaults = true;
         region.Start("n4");
         region.Until(plan => !plan.IsMoving && plan.Groups.Any(group => group.Members.Contains("n4")), Long);
 
         // One node is lost permanently. The others must stay up until it is replaced.
-        region.HasTroubles = false;
-        region.EndTrouble();
+        region.InjectsFaults = false;
+        region.EndFault();
         world.RunFor(TimeSpan.FromSeconds(5));
         region.Kill("n2");
         region.Until(plan => !plan.IsMoving && plan.Find("n2") is null, Long);
 
-        region.HasTroubles = true;
+        region.InjectsFaults = true;
         region.Start("n5");
-        region.Order(region => region.Dismiss("n1"));
+        region.RunAdmin(region => region.Drain("n1"));
         var plan = region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Contains("n1")), Long);
         Assert.All(plan.Groups, group => Assert.Equal(["n3", "n4", "n5"], group.Members.Order()));
-        region.HasTroubles = false;
-        region.EndTrouble();
+        region.InjectsFaults = false;
+        region.EndFault();
         region.Kill("n1");
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        Assert.All(writers, writer => writer.Judge());
+        Assert.All(writers, writer => writer.Verify());
     });
 
     [Fact]
-    public void A_node_that_has_lost_its_disk_becomes_a_member_anew() => SimulatedWorld.Run(7, world =>
+    public void Node_that_lost_its_storage_rejoins_as_a_new_member() => SimulatedWorld.Run(7, world =>
     {
         var region = new SimulatedRegion(world, nodes: 3);
         foreach (var node in region.Nodes)
@@ -86,7 +86,7 @@ public sealed class RegionWorldTests
         region.Kill("n1");
         var before = writers[0].Written;
         world.RunUntil(() => writers[0].Written > before + 5, Long);
-        Assert.All(writers, writer => writer.Judge());
+        Assert.All(writers, writer => writer.Verify());
     });
 
     [Theory]
@@ -95,20 +95,20 @@ public sealed class RegionWorldTests
     public void Events_are_kept_when_all_members_of_their_shard_are_replaced(int replicas) => SimulatedWorld.Run(9, world =>
     {
         var region = WithManyEvents(world, replicas);
-        Array.ForEach(Founders, node => region.Order(region => region.Dismiss(node)));
-        foreach (var node in region.Nodes.Except(Founders))
+        Array.ForEach(InitialNodes, node => region.RunAdmin(region => region.Drain(node)));
+        foreach (var node in region.Nodes.Except(InitialNodes))
             region.Start(node);
-        region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Intersect(Founders).Any()), Long);
-        Array.ForEach(Founders, region.Kill);
+        region.Until(plan => !plan.IsMoving && !plan.Groups.Any(group => group.Members.Intersect(InitialNodes).Any()), Long);
+        Array.ForEach(InitialNodes, region.Kill);
 
         Assert.Equal(Enumerable.Range(1, ManyEvents), region.Events().Select(happened => (int)happened.Sequence));
     });
 
     [Fact]
-    public void A_new_member_never_says_that_it_has_all_events_before_it_has() => SimulatedWorld.Run(10, world =>
+    public void New_member_reports_missing_events_until_it_has_fetched_all() => SimulatedWorld.Run(10, world =>
     {
         var region = WithManyEvents(world, replicas: 3);
-        region.Order(region => region.Dismiss("n1"));
+        region.RunAdmin(region => region.Drain("n1"));
         world["n4"].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(5));
         region.Start("n4");
         Assert.NotEqual(0, FirstCount());
@@ -132,21 +132,21 @@ public sealed class RegionWorldTests
     });
 
     [Fact]
-    public void A_member_that_is_kept_for_its_events_can_be_removed_by_hand() => SimulatedWorld.Run(11, world =>
+    public void Member_retained_for_its_events_can_be_removed_manually() => SimulatedWorld.Run(11, world =>
     {
         var region = WithManyEvents(world, replicas: 1);
-        var giver = region.Order(region => region.Plan()).Groups[1].Members[0];
-        region.Order(region => region.Dismiss(giver));
-        var taker = region.Until(plan => plan.Groups[1].Members.Count == 2, Long).Groups[1].Members.Single(member => member != giver);
+        var source = region.RunAdmin(region => region.Plan()).Groups[1].Members[0];
+        region.RunAdmin(region => region.Drain(source));
+        var target = region.Until(plan => plan.Groups[1].Members.Count == 2, Long).Groups[1].Members.Single(member => member != source);
 
-        Assert.Null(world.RunUntil(Smr.Get(world[taker].System).Client("orders.1").RemoveMember(giver), Long).Detail);
+        Assert.Null(world.RunUntil(Smr.Get(world[target].System).Client("orders.1").RemoveMember(source), Long).Detail);
 
         region.Until(plan => plan.Groups[1] is { IsMoving: false, Members.Count: 1 }, Long);
-        Assert.NotEqual(0, region.StatusOf(1, taker).MissingEvents);
+        Assert.NotEqual(0, region.StatusOf(1, target).MissingEvents);
 
         // The only copy of the events is not erased.
         world.RunFor(TimeSpan.FromSeconds(30));
-        Assert.Contains($"smr:orders.1:{giver}", world[giver].Disk.PersistenceIds);
+        Assert.Contains($"smr:orders.1:{source}", world[source].Disk.PersistenceIds);
     });
 
     /// <summary>
@@ -157,7 +157,7 @@ public sealed class RegionWorldTests
     public void A_reply_keeps_its_type_while_the_log_has_no_command() => SimulatedWorld.Run(12, world =>
     {
         var region = new SimulatedRegion(world, nodes: 3);
-        Array.ForEach(Founders, node => region.Start(node));
+        Array.ForEach(InitialNodes, node => region.Start(node));
         region.Until(plan => plan.IsFounded, Long);
 
         Assert.Equal(Guid.AllBitsSet, region.Ask<object>("order", new GetToken()));
@@ -170,7 +170,7 @@ public sealed class RegionWorldTests
     private static SimulatedRegion WithManyEvents(SimulatedWorld world, int replicas)
     {
         var region = new SimulatedRegion(world, nodes: 6, $"shards = 1, replicas = {replicas}, group.raft {{ snapshot-after-entries = 20, trailing-entries = 5 }}");
-        Array.ForEach(Founders, node => region.Start(node));
+        Array.ForEach(InitialNodes, node => region.Start(node));
         region.Until(plan => plan.IsFounded, Long);
         for (var i = 0; i < ManyEvents; i++)
             region.Ask<int>("order", new Remark(new string('x', 33_000)));

@@ -57,7 +57,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public void What_no_region_says_is_as_for_all_groups() =>
+    public void Unset_region_settings_fall_back_to_the_group_defaults() =>
         Assert.Contains("RequestTimeout = 00:00:17", Read("akka.smr.group.request-timeout = 17 s"), StringComparison.Ordinal);
 
     [Theory]
@@ -109,7 +109,7 @@ public sealed class SettingsTests
     [InlineData("")]
     [InlineData("orders.1")]
     [InlineData("-orders")]
-    public void A_name_is_refused_that_could_be_a_groups(string name) =>
+    public void Invalid_region_name_or_one_that_could_be_a_shard_name_is_refused(string name) =>
         Assert.Contains("can't be a region's name", Assert.Throws<ConfigurationException>(() => RegionSettingsValidator.CheckName(name)).Message, StringComparison.Ordinal);
 
     private static string Read(string hocon)

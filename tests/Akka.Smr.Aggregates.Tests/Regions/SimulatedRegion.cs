@@ -19,14 +19,14 @@ internal sealed class SimulatedRegion
     private const string Name = "orders";
 
     private readonly SimulatedWorld _world;
-    private readonly SeededRandom _chance;
+    private readonly SeededRandom _random;
     private readonly SortedDictionary<string, IActorRef> _refs = new(StringComparer.Ordinal);
-    private readonly Queue<(string Node, ActorSystem System)> _shutOut = [];
+    private readonly Queue<(string Node, ActorSystem System)> _quarantined = [];
     private (string Node, TimeSpan Until)? _restarting;
 
     public SimulatedRegion(SimulatedWorld world, int nodes, string more = "", string ofSystems = "")
     {
-        (_world, _chance) = (world, world.RandomOf("region"));
+        (_world, _random) = (world, world.RandomOf("region"));
         Nodes = [.. Enumerable.Range(1, nodes).Select(static number => $"n{number}")];
         foreach (var node in Nodes)
             world.AddNode(node, ConfigurationFactory.ParseString(ofSystems).WithFallback(ConfigurationOf(node, more)));
@@ -54,13 +54,13 @@ internal sealed class SimulatedRegion
         var system = _world[node].Restart(wiped);
         if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
             Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
-        _refs[node] = Smr.Get(system).StartAggregates(Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowOutside(Calls)));
-        Action<object> shutOut = _ => _shutOut.Enqueue((node, system));
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(shutOut))), typeof(ThisActorSystemQuarantinedEvent));
+        _refs[node] = Smr.Get(system).StartAggregates(Name, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
+        Action<object> onQuarantined = _ => _quarantined.Enqueue((node, system));
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));
     }
 
     /// <summary>Starts all nodes and waits until the region has bootstrapped.</summary>
-    public SimulatedRegion Begun()
+    public SimulatedRegion StartAll()
     {
         foreach (var node in Nodes)
             Start(node);
@@ -96,18 +96,18 @@ internal sealed class SimulatedRegion
     public bool HasReplica(int group, string node) => Smr.Get(_world[node].System).HasReplica($"{Name}.{group}");
 
     /// <summary>If true, nodes are killed at random, one at a time, and restart with their stored data.</summary>
-    public bool HasTroubles { get; set; }
+    public bool InjectsFaults { get; set; }
 
     public RegionClient Operator(string node) => Smr.Get(_world[node].System).Region(Name);
 
     /// <summary>Runs an admin operation on a running node, and retries it until it succeeds.</summary>
-    public T Order<T>(Func<RegionClient, Task<SmrResult<T>>> order)
+    public T RunAdmin<T>(Func<RegionClient, Task<SmrResult<T>>> operation)
     {
         var end = _world.Now + TimeSpan.FromMinutes(5);
         while (true)
         {
-            RestartShutOut();
-            var answer = _world.RunUntil(order(Operator(Refs[0].Node)), TimeSpan.FromMinutes(1));
+            RestartQuarantined();
+            var answer = _world.RunUntil(operation(Operator(Refs[0].Node)), TimeSpan.FromMinutes(1));
             if (answer.IsDone)
                 return answer.Value!;
             if (answer.Outcome == SmrOutcome.Failed || _world.Now > end)
@@ -122,7 +122,7 @@ internal sealed class SimulatedRegion
         var end = _world.Now + within;
         while (true)
         {
-            var plan = Order(static region => region.Plan());
+            var plan = RunAdmin(static region => region.Plan());
             if (isRight(plan))
                 return plan;
             if (_world.Now > end)
@@ -138,14 +138,14 @@ internal sealed class SimulatedRegion
         {
             _world.RunFor(TimeSpan.FromMilliseconds(100));
             if (_restarting is { } restarting && _world.Now >= restarting.Until)
-                EndTrouble();
-            else if (_restarting is null && HasTroubles && _chance.Next(40) == 0)
-                BeginTrouble();
+                EndFault();
+            else if (_restarting is null && InjectsFaults && _random.Next(40) == 0)
+                InjectFault();
         }
     }
 
     /// <summary>Restarts the node that was killed at random, if any.</summary>
-    public void EndTrouble()
+    public void EndFault()
     {
         if (_restarting is { } restarting)
             Start(restarting.Node);
@@ -153,20 +153,20 @@ internal sealed class SimulatedRegion
     }
 
     // Called between admin operations, because an operation in progress on a restarted node would never complete.
-    private void RestartShutOut()
+    private void RestartQuarantined()
     {
-        while (_shutOut.TryDequeue(out var next))
+        while (_quarantined.TryDequeue(out var next))
         {
             if (_world[next.Node].State == NodeState.Running && _world[next.Node].System == next.System)
                 Start(next.Node);
         }
     }
 
-    private void BeginTrouble()
+    private void InjectFault()
     {
-        var node = _chance.Pick(Refs).Node;
+        var node = _random.Pick(Refs).Node;
         Kill(node);
-        _restarting = (node, _world.Now + _chance.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(3)));
+        _restarting = (node, _world.Now + _random.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(3)));
     }
 
     /// <summary>
@@ -193,9 +193,9 @@ internal sealed class SimulatedRegion
     /// <summary>Returns all events so far, in the order in which a projection receives them. No writes may be in progress.</summary>
     public List<AggregateEvent> Events(string? through = null)
     {
-        var weaver = new FeedMerger(new Dictionary<int, long>(), static _ => true);
-        var shards = Order(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
-        return [.. shards.SelectMany(shard => weaver.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
+        var merger = new FeedMerger(new Dictionary<int, long>(), static _ => true);
+        var shards = RunAdmin(static region => region.Plan()).Groups.Skip(1).Where(static group => !group.IsUnused);
+        return [.. shards.SelectMany(shard => merger.Add(FeedOf(shard.Number, through ?? shard.Members[0]))).Select(static read => read.Happened)];
     }
 
     private FeedPage FeedOf(int shard, string node)
@@ -245,7 +245,7 @@ internal sealed class SimulatedRegion
         }
         """).WithFallback(SimulatedGroup.NodeSettings);
 
-    private sealed class SlowOutside(List<EffectCall> calls) : UntypedActor
+    private sealed class SlowEffectHandler(List<EffectCall> calls) : UntypedActor
     {
         protected override void OnReceive(object message)
         {

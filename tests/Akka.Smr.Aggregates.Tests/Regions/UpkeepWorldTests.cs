@@ -17,11 +17,11 @@ public sealed class UpkeepWorldTests
 
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
-    public void The_groups_come_to_be_as_the_plan_says_and_nothing_is_lost(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Groups_converge_on_the_plan_and_lose_nothing_under_random_operations_and_faults(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
-        var chance = world.RandomOf("upkeep");
-        var region = new SimulatedRegion(world, nodes: 4 + chance.Next(3), $"group.raft {{ sleep-after = 1 s, snapshot-after-entries = {chance.Pick([10, 300])}, trailing-entries = 5 }}");
-        var turmoil = new Turmoil(world, node => region.Start(node.Name), () => chance.Pick(region.Nodes));
+        var random = world.RandomOf("upkeep");
+        var region = new SimulatedRegion(world, nodes: 4 + random.Next(3), $"group.raft {{ sleep-after = 1 s, snapshot-after-entries = {random.Pick([10, 300])}, trailing-entries = 5 }}");
+        var turmoil = new NemesisFaultInjector(world, node => region.Start(node.Name), () => random.Pick(region.Nodes));
         foreach (var node in region.Nodes)
             region.Start(node);
         Settle(region);
@@ -30,26 +30,26 @@ public sealed class UpkeepWorldTests
         var writer = new Writer(world, region, "busy");
         writer.Send();
 
-        Action<string>[] chores = [Renew, Renew, LoseDisk, StayAway, Reshape];
+        Action<string>[] operations = [Renew, Renew, LoseDisk, StayAway, Reshape];
         for (var round = 0; round < 8; round++)
         {
-            chance.Pick(chores)(chance.Pick(chance.Next(2) == 0 ? region.Nodes : [.. region.Nodes.Take(3)]));
-            Trouble();
+            random.Pick(operations)(random.Pick(random.Next(2) == 0 ? region.Nodes : [.. region.Nodes.Take(3)]));
+            InjectFaults();
             Settle(region);
         }
 
         world.RunUntil(() => writer.Written >= 20, Long);
-        writer.Judge();
+        writer.Verify();
         Assert.Equal(Remarks + writer.Written, region.Events().Count);
 
         void Renew(string node)
         {
-            region.Order(region => region.Dismiss(node));
-            Trouble();
+            region.RunAdmin(region => region.Drain(node));
+            InjectFaults();
             region.Until(plan => !plan.Groups.Any(group => group.Needs(node)), Long);
             LoseDisk(node);
             region.Until(plan => plan.Find(node) is not null, Long);
-            region.Order(region => region.Recall(node));
+            region.RunAdmin(region => region.Undrain(node));
         }
 
         void LoseDisk(string node)
@@ -67,18 +67,18 @@ public sealed class UpkeepWorldTests
 
         void Reshape(string node)
         {
-            var slices = region.Order(region => region.Plan()).Slices;
-            var (one, other) = (chance.Pick(slices), chance.Pick(slices));
+            var slices = region.RunAdmin(region => region.Plan()).Slices;
+            var (one, other) = (random.Pick(slices), random.Pick(slices));
             world.RunUntil(one == other ? region.Operator(node).Split(one) : region.Operator(node).Merge(one, other), Long);
         }
 
-        void Trouble()
+        void InjectFaults()
         {
-            world.RunFor(turmoil.Pause());
-            if (chance.Next(2) == 0)
+            world.RunFor(turmoil.NextInterval());
+            if (random.Next(2) == 0)
                 region.RestartAll();
-            turmoil.Strike();
-            world.RunFor(turmoil.Pause());
+            turmoil.InjectFault();
+            world.RunFor(turmoil.NextInterval());
             turmoil.Heal();
         }
     });
@@ -90,13 +90,13 @@ public sealed class UpkeepWorldTests
     private static void Settle(SimulatedRegion region)
     {
         foreach (var node in region.Nodes)
-            region.Order(_ => region.Operator(node).Plan());
+            region.RunAdmin(_ => region.Operator(node).Plan());
         region.Until(
             plan => plan is { IsFounded: true, IsMoving: false } && plan.Nodes.Count == region.Nodes.Count
-                && plan.Groups.All(group => group.Members.Count == 3 && group.Members.All(node => IsWell(group, node))),
+                && plan.Groups.All(group => group.Members.Count == 3 && group.Members.All(node => IsHealthy(group, node))),
             Long);
 
-        bool IsWell(RegionGroup group, string node) =>
+        bool IsHealthy(RegionGroup group, string node) =>
             region.HasReplica(group.Number, node)
             && region.StatusOf(group.Number, node) is { IsHealthy: true, IsCountingEvents: false, MissingEvents: 0, Leader: not null } status
             && status.Members.Select(member => member.Name).Order().SequenceEqual(group.Members.Order());

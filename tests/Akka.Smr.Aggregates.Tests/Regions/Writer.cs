@@ -11,9 +11,9 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// </summary>
 internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, string id)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(6);
 
-    private readonly SeededRandom _chance = world.RandomOf(id);
+    private readonly SeededRandom _random = world.RandomOf(id);
     private long _attempt;
     private bool _isUnanswered;
 
@@ -39,8 +39,8 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
         _isUnanswered = true;
         var number = Written + 1;
         if (region.Refs.Count > 0)
-            region.Tell(_chance.Pick(region.Refs).Node, new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)), answer => OnAnswer(attempt, number, answer));
-        world.After(Patience, $"{id} waits", () =>
+            region.Tell(_random.Pick(region.Refs).Node, new ShardingEnvelope(id, new SmrCommand(new Add(number), "writer", number)), answer => OnAnswer(attempt, number, answer));
+        world.After(RetryTimeout, $"{id} waits", () =>
         {
             if (attempt == _attempt)
                 Send();
@@ -48,7 +48,7 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
     }
 
     /// <summary>Stops writing, and checks that every number was acknowledged and is stored exactly once and in order.</summary>
-    public void Judge()
+    public void Verify()
     {
         IsStopping = true;
         world.RunUntil(() => HasStopped || Fault is not null, TimeSpan.FromMinutes(5));
@@ -73,6 +73,6 @@ internal sealed class Writer(SimulatedWorld world, SimulatedRegion region, strin
         }
 
         _attempt++;
-        world.After(_chance.Next(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(400)), $"{id} goes on", Send);
+        world.After(_random.Next(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(400)), $"{id} goes on", Send);
     }
 }

@@ -62,35 +62,35 @@ internal sealed class UserProject
     }
 
     /// <summary>Returns the analyzer's diagnostics, sorted by file and position. Asserts that the analyzer does not throw.</summary>
-    public Task<ImmutableArray<Diagnostic>> Marks() => MarksOf(Compilation, _options);
+    public Task<ImmutableArray<Diagnostic>> Diagnostics() => DiagnosticsOf(Compilation, _options);
 
-    /// <inheritdoc cref="Marks" />
-    public static async Task<ImmutableArray<Diagnostic>> MarksOf(Compilation compilation, Dictionary<string, string>? properties = null)
+    /// <inheritdoc cref="Diagnostics" />
+    public static async Task<ImmutableArray<Diagnostic>> DiagnosticsOf(Compilation compilation, Dictionary<string, string>? properties = null)
     {
         Exception? failure = null;
         var options = new CompilationWithAnalyzersOptions(
             new AnalyzerOptions([], new Options(properties ?? [])), (thrown, _, _) => failure = thrown, concurrentAnalysis: true, logAnalyzerExecutionTime: false);
-        var marks = await compilation.WithAnalyzers([new StateMachineAnalyzer()], options).GetAnalyzerDiagnosticsAsync();
+        var diagnostics = await compilation.WithAnalyzers([new StateMachineAnalyzer()], options).GetAnalyzerDiagnosticsAsync();
         Assert.Null(failure);
-        return [.. marks.OrderBy(mark => mark.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(mark => mark.Location.SourceSpan.Start)];
+        return [.. diagnostics.OrderBy(diagnostic => diagnostic.Location.SourceTree!.FilePath, StringComparer.Ordinal).ThenBy(diagnostic => diagnostic.Location.SourceSpan.Start)];
     }
 
     /// <summary>Compares the diagnostics with the end-of-line comments, such as <c>// SMR0001 SMR0003</c>.</summary>
-    public async Task IsMarkedAsItSays()
+    public async Task AssertExpectedDiagnostics()
     {
         Compiles();
-        var expected = Files.SelectMany(file => file.Text.Split('\n').SelectMany((line, at) => Said(line).Select(id => $"{file.Name}:{at + 1} {id}"))).ToList();
-        var surplus = new List<string>();
-        foreach (var mark in await Marks())
+        var expected = Files.SelectMany(file => file.Text.Split('\n').SelectMany((line, at) => ExpectedIds(line).Select(id => $"{file.Name}:{at + 1} {id}"))).ToList();
+        var unexpected = new List<string>();
+        foreach (var diagnostic in await Diagnostics())
         {
-            if (!expected.Remove($"{mark.Location.SourceTree!.FilePath}:{mark.Location.GetLineSpan().StartLinePosition.Line + 1} {mark.Id}"))
-                surplus.Add(mark.ToString());
+            if (!expected.Remove($"{diagnostic.Location.SourceTree!.FilePath}:{diagnostic.Location.GetLineSpan().StartLinePosition.Line + 1} {diagnostic.Id}"))
+                unexpected.Add(diagnostic.ToString());
         }
 
-        Assert.True(expected.Count + surplus.Count == 0, $"Missing diagnostics:\n{string.Join("\n", expected)}\nUnexpected diagnostics:\n{string.Join("\n", surplus)}");
+        Assert.True(expected.Count + unexpected.Count == 0, $"Missing diagnostics:\n{string.Join("\n", expected)}\nUnexpected diagnostics:\n{string.Join("\n", unexpected)}");
     }
 
-    private static string[] Said(string line) =>
+    private static string[] ExpectedIds(string line) =>
         line.LastIndexOf("// SMR", StringComparison.Ordinal) is > 0 and var at ? line[(at + 3)..].Split(' ', StringSplitOptions.RemoveEmptyEntries) : [];
 
     private sealed class Options(Dictionary<string, string> values) : AnalyzerConfigOptionsProvider

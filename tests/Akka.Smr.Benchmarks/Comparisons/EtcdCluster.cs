@@ -15,7 +15,7 @@ internal sealed class EtcdCluster : IRival
 {
     private const string Program = "etcd";
     private const int Nodes = 3;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Processes _processes;
     private readonly Uri[] _peers;
@@ -72,10 +72,10 @@ internal sealed class EtcdCluster : IRival
 
     private async Task WaitUntilItServes()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(StartTimeout);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         using var client = new EtcdClient(Endpoints[0]);
-        while (await timer.WaitForNextTickAsync(patience.Token))
+        while (await timer.WaitForNextTickAsync(timeout.Token))
         {
             try
             {

@@ -26,9 +26,9 @@ internal sealed class KommanderNode : RivalNode
     private const int Partition = 1;
 
     // With the default of 10 entries, entries already in flight are resent to followers as soon as many clients write.
-    private const int EntriesOnTheirWay = 100_000;
+    private const int MaxEntriesInFlight = 100_000;
 
-    private static readonly TimeSpan LookingInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly WebApplication _host;
     private readonly IRaft _raft;
@@ -54,7 +54,7 @@ internal sealed class KommanderNode : RivalNode
                 GrpcScheme = "http://",
                 HttpScheme = "http://",
                 TransportSecurity = new RaftTransportSecurityOptions { RequireTls = false },
-                BackfillThreshold = EntriesOnTheirWay,
+                BackfillThreshold = MaxEntriesInFlight,
 
                 // The settings that its guides recommend for many partitions. Quiescence and shared threads are on by default.
                 InitialPartitions = options.Shards,
@@ -90,10 +90,10 @@ internal sealed class KommanderNode : RivalNode
     {
         if (Options.Shards == 1)
             return base.RequestsOf(workload, client);
-        var (command, chance) = (Workload.BytesOf(workload.FirstSlot + client, workload.Bytes), new Random(workload.FirstSlot + client));
+        var (command, random) = (Workload.BytesOf(workload.FirstSlot + client, workload.Bytes), new Random(workload.FirstSlot + client));
         var led = Enumerable.Range(Partition, Options.Shards).Where(partition => _raft.GetPartitionLeaderHint(partition) == EndpointAt(Options.Port)).ToArray();
         return led.Length > 0
-            ? () => Write(led[chance.Next(led.Length)], command)
+            ? () => Write(led[random.Next(led.Length)], command)
             : throw new InvalidOperationException($"{Options.Name} leads no partition, so its clients have nothing to write to.");
     }
 
@@ -101,10 +101,10 @@ internal sealed class KommanderNode : RivalNode
     {
         if (!_raft.IsInitialized)
             return null;
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));
         try
         {
-            var leader = await _raft.WaitForLeader(Partition, patience.Token);
+            var leader = await _raft.WaitForLeader(Partition, timeout.Token);
             return int.Parse(leader.AsSpan(leader.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
         }
         catch (Exception failure) when (failure is OperationCanceledException or RaftException)
@@ -133,7 +133,7 @@ internal sealed class KommanderNode : RivalNode
             var leader = _raft.IsInitialized ? _raft.GetPartitionLeaderHint(partition) : null;
             if (leader == EndpointAt(Options.Port) ? await Write(partition, command) : !string.IsNullOrEmpty(leader) && leader != dead)
                 return;
-            await Task.Delay(LookingInterval);
+            await Task.Delay(PollInterval);
         }
     }
 

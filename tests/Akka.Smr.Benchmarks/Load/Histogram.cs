@@ -14,7 +14,7 @@ internal sealed class Histogram
 
     public long Total => Counts.Sum();
 
-    public void Add(long microseconds) => Interlocked.Increment(ref Counts[Math.Min(PlaceOf(Math.Max(0, microseconds)), Counts.Length - 1)]);
+    public void Add(long microseconds) => Interlocked.Increment(ref Counts[Math.Min(BucketOf(Math.Max(0, microseconds)), Counts.Length - 1)]);
 
     public void Add(Histogram other)
     {
@@ -36,7 +36,7 @@ internal sealed class Histogram
         return 0;
     }
 
-    private static int PlaceOf(long value)
+    private static int BucketOf(long value)
     {
         if (value < Fine)
             return (int)value;
@@ -44,12 +44,12 @@ internal sealed class Histogram
         return Fine + ((shift - 1) * PerOctave) + (int)((value >> shift) - PerOctave);
     }
 
-    private static double MiddleOf(int place)
+    private static double MiddleOf(int bucket)
     {
-        if (place < Fine)
-            return place;
-        var shift = ((place - Fine) / PerOctave) + 1;
-        var mantissa = ((place - Fine) % PerOctave) + PerOctave;
+        if (bucket < Fine)
+            return bucket;
+        var shift = ((bucket - Fine) / PerOctave) + 1;
+        var mantissa = ((bucket - Fine) % PerOctave) + PerOctave;
         return (mantissa + 0.5) * (1L << shift);
     }
 }

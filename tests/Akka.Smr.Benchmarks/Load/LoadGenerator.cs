@@ -10,7 +10,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     private readonly Dictionary<(Target, string Journal), IActorRef> _loneLogs = [];
     private readonly RecordCounter _records = new();
     private readonly LoadMeter _meter = new();
-    private IActorRef _crowd = ActorRefs.Nobody;
+    private IActorRef _clients = ActorRefs.Nobody;
 
     /// <summary>See <see cref="Workload.Groups"/>.</summary>
     public List<IActorRef> FurtherGroups { get; } = [];
@@ -20,14 +20,14 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
         Stop();
         var targets = workload.Groups > 0 ? FurtherGroups[..workload.Groups] : [TargetOf(workload)];
         var sampler = _meter.Renew();
-        _crowd = system.ActorOf(Props.Create(() => new Crowd(targets, workload, sampler)));
+        _clients = system.ActorOf(Props.Create(() => new ClientPool(targets, workload, sampler)));
     }
 
     public void Stop()
     {
-        if (!_crowd.IsNobody())
-            system.Stop(_crowd);
-        _crowd = ActorRefs.Nobody;
+        if (!_clients.IsNobody())
+            system.Stop(_clients);
+        _clients = ActorRefs.Nobody;
     }
 
     /// <summary>Performs one write.</summary>
@@ -44,7 +44,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     /// <summary>
     /// Retries each write until it succeeds, because there may be no leader yet or the outcome may be unknown. The writes are idempotent.
     /// </summary>
-    private async Task Write(Workload workload, int count, TimeSpan patience)
+    private async Task Write(Workload workload, int count, TimeSpan timeout)
     {
         var target = TargetOf(workload);
         using var requests = workload.RequestsOf(0);
@@ -65,7 +65,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
         {
             try
             {
-                return await target.Ask<object>(request, patience) is not Status.Failure;
+                return await target.Ask<object>(request, timeout) is not Status.Failure;
             }
             catch (Exception failure) when (failure is AskTimeoutException or SmrRejectedException or SmrUnknownOutcomeException)
             {

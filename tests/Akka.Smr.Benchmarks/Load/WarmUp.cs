@@ -15,13 +15,13 @@ internal static class WarmUp
 
     /// <param name="nodes">The nodes that run clients.</param>
     /// <param name="workload">The workload of the clients.</param>
-    /// <param name="most">The maximum duration of the warm-up.</param>
-    public static async Task Of(IReadOnlyList<NodeProcess> nodes, Workload workload, TimeSpan most)
+    /// <param name="maxDuration">The maximum duration of the warm-up.</param>
+    public static async Task Of(IReadOnlyList<NodeProcess> nodes, Workload workload, TimeSpan maxDuration)
     {
         await Deployment.StartLoad(nodes, workload);
         await Deployment.Samples(nodes);
         var (best, calm) = (0d, 0);
-        for (var time = Second; time <= most && calm < CalmSeconds; time += Second)
+        for (var time = Second; time <= maxDuration && calm < CalmSeconds; time += Second)
         {
             await Task.Delay(Second);
             var samples = await Deployment.Samples(nodes);

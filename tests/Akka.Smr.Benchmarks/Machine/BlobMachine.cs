@@ -6,7 +6,7 @@ namespace Akka.Smr.Benchmarks.Machine;
 internal sealed class BlobMachine : StateMachineActor
 {
     private const int PieceBytes = 32 * 1024;
-    private const int MostSlots = 1 << 20;
+    private const int MaxSlots = 1 << 20;
 
     private readonly StateSize _size;
     private byte[][] _slots = [];
@@ -25,7 +25,7 @@ internal sealed class BlobMachine : StateMachineActor
 
     private object? Set(int slot, byte[] bytes)
     {
-        if (slot is < 0 or >= MostSlots)
+        if (slot is < 0 or >= MaxSlots)
             return Fail("There is no such slot.");
         Grow(slot + 1);
         _size.Add(bytes.Length - _slots[slot].Length);
@@ -35,7 +35,7 @@ internal sealed class BlobMachine : StateMachineActor
 
     private object? FillSlots(Fill fill)
     {
-        if (fill.FirstSlot < 0 || fill.Slots < 0 || fill.Bytes < 0 || fill.FirstSlot > MostSlots - fill.Slots)
+        if (fill.FirstSlot < 0 || fill.Slots < 0 || fill.Bytes < 0 || fill.FirstSlot > MaxSlots - fill.Slots)
             return Fail("There are no such slots.");
         for (var slot = fill.FirstSlot; slot < fill.FirstSlot + fill.Slots; slot++)
         {
@@ -58,7 +58,7 @@ internal sealed class BlobMachine : StateMachineActor
         var old = _slots.Length;
         if (count <= old)
             return;
-        Array.Resize(ref _slots, Math.Min(MostSlots, Math.Max(count, 2 * old)));
+        Array.Resize(ref _slots, Math.Min(MaxSlots, Math.Max(count, 2 * old)));
         Array.Fill(_slots, [], old, _slots.Length - old);
     }
 

@@ -28,7 +28,7 @@ public class AggregateBenchmarks
     public void Setup()
     {
         _system = ActorSystem.Create("micro", "akka.loglevel = WARNING");
-        _shard = new InMemoryShard(_system, Props.Create<Counter>(), new ShardOptions { MostAwake = Awake });
+        _shard = new InMemoryShard(_system, Props.Create<Counter>(), new ShardOptions { MaxActive = Awake });
         for (var i = 0; i < Aggregates; i++)
             _shard.Run(new AggregateCommand($"counter-{i}", new Count(i)));
         var random = new Random(1);
@@ -45,7 +45,7 @@ public class AggregateBenchmarks
             _shard.Run(command);
 
         // Drains the new events, which a replica would store.
-        _shard.Runner.Versions.Agenda.Feed.TakeNews();
+        _shard.Runner.Versions.ScheduledWork.Feed.TakeUpdate();
     }
 
     private sealed record Count(int By);

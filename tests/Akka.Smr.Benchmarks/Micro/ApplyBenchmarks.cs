@@ -78,7 +78,7 @@ public class ApplyBenchmarks
     {
         private readonly IActorRef _machine = Context.ActorOf(Props.Create(() => new Cell()));
         private Round? _round;
-        private int _given;
+        private int _sent;
         private int _applied;
 
         protected override void PreStart() => _machine.Tell(new StartMachine(new GroupSettings { Name = "g", NodeName = "n1" }));
@@ -87,13 +87,13 @@ public class ApplyBenchmarks
         {
             if (message is Round round)
             {
-                (_round, _given, _applied) = (round, 0, 0);
+                (_round, _sent, _applied) = (round, 0, 0);
                 for (var i = 0; i < 4; i++)
-                    Give();
+                    SendNextBatch();
             }
             else if (message is EntriesApplied)
             {
-                Give();
+                SendNextBatch();
                 if (++_applied == _round!.Batches.Length)
                     _round.Done.Set();
             }
@@ -103,10 +103,10 @@ public class ApplyBenchmarks
             }
         }
 
-        private void Give()
+        private void SendNextBatch()
         {
-            if (_given < _round!.Batches.Length)
-                _machine.Tell(_round.Batches[_given++]);
+            if (_sent < _round!.Batches.Length)
+                _machine.Tell(_round.Batches[_sent++]);
         }
     }
 

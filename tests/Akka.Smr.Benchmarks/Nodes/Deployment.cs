@@ -10,8 +10,8 @@ namespace Akka.Smr.Benchmarks.Nodes;
 internal sealed class Deployment : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan PatienceWithRivals = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RivalWaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Processes _processes;
     private readonly NodeKind _kind;
@@ -68,16 +68,16 @@ internal sealed class Deployment : IDisposable
     /// <summary>Waits until all nodes are healthy, have applied all committed entries and agree on a leader. Returns the leader.</summary>
     public async Task<NodeProcess> WaitForLeader()
     {
-        using var patience = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? Patience : PatienceWithRivals);
+        using var timeout = new CancellationTokenSource(_kind is NodeKind.Group or NodeKind.Plain || _nodes[0].Options.Shards > 1 ? WaitTimeout : RivalWaitTimeout);
         using var timer = new PeriodicTimer(Interval);
         do
         {
             var all = await Task.WhenAll(_nodes.Select(node => node.Status()));
-            var leader = Array.FindIndex(all, status => status.Role == NodeStatus.Leads);
+            var leader = Array.FindIndex(all, status => status.Role == NodeStatus.LeaderRole);
             if (leader >= 0 && all.All(status => status.IsHealthy && status.Leader == _nodes[leader].Options.Name && status.Applied == all[leader].Commit))
                 return _nodes[leader];
         }
-        while (await timer.WaitForNextTickAsync(patience.Token));
+        while (await timer.WaitForNextTickAsync(timeout.Token));
 
         throw new TimeoutException("There is no leader.");
     }
@@ -85,14 +85,14 @@ internal sealed class Deployment : IDisposable
     /// <summary>Waits until a node's status satisfies the predicate.</summary>
     public static async Task<NodeStatus> WaitFor(NodeProcess node, Func<NodeStatus, bool> holds)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(WaitTimeout);
         using var timer = new PeriodicTimer(Interval);
         do
         {
             if (await node.Status() is var status && holds(status))
                 return status;
         }
-        while (await timer.WaitForNextTickAsync(patience.Token));
+        while (await timer.WaitForNextTickAsync(timeout.Token));
 
         throw new TimeoutException($"Node {node.Options.Name} did not get there.");
     }

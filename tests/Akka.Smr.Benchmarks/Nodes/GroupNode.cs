@@ -94,11 +94,11 @@ internal sealed class GroupNode : PlainNode
     /// <summary>Retries until the member is a voter, because catching up may take longer than the request timeout.</summary>
     private async Task<bool> Add(NodeRequest request)
     {
-        using var patience = new CancellationTokenSource(AdministrationTime);
-        while (!patience.IsCancellationRequested)
+        using var timeout = new CancellationTokenSource(AdministrationTime);
+        while (!timeout.IsCancellationRequested)
         {
-            var result = await _client.AddMember(request.Member, request.Address, patience.Token);
-            var members = result.IsDone ? [] : (await _client.Status(patience.Token)).Members;
+            var result = await _client.AddMember(request.Member, request.Address, timeout.Token);
+            var members = result.IsDone ? [] : (await _client.Status(timeout.Token)).Members;
             if (result.IsDone || members.Any(member => member.Name == request.Member && member.Kind == "voter"))
                 return true;
         }

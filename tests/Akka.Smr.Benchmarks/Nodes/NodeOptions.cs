@@ -36,9 +36,9 @@ internal sealed record NodeOptions(NodeKind Kind, string Name, int Port, string 
         .Select(peer => peer.Split('='))
         .ToDictionary(peer => peer[0], peer => int.Parse(peer[1], CultureInfo.InvariantCulture), StringComparer.Ordinal);
 
-    public IEnumerable<string> ToWords() =>
+    public IEnumerable<string> ToArguments() =>
         [Kind.ToString(), Name, Port.ToString(CultureInfo.InvariantCulture), Peers, Folder, Joins.ToString(), .. Settings];
 
-    public static NodeOptions Of(IReadOnlyList<string> words) => new(
-        Enum.Parse<NodeKind>(words[0]), words[1], int.Parse(words[2], CultureInfo.InvariantCulture), words[3], words[4], bool.Parse(words[5]), [.. words.Skip(6)]);
+    public static NodeOptions Of(IReadOnlyList<string> args) => new(
+        Enum.Parse<NodeKind>(args[0]), args[1], int.Parse(args[2], CultureInfo.InvariantCulture), args[3], args[4], bool.Parse(args[5]), [.. args.Skip(6)]);
 }

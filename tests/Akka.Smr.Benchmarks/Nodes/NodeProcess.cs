@@ -11,7 +11,7 @@ internal sealed class NodeProcess : IDisposable
     public const string Program = "node";
 
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMinutes(6);
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _requestLock = new(1);
     private readonly Process _process;
 
     private NodeProcess(NodeOptions options, Process process) => (Options, _process) = (options, process);
@@ -47,14 +47,14 @@ internal sealed class NodeProcess : IDisposable
         Directory.CreateDirectory(options.Folder);
         var program = Environment.ProcessPath!;
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
-        var start = new ProcessStartInfo(program, [.. dll, Program, .. options.ToWords()]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(program, [.. dll, Program, .. options.ToArguments()]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         return new NodeProcess(options, processes.Start(start));
     }
 
     /// <summary>Sends a request and returns the reply. Requests are sent one at a time.</summary>
     public async Task<T> Ask<T>(NodeRequest request)
     {
-        await _turn.WaitAsync();
+        await _requestLock.WaitAsync();
         try
         {
             await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request));
@@ -64,7 +64,7 @@ internal sealed class NodeProcess : IDisposable
         }
         finally
         {
-            _turn.Release();
+            _requestLock.Release();
         }
     }
 
@@ -85,5 +85,5 @@ internal sealed class NodeProcess : IDisposable
     }
 
     /// <summary>Releases this handle. The process itself is stopped together with the others.</summary>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose() => _requestLock.Dispose();
 }

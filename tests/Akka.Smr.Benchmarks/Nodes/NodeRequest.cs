@@ -60,10 +60,10 @@ internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string 
 internal sealed record NodeStatus(string Role, string? Leader, long Term, long Commit, long Applied, long Snapshot, bool IsHealthy)
 {
     /// <summary>The role name of the leader.</summary>
-    public const string Leads = "Leader";
+    public const string LeaderRole = "Leader";
 
     public static NodeStatus Absent { get; } = new("Absent", null, 0, 0, 0, 0, false);
 
     /// <summary>Creates the status of a node that reports no log positions.</summary>
-    public static NodeStatus Of(string name, string? leader) => new(name == leader ? Leads : "Follower", leader, 0, 0, 0, 0, leader is not null);
+    public static NodeStatus Of(string name, string? leader) => new(name == leader ? LeaderRole : "Follower", leader, 0, 0, 0, 0, leader is not null);
 }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Benchmarks.Reports;
 internal static class Aims
 {
     /// <summary>From this many clients on, requests share flushes and messages, and the ratio goals apply.</summary>
-    private const int Crowd = 64;
+    private const int MinClientsForBatching = 64;
 
     private const int CommandBytes = 128;
 
@@ -27,7 +27,7 @@ internal static class Aims
         {
             if (RowNames.Rivals.Select(rival => Find(rival, row.Clients)?.PerSecond ?? 0).Max() is > 0 and var best)
                 yield return Goal.Rivals(row.Clients).Measured(row.PerSecond / best);
-            if (row.Clients < Crowd)
+            if (row.Clients < MinClientsForBatching)
                 continue;
             if (Find(RowNames.PersistAsyncSql, row.Clients) is { } lone)
                 yield return Goal.LoneActor(row.Clients).Measured(row.PerSecond / lone.PerSecond);

@@ -10,7 +10,7 @@ namespace Akka.Smr.Cluster.Tests.Contracts;
 public sealed class HyperionTests
 {
     [Fact]
-    public async Task A_type_that_is_allowed_is_refused()
+    public async Task Hyperion_rejects_a_type_listed_in_allowed_types()
     {
         var config = ConfigurationFactory.ParseString("""
             akka { loglevel = OFF, stdout-loglevel = OFF }

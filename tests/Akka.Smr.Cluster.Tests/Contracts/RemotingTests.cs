@@ -14,29 +14,29 @@ namespace Akka.Smr.Cluster.Tests.Contracts;
 /// Pins undocumented behaviour of Akka.Remote that the plugin relies on or must tolerate. An Akka.NET version that changes it fails these
 /// tests.
 /// </summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 public sealed class RemotingTests
 {
     /// <summary>
     /// This is why a killed leader is replaced long before Akka's failure detectors or an election timeout would trigger.
     /// </summary>
     [Fact]
-    public async Task The_end_of_a_process_is_told_by_its_connections()
+    public async Task Killed_process_causes_a_DisassociatedEvent_on_its_peers()
     {
         const string files = "group-in-hocon sqlite three-nodes";
         await using var nodes = new DeployedNodes(files, "akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 10 m");
         nodes.StartNode(1);
         nodes.StartNode(2);
-        using var place = new TemporaryFile(nodes.PlaceOf(0));
-        await using var process = StoreProcess.Bank([place.Path, .. files.Split(' ').Select(DeployedNodes.PathOf)]);
-        await Patience.Until("n1 takes part", async () => (await nodes.Client(1).TransferLeadership("n1")).IsDone, leads => leads);
-        var told = new TaskCompletionSource<Address>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var nodeConfig = new TemporaryFile(nodes.NodeConfigOf(0));
+        await using var process = StoreProcess.Bank([nodeConfig.Path, .. files.Split(' ').Select(DeployedNodes.PathOf)]);
+        await Polling.Until("n1 takes part", async () => (await nodes.Client(1).TransferLeadership("n1")).IsDone, leads => leads);
+        var disassociated = new TaskCompletionSource<Address>(TaskCreationOptions.RunContinuationsAsynchronously);
         var system = nodes.Systems[1]!;
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(told))), typeof(DisassociatedEvent));
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(disassociated))), typeof(DisassociatedEvent));
 
         await process.Kill();
 
-        Assert.Equal(nodes.AddressOf(0), (await told.Task.WaitAsync(Patience.Long)).ToString());
+        Assert.Equal(nodes.AddressOf(0), (await disassociated.Task.WaitAsync(Polling.DefaultTimeout)).ToString());
     }
 
     /// <summary>
@@ -44,7 +44,7 @@ public sealed class RemotingTests
     /// </summary>
     [Fact]
     [Hazard(69)]
-    public async Task A_tls_handshake_that_fails_ends_the_system_that_dialled_and_no_other()
+    public async Task Failed_TLS_handshake_terminates_only_the_connecting_system()
     {
         using var tls = new SelfSigned();
         await using var nodes = await DeployedNodes.Start("tls sqlite three-nodes", tls.Certificate);
@@ -59,18 +59,18 @@ public sealed class RemotingTests
             // Accept the connection and close it immediately.
         }
 
-        await dialled.WhenTerminated.WaitAsync(Patience.Long);
+        await dialled.WhenTerminated.WaitAsync(Polling.DefaultTimeout);
         Assert.Equal("TlsHandshakeFailureReason", CoordinatedShutdown.Get(dialled).ShutdownReason.GetType().Name);
         nodes.Systems[0] = null;
-        await nodes.Agree();
+        await nodes.AwaitLeader();
         Assert.Equal(2, (await nodes.Client(1).Execute<Balance>(new Deposit(1))).Value?.Value);
         nodes.StartNode(0);
-        await nodes.Agree();
+        await nodes.AwaitLeader();
         Assert.Equal(2, (await nodes.Client(0).Query<Balance>(new GetBalance())).Value?.Value);
     }
 
-    private sealed class Listener(TaskCompletionSource<Address> told) : UntypedActor
+    private sealed class Listener(TaskCompletionSource<Address> disassociated) : UntypedActor
     {
-        protected override void OnReceive(object message) => told.TrySetResult(((DisassociatedEvent)message).RemoteAddress);
+        protected override void OnReceive(object message) => disassociated.TrySetResult(((DisassociatedEvent)message).RemoteAddress);
     }
 }

@@ -5,11 +5,11 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Checks that blocking all threads of the .NET thread pool causes no election.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class BlockedPoolTests
 {
     /// <summary>Long enough for the follow-up of a write to finish: its high-water mark is stored one second later.</summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(4);
 
     /// <summary>Several times the longest election timeout.</summary>
     private static readonly TimeSpan Observed = TimeSpan.FromSeconds(10);
@@ -17,22 +17,22 @@ public sealed class BlockedPoolTests
     [Theory]
     [InlineData("group-in-hocon sqlite three-nodes", false)]
     [InlineData("group-in-hocon log three-nodes", true)]
-    public async Task A_group_keeps_its_leader_and_answers_while_all_its_nodes_block_their_pools(string files, bool writes)
+    public async Task Group_keeps_its_leader_and_serves_requests_while_all_thread_pools_are_blocked(string files, bool writes)
     {
         await using var nodes = new DeployedNodes(files);
         var client = nodes.Observe();
-        using var places = new Places(nodes, files);
-        await using var first = places.Start(0);
-        await using var second = places.Start(1);
-        await using var third = places.Start(2);
-        await Patience.Until("a deposit is made", () => client.Execute<Balance>(new Deposit(5)), written => written.IsDone);
-        await Read(client, Rest);
+        using var launcher = new NodeProcessLauncher(nodes, files);
+        await using var first = launcher.Start(0);
+        await using var second = launcher.Start(1);
+        await using var third = launcher.Start(2);
+        await Polling.Until("a deposit is made", () => client.Execute<Balance>(new Deposit(5)), written => written.IsDone);
+        await Read(client, SettleTime);
         var before = await client.Status();
 
         foreach (var process in new[] { first, second, third })
         {
-            await process.Say("block");
-            await Patience.Until("its pool is blocked", () => process.Said.Contains("blocked"));
+            await process.WriteLine("block");
+            await Polling.Until("its pool is blocked", () => process.Output.Contains("blocked"));
         }
 
         await Read(client, Observed);

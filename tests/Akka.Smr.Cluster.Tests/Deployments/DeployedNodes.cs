@@ -20,16 +20,16 @@ internal sealed class DeployedNodes : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-hocon-");
     private readonly string[] _files;
-    private readonly string _further;
+    private readonly string _extraConfig;
     private readonly int[] _ports;
     private ActorSystem? _observer;
 
     /// <param name="files">File names without .conf, the most specific first.</param>
-    /// <param name="further">HOCON for all nodes, which overrides the files.</param>
-    public DeployedNodes(string files, string further = "")
+    /// <param name="extraConfig">HOCON for all nodes, which overrides the files.</param>
+    public DeployedNodes(string files, string extraConfig = "")
     {
         _files = files.Split(' ');
-        _further = further;
+        _extraConfig = extraConfig;
         _ports = FreePorts.Take(_files.Contains("one-machine") ? 1 : 3);
         Systems = new ActorSystem?[_ports.Length];
     }
@@ -40,14 +40,14 @@ internal sealed class DeployedNodes : IAsyncDisposable
     private string Protocol => _files.Contains("tls") ? "akka.ssl.tcp" : "akka.tcp";
 
     /// <summary>Starts all nodes, and waits until they have a leader.</summary>
-    public static async Task<DeployedNodes> Start(string files, string further = "")
+    public static async Task<DeployedNodes> Start(string files, string extraConfig = "")
     {
-        var nodes = new DeployedNodes(files, further);
+        var nodes = new DeployedNodes(files, extraConfig);
         try
         {
             for (var i = 0; i < nodes.Systems.Length; i++)
                 nodes.StartNode(i);
-            await nodes.Agree();
+            await nodes.AwaitLeader();
             return nodes;
         }
         catch
@@ -65,7 +65,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
 
     public void StartNode(int i)
     {
-        var config = _files.Select(Read).Aggregate(ConfigurationFactory.ParseString(PlaceOf(i)), (over, under) => over.WithFallback(under))
+        var config = _files.Select(Read).Aggregate(ConfigurationFactory.ParseString(NodeConfigOf(i)), (over, under) => over.WithFallback(under))
             .WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(LogPersistence.DefaultConfig);
         var system = Systems[i] = ActorSystem.Create("bank", DurableSqlite.Setup(config));
         // A group whose state machine is declared in HOCON is already running, so this only looks it up.
@@ -78,9 +78,9 @@ internal sealed class DeployedNodes : IAsyncDisposable
     /// <summary>Starts a node that is not a member and returns its client.</summary>
     public SmrClient Observe()
     {
-        var place = ConfigurationFactory.ParseString("akka.actor.provider = remote\nakka.remote.dot-netty.tcp.port = 0\n")
-            .WithFallback(ConfigurationFactory.ParseString(PlaceOf(0)));
-        _observer = ActorSystem.Create("bank", place.WithFallback(Read("three-nodes")).WithFallback(SmrDefaults.Config));
+        var nodeConfig = ConfigurationFactory.ParseString("akka.actor.provider = remote\nakka.remote.dot-netty.tcp.port = 0\n")
+            .WithFallback(ConfigurationFactory.ParseString(NodeConfigOf(0)));
+        _observer = ActorSystem.Create("bank", nodeConfig.WithFallback(Read("three-nodes")).WithFallback(SmrDefaults.Config));
         Smr.Get(_observer).StartProxy(Group);
         return Smr.Get(_observer).Client(Group);
     }
@@ -88,7 +88,7 @@ internal sealed class DeployedNodes : IAsyncDisposable
     public SmrClient Client(int i) => Smr.Get(Systems[i]!).Client(Group);
 
     /// <summary>Waits until all running nodes follow one leader, and returns the status of one of them.</summary>
-    public async Task<GroupStatus> Agree() => (await Patience.Until(
+    public async Task<GroupStatus> AwaitLeader() => (await Polling.Until(
         "all follow one leader",
         () => Task.WhenAll(Enumerable.Range(0, Systems.Length).Where(i => Systems[i] is not null).Select(Status)),
         all => all.All(status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)))[0]!;
@@ -100,12 +100,12 @@ internal sealed class DeployedNodes : IAsyncDisposable
     }
 
     /// <summary>Returns a node's own HOCON: the addresses, ports and folders that replace the example values.</summary>
-    public string PlaceOf(int i)
+    public string NodeConfigOf(int i)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder.FullName, $"n{i + 1}")).FullName;
         var members = string.Join(", ", _ports.Select((_, n) => $"\"n{n + 1}={AddressOf(n)}\""));
         return $$"""
-            {{_further}}
+            {{_extraConfig}}
             akka {
               loglevel = WARNING
               stdout-loglevel = OFF

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Checks that each combination of the files in <c>hocon/</c> that its README describes can execute commands.</summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 public sealed class DeploymentTests
 {
     /// <summary>The connection string of a PostgreSQL server, if one is available for tests.</summary>
@@ -26,10 +26,10 @@ public sealed class DeploymentTests
 
     [Theory]
     [MemberData(nameof(Combinations))]
-    public async Task What_is_written_on_one_node_is_read_on_all(string files)
+    public async Task Write_on_one_node_is_readable_on_all(string files)
     {
         using var tls = new SelfSigned();
-        await using var nodes = await DeployedNodes.Start(files, FurtherOf(files, tls));
+        await using var nodes = await DeployedNodes.Start(files, ExtraConfigOf(files, tls));
 
         for (var i = 0; i < nodes.Systems.Length; i++)
         {
@@ -44,30 +44,30 @@ public sealed class DeploymentTests
     }
 
     [Fact]
-    public async Task A_leader_that_gets_sigterm_hands_over_and_ends_with_code_zero()
+    public async Task Leader_transfers_leadership_on_SIGTERM_and_exits_with_code_0()
     {
         const string files = "group-in-hocon sqlite three-nodes";
         await using var nodes = new DeployedNodes(files);
         nodes.StartNode(1);
         nodes.StartNode(2);
-        using var place = new TemporaryFile(nodes.PlaceOf(0));
-        await using var process = StoreProcess.Bank([place.Path, .. files.Split(' ').Select(DeployedNodes.PathOf)]);
-        await Patience.Until("the process leads", () => Lead(nodes, "n1"), leads => leads);
-        var before = await nodes.Agree();
+        using var nodeConfig = new TemporaryFile(nodes.NodeConfigOf(0));
+        await using var process = StoreProcess.Bank([nodeConfig.Path, .. files.Split(' ').Select(DeployedNodes.PathOf)]);
+        await Polling.Until("the process leads", () => Lead(nodes, "n1"), leads => leads);
+        var before = await nodes.AwaitLeader();
 
         await process.Terminate();
 
-        Assert.Equal(0, await process.Ended(Patience.Long));
-        var after = await Patience.Until("another one leads", nodes.Agree, all => all.Leader != "n1");
+        Assert.Equal(0, await process.WaitForExit(Polling.DefaultTimeout));
+        var after = await Polling.Until("another one leads", nodes.AwaitLeader, all => all.Leader != "n1");
         // Exactly one new term: the successor was elected by a leadership transfer, not after an election timeout.
         Assert.Equal(before.Term + 1, after.Term);
         Assert.True((await nodes.Client(1).Execute<Balance>(new Deposit(1))).IsDone);
     }
 
     private static async Task<bool> Lead(DeployedNodes nodes, string name) =>
-        (await nodes.Agree()).Leader == name || (await nodes.Client(1).TransferLeadership(name)).IsDone;
+        (await nodes.AwaitLeader()).Leader == name || (await nodes.Client(1).TransferLeadership(name)).IsDone;
 
-    private static string FurtherOf(string files, SelfSigned tls) =>
+    private static string ExtraConfigOf(string files, SelfSigned tls) =>
         files.Contains("tls", StringComparison.Ordinal) ? tls.Certificate
         : files.Contains("postgres", StringComparison.Ordinal) ? $"akka.persistence {{ journal.sql.connection-string = \"{Postgres}\", snapshot-store.sql.connection-string = \"{Postgres}\" }}"
         : "";

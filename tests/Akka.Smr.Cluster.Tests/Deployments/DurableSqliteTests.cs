@@ -44,7 +44,7 @@ public sealed class DurableSqliteTests : IDisposable
 
     [Fact]
     [Hazard(68)]
-    public void What_a_killed_process_left_in_its_log_is_in_the_database_before_it_is_read()
+    public void Write_ahead_log_of_a_killed_process_is_checkpointed_before_it_is_read()
     {
         LeaveLog();
         Assert.Equal(0L, RowsWithoutLog());
@@ -56,7 +56,7 @@ public sealed class DurableSqliteTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_may_lose_a_commit_is_warned_of()
+    public void Database_that_may_lose_a_commit_causes_a_warning()
     {
         var config = ConfigurationFactory.ParseString($"{Journal}.connection-string = \"Data Source={File}\"").WithFallback(DeployedNodes.Read("sqlite"));
         var settings = GroupSettings.Create("accounts", config);
@@ -75,7 +75,7 @@ public sealed class DurableSqliteTests : IDisposable
     }
 
     [Fact]
-    public void Two_files_under_one_id_are_refused()
+    public void Two_databases_with_one_plugin_id_are_rejected()
     {
         var config = ConfigurationFactory.ParseString("""
             akka.persistence.journal {
@@ -90,7 +90,7 @@ public sealed class DurableSqliteTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_on_sqlite_is_left_alone()
+    public void Plugins_that_do_not_use_SQLite_are_unchanged()
     {
         var options = DurableSqlite.Options(DeployedNodes.Read("postgres").WithFallback(DeployedNodes.Read("one-machine")));
         Assert.False(options.TryGetDataOptionsFor(Journal, out _));

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Tests state machine upgrades and effects in processes that are killed at the worst moment.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class StateMachineTests
 {
     private const string Files = "group-in-hocon log three-nodes";
@@ -14,42 +14,42 @@ public sealed class StateMachineTests
 
     [Fact]
     [Hazard(71)]
-    public async Task An_account_is_updated_node_by_node_and_then_pays_though_its_leaders_are_killed()
+    public async Task Effects_complete_after_a_rolling_upgrade_although_leaders_are_killed()
     {
         var ledger = Directory.CreateTempSubdirectory("payments-");
         await using var nodes = new DeployedNodes(Files);
-        using var places = new Places(nodes, Files);
+        using var launcher = new NodeProcessLauncher(nodes, Files);
         var client = nodes.Observe();
         var processes = new StoreProcess[3];
         try
         {
             for (var i = 0; i < 3; i++)
-                processes[i] = places.Start(i);
+                processes[i] = launcher.Start(i);
             await Deposit(client, 1, 1000);
 
             for (var i = 0; i < 3; i++)
             {
                 await processes[i].Kill();
                 await Deposit(client, 2 + i, 10);
-                processes[i] = places.Start(i, Updated(ledger));
+                processes[i] = launcher.Start(i, Updated(ledger));
             }
 
-            await Patience.Until("the second version is in force", () => StatusOf(client), status => status is { StateMachineVersion: 2 });
+            await Polling.Until("the second version is in force", () => StatusOf(client), status => status is { StateMachineVersion: 2 });
             for (var i = 0; i < Payments; i++)
             {
                 var number = i + 1;
-                await Patience.Until("a payment is asked for", () => client.Execute<Balance>(new PayOut(1), "payments", number), asked => asked.IsDone);
+                await Polling.Until("a payment is asked for", () => client.Execute<Balance>(new PayOut(1), "payments", number), asked => asked.IsDone);
                 if (i % 20 != 10)
                     continue;
 
                 // Kill the leader while effects are running and their results are being replicated.
-                var status = await Patience.Until("somebody leads", () => StatusOf(client), seen => seen?.Leader is not null);
+                var status = await Polling.Until("somebody leads", () => StatusOf(client), seen => seen?.Leader is not null);
                 var leader = status!.Leader![^1] - '1';
                 await processes[leader].Kill();
-                processes[leader] = places.Start(leader, Updated(ledger));
+                processes[leader] = launcher.Start(leader, Updated(ledger));
             }
 
-            var state = await Patience.Until("all is paid", () => client.Query<PayingState>(new GetPayments()), paid => paid is { IsDone: true, Value.ToPay: 0 });
+            var state = await Polling.Until("all is paid", () => client.Query<PayingState>(new GetPayments()), paid => paid is { IsDone: true, Value.ToPay: 0 });
             Assert.Equal(new PayingState(1030 - Payments, 0, Payments), state.Value);
             Assert.Equal(Payments, ledger.GetFiles().Length);
         }
@@ -79,5 +79,5 @@ public sealed class StateMachineTests
     }
 
     private static Task<SmrResult<Balance>> Deposit(SmrClient client, int number, decimal amount) =>
-        Patience.Until("a deposit is made", () => client.Execute<Balance>(new Deposit(amount), "deposits", number), made => made.IsDone);
+        Polling.Until("a deposit is made", () => client.Execute<Balance>(new Deposit(amount), "deposits", number), made => made.IsDone);
 }

@@ -7,23 +7,23 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
 /// <summary>Tests <c>hocon/UnreachableNodes.cs</c>, which keeps the log readable while nodes are down.</summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 public sealed class UnreachableNodesTests
 {
     [Fact]
-    public async Task Of_many_warnings_about_a_node_that_is_down_one_is_left()
+    public async Task Repeated_warnings_about_an_unreachable_node_are_filtered_to_one()
     {
         await using var nodes = new DeployedNodes("sqlite three-nodes");
         nodes.StartNode(0);
         var system = nodes.Systems[0]!;
-        var said = new ConcurrentQueue<LogEvent>();
-        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(said))), typeof(Warning));
+        var warnings = new ConcurrentQueue<LogEvent>();
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(warnings))), typeof(Warning));
         string[] down = [nodes.AddressOf(1), nodes.AddressOf(2)];
         foreach (var node in down)
-            await Patience.Until($"{node} is warned of again and again", () => said.Count(warning => IsOf(warning, node)) >= 5);
+            await Polling.Until($"{node} is warned of again and again", () => warnings.Count(warning => IsOf(warning, node)) >= 5);
 
         var filter = new UnreachableNodes();
-        var left = said.Where(warning => filter.ShouldKeepMessage(warning, warning.ToString()) == LogFilterDecision.Keep).ToArray();
+        var left = warnings.Where(warning => filter.ShouldKeepMessage(warning, warning.ToString()) == LogFilterDecision.Keep).ToArray();
 
         foreach (var node in down)
             Assert.Single(left, warning => IsOf(warning, node));
@@ -31,8 +31,8 @@ public sealed class UnreachableNodesTests
 
     private static bool IsOf(LogEvent warning, string node) => warning.ToString().Contains(node, StringComparison.Ordinal);
 
-    private sealed class Listener(ConcurrentQueue<LogEvent> said) : UntypedActor
+    private sealed class Listener(ConcurrentQueue<LogEvent> warnings) : UntypedActor
     {
-        protected override void OnReceive(object message) => said.Enqueue((LogEvent)message);
+        protected override void OnReceive(object message) => warnings.Enqueue((LogEvent)message);
     }
 }

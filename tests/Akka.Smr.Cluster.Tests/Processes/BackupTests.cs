@@ -4,25 +4,25 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Backs up the example's store while its leader is killed, and bootstraps a new group from the file.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class BackupTests
 {
     [Fact]
     [Hazard(72)]
-    public async Task A_backup_that_is_made_while_the_leader_is_killed_has_all_that_was_acknowledged_before()
+    public async Task Backup_taken_while_the_leader_is_killed_contains_all_acknowledged_commands()
     {
         using var file = new TemporaryFile("");
         await using (var old = await StoreGroup.Start("--snapshot-every", "100"))
         {
-            var leader = await old.Agrees(old.Nodes);
+            var leader = await old.AwaitLeader(old.Nodes);
             var other = old.Nodes.First(node => node != leader);
             for (var i = 0; i < 250; i++)
-                await StoreGroup.Done(other, new { op = "incr", key = "count", session = "s", seq = i + 1 });
+                await StoreGroup.Execute(other, new { op = "incr", key = "count", session = "s", seq = i + 1 });
 
             var killed = leader.Process.Kill();
             await Fetch(other, file.Path);
             await killed;
-            await StoreGroup.Done(other, new { op = "incr", key = "count", session = "s", seq = 251 });
+            await StoreGroup.Execute(other, new { op = "incr", key = "count", session = "s", seq = 251 });
         }
 
         await using var restored = await StoreGroup.Start("--restore", file.Path);
@@ -30,9 +30,9 @@ public sealed class BackupTests
         Assert.Equal("250", await StoreGroup.Read(node, "count"));
 
         // A retry of the last command in the backup is deduplicated. The command that followed the backup is applied.
-        Assert.Equal("250", (await StoreGroup.Done(node, new { op = "incr", key = "count", session = "s", seq = 250 })).Result);
-        Assert.Equal("251", (await StoreGroup.Done(node, new { op = "incr", key = "count", session = "s", seq = 251 })).Result);
-        await StoreGroup.AreEqual([.. restored.Nodes]);
+        Assert.Equal("250", (await StoreGroup.Execute(node, new { op = "incr", key = "count", session = "s", seq = 250 })).Result);
+        Assert.Equal("251", (await StoreGroup.Execute(node, new { op = "incr", key = "count", session = "s", seq = 251 })).Result);
+        await StoreGroup.AwaitEqualDigests([.. restored.Nodes]);
         foreach (var each in restored.Nodes)
             await each.Process.Kill();
         foreach (var each in restored.Nodes)
@@ -43,7 +43,7 @@ public sealed class BackupTests
     private static async Task Fetch(StoreNode node, string file)
     {
         await using var backup = new StoreProcess("backup", new Uri(node.Url).Authority, file);
-        await Patience.Until("it has ended", () => backup.HasEnded);
-        Assert.True(new FileInfo(file).Length > 0, string.Join('\n', backup.Said));
+        await Polling.Until("it has ended", () => backup.HasExited);
+        Assert.True(new FileInfo(file).Length > 0, string.Join('\n', backup.Output));
     }
 }

@@ -7,120 +7,120 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 /// <summary>
 /// Kills, pauses and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
 /// </summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class FailureTests
 {
     [Fact]
-    public async Task Leader_and_follower_are_killed_under_load()
+    public async Task History_is_linearizable_when_leader_and_follower_are_killed_under_load()
     {
         await using var group = await StoreGroup.Start();
         await using var load = new Load([.. group.Nodes]);
-        await load.Progress(100);
+        await load.AwaitProgress(100);
 
-        var leader = await group.Agrees(group.Nodes);
+        var leader = await group.AwaitLeader(group.Nodes);
         await leader.Process.Kill();
-        await load.Progress(100);
+        await load.AwaitProgress(100);
         group.StartNode(leader);
-        var next = await group.Agrees(group.Nodes);
+        var next = await group.AwaitLeader(group.Nodes);
 
         var follower = group.Nodes.First(node => node != next);
         await follower.Process.Kill();
-        await load.Progress(100);
+        await load.AwaitProgress(100);
         group.StartNode(follower);
-        await group.Agrees(group.Nodes);
+        await group.AwaitLeader(group.Nodes);
 
-        await load.Judge();
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await load.Verify();
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Fact]
     [Hazard("53")]
-    public async Task Whoever_is_killed_and_started_again_at_once_is_heard_by_all()
+    public async Task Node_restarted_immediately_after_a_kill_reconnects_to_all_members()
     {
         await using var group = await StoreGroup.Start();
         foreach (var node in group.Nodes)
         {
             await node.Process.Kill();
             group.StartNode(node);
-            await group.Agrees(group.Nodes);
+            await group.AwaitLeader(group.Nodes);
         }
 
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Fact]
     [Hazard("70")]
-    public async Task What_has_a_time_to_live_goes_though_the_leader_that_took_it_is_killed()
+    public async Task Keys_expire_although_the_leader_that_accepted_them_is_killed()
     {
         await using var group = await StoreGroup.Start();
-        var leader = await group.Agrees(group.Nodes);
+        var leader = await group.AwaitLeader(group.Nodes);
         var other = group.Nodes.First(node => node != leader);
-        await StoreGroup.Done(other, new { op = "put", key = "again", value = "old", ttl_ms = 1000 });
-        await StoreGroup.Done(other, new { op = "put", key = "again", value = "stays" });
-        await StoreGroup.Done(other, new { op = "put", key = "later", value = "x", ttl_ms = 86_400_000 });
+        await StoreGroup.Execute(other, new { op = "put", key = "again", value = "old", ttl_ms = 1000 });
+        await StoreGroup.Execute(other, new { op = "put", key = "again", value = "stays" });
+        await StoreGroup.Execute(other, new { op = "put", key = "later", value = "x", ttl_ms = 86_400_000 });
         for (var i = 0; i < 20; i++)
-            await StoreGroup.Done(other, new { op = "put", key = $"k{i}", value = "goes", ttl_ms = 1000 + i });
+            await StoreGroup.Execute(other, new { op = "put", key = $"k{i}", value = "goes", ttl_ms = 1000 + i });
 
         await leader.Process.Kill();
 
-        await Patience.Until("the last one is gone", () => StoreGroup.Read(other, "k19"), value => value is null);
+        await Polling.Until("the last one is gone", () => StoreGroup.Read(other, "k19"), value => value is null);
         Assert.Null(await StoreGroup.Read(other, "k0"));
         Assert.Equal(("stays", "x"), (await StoreGroup.Read(other, "again"), await StoreGroup.Read(other, "later")));
         group.StartNode(leader);
-        await group.Agrees(group.Nodes);
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await group.AwaitLeader(group.Nodes);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Fact]
-    public async Task All_are_killed_at_once_under_load()
+    public async Task History_is_linearizable_when_all_nodes_are_killed_at_once_under_load()
     {
         await using var group = await StoreGroup.Start();
         await using var load = new Load([.. group.Nodes]);
-        await load.Progress(100);
+        await load.AwaitProgress(100);
 
         await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
         foreach (var node in group.Nodes)
             group.StartNode(node);
-        await group.Agrees(group.Nodes);
-        await load.Progress(100);
+        await group.AwaitLeader(group.Nodes);
+        await load.AwaitProgress(100);
 
-        await load.Judge();
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await load.Verify();
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Fact]
     [Hazard("12")]
-    public async Task Leader_and_follower_sleep_for_two_seconds_under_load()
+    public async Task History_is_linearizable_when_leader_and_follower_are_paused_for_2_seconds()
     {
         await using var group = await StoreGroup.Start();
         await using var load = new Load([.. group.Nodes]);
-        await load.Progress(100);
+        await load.AwaitProgress(100);
 
-        var leader = await group.Agrees(group.Nodes);
-        await Sleep(leader, TimeSpan.FromSeconds(2));
-        await load.Progress(100);
-        await Sleep(group.Nodes.First(node => node != leader), TimeSpan.FromSeconds(2));
-        await load.Progress(100);
-        await group.Agrees(group.Nodes);
+        var leader = await group.AwaitLeader(group.Nodes);
+        await PauseFor(leader, TimeSpan.FromSeconds(2));
+        await load.AwaitProgress(100);
+        await PauseFor(group.Nodes.First(node => node != leader), TimeSpan.FromSeconds(2));
+        await load.AwaitProgress(100);
+        await group.AwaitLeader(group.Nodes);
 
-        await load.Judge();
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await load.Verify();
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Fact]
     [Hazard("53b")]
-    public async Task After_all_were_killed_the_last_two_serve()
+    public async Task Group_recovers_without_its_first_node_after_all_were_killed()
     {
         await using var group = await StoreGroup.Start();
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "v" });
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "v" });
         await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
 
         group.StartNode(group["n2"]);
         group.StartNode(group["n3"]);
-        await group.Agrees([group["n2"], group["n3"]]);
+        await group.AwaitLeader([group["n2"], group["n3"]]);
 
         Assert.Equal("v", await StoreGroup.Read(group["n3"], "k"));
-        await StoreGroup.Done(group["n2"], new { op = "append", key = "k", value = "w" });
+        await StoreGroup.Execute(group["n2"], new { op = "append", key = "k", value = "w" });
         Assert.Equal("vw", await StoreGroup.Read(group["n3"], "k"));
     }
 
@@ -129,30 +129,30 @@ public sealed class FailureTests
     public async Task A_node_with_a_wiped_folder_does_not_vote_and_is_added_again()
     {
         await using var group = await StoreGroup.Start("--request-timeout-ms", "2500");
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "v" });
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "v" });
         await group["n3"].Process.Kill();
         group["n3"].Wipe();
         group.StartNode(group["n3"]);
-        await group.Agrees([group["n1"], group["n2"]]);
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "w" });
+        await group.AwaitLeader([group["n1"], group["n2"]]);
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "w" });
 
         // The wiped node's vote would complete a majority, but it must not vote.
         await group["n2"].Process.Kill();
         (await group["n1"].Command(new { op = "put", key = "k", value = "x" })).Expect(HttpStatusCode.GatewayTimeout);
-        await Patience.Until("n1 knows no leader", group["n1"].Status, status => status is { Leader: null });
+        await Polling.Until("n1 knows no leader", group["n1"].Status, status => status is { Leader: null });
         (await group["n1"].Get("/v1/kv/k")).Expect(HttpStatusCode.ServiceUnavailable);
-        await Patience.Until("n3 says why it does not vote", group["n3"].Status, status => status?.Fault?.Contains("does not know this disk", StringComparison.Ordinal) == true);
+        await Polling.Until("n3 says why it does not vote", group["n3"].Status, status => status?.Fault?.Contains("does not know this disk", StringComparison.Ordinal) == true);
 
         group.StartNode(group["n2"]);
-        await group.Agrees([group["n1"], group["n2"]]);
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "y" });
+        await group.AwaitLeader([group["n1"], group["n2"]]);
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "y" });
 
-        await group.Renew(group["n3"], through: group["n1"]);
+        await group.RemoveAndAddAgain(group["n3"], through: group["n1"]);
         Assert.Equal("y", await StoreGroup.Read(group["n3"], "k"));
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
-    private static async Task Sleep(StoreNode node, TimeSpan time)
+    private static async Task PauseFor(StoreNode node, TimeSpan time)
     {
         await node.Process.Pause();
         try

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Tests the HTTP API of a healthy group with valid and invalid requests.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGroupFixture>
 {
     private StoreNode Node { get; } = fixture.Group["n2"];
@@ -62,18 +62,18 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     }
 
     [Fact]
-    public async Task A_key_that_no_path_may_hold_is_read_by_the_query()
+    public async Task Key_that_is_invalid_in_a_path_is_readable_by_query_parameter()
     {
         await Run("put", "\0", "nothing");
         Assert.Equal("nothing", (await Node.Get("/v1/kv?key=%00")).Expect(HttpStatusCode.OK).Value);
     }
 
     [Fact]
-    public async Task A_local_read_sees_it_in_the_end()
+    public async Task Local_read_eventually_sees_a_write()
     {
         await Run("put", "local", "v");
 
-        await Patience.Until("n3 has applied it", () => fixture.Group["n3"].Get("/v1/kv/local?read=local"), answer => answer.Value == "v");
+        await Polling.Until("n3 has applied it", () => fixture.Group["n3"].Get("/v1/kv/local?read=local"), answer => answer.Value == "v");
     }
 
     [Fact]
@@ -105,10 +105,10 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     [InlineData("""{"op":"put","key":"k","value":"v","session":"s","seq":"one"}""")]
     [InlineData("""{"op":"put","key":"k","value":"v","session":"zero","seq":0}""")]
     [InlineData("""{"op":"incr","key":"k","value":"much"}""")]
-    public async Task Nonsense_is_refused(string body) => Assert.True((await Node.Post("/v1/cmd", body)).Expect(HttpStatusCode.BadRequest).IsRefused);
+    public async Task Malformed_command_returns_400(string body) => Assert.True((await Node.Post("/v1/cmd", body)).Expect(HttpStatusCode.BadRequest).IsRefused);
 
     [Fact]
-    public async Task A_key_has_a_kibibyte_at_most()
+    public async Task Key_longer_than_1_KiB_is_rejected()
     {
         await Run("put", new string('k', 1024), "v");
         Assert.True((await Node.Command(new { op = "put", key = new string('k', 1025), value = "v" })).Expect(HttpStatusCode.BadRequest).IsRefused);
@@ -116,7 +116,7 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     }
 
     [Fact]
-    public async Task A_number_is_asked_for_where_there_is_none()
+    public async Task Incrementing_a_non_numeric_value_is_rejected()
     {
         await Run("put", "word", "one");
         Assert.True((await Node.Command(new { op = "incr", key = "word" })).Expect(HttpStatusCode.BadRequest).IsRefused);
@@ -124,7 +124,7 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     }
 
     [Fact]
-    public async Task What_is_not_there_is_not_found()
+    public async Task Unknown_route_returns_404_and_a_missing_key_returns_null()
     {
         (await Node.Get("/v2/nothing")).Expect(HttpStatusCode.NotFound);
         (await Node.Get("/v1/cmd")).Expect(HttpStatusCode.MethodNotAllowed);
@@ -133,7 +133,7 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     }
 
     [Fact]
-    public async Task A_repeated_number_gets_the_first_answer_and_a_forgotten_one_none()
+    public async Task Retry_gets_the_original_reply_and_an_unknown_session_is_reported_as_expired()
     {
         var first = new { op = "incr", key = "once", session = "session-1", seq = 1 };
         Assert.Equal("1", (await Node.Command(first)).Expect(HttpStatusCode.OK).Result);
@@ -146,7 +146,7 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     }
 
     [Fact]
-    public async Task Operators_see_what_the_nodes_hold()
+    public async Task Status_log_metrics_and_dashboard_endpoints_respond()
     {
         await Run("put", "seen", "v");
         var status = (await Node.Status())!;
@@ -157,45 +157,45 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
         Assert.Contains("\"checksum\"", (await Node.Get($"/v1/log?from={status.FirstLog}&to={status.LastLog}")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
         Assert.Contains("smr_replica_term", (await Node.Get("/v1/metrics")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
         Assert.Contains("<h1>", (await Node.Get("/")).Expect(HttpStatusCode.OK).Text, StringComparison.Ordinal);
-        await StoreGroup.AreEqual([.. fixture.Group.Nodes]);
+        await StoreGroup.AwaitEqualDigests([.. fixture.Group.Nodes]);
     }
 
     [Fact]
     public async Task Leadership_is_transferred_and_a_snapshot_taken()
     {
         await Run("put", "before", "v");
-        var leader = await fixture.Group.Agrees(fixture.Group.Nodes);
+        var leader = await fixture.Group.AwaitLeader(fixture.Group.Nodes);
         var next = fixture.Group.Nodes.First(node => node != leader);
         (await Node.Post("/v1/admin/transfer", $$"""{"to":"{{next.Name}}"}""")).Expect(HttpStatusCode.OK);
-        Assert.Equal(next, await fixture.Group.Agrees(fixture.Group.Nodes));
+        Assert.Equal(next, await fixture.Group.AwaitLeader(fixture.Group.Nodes));
 
         (await Node.Post("/v1/admin/snapshot", "{}")).Expect(HttpStatusCode.OK);
-        await Patience.Until("the snapshot is there", Node.Status, status => status is { SnapshotIndex: > 0 });
+        await Polling.Until("the snapshot is there", Node.Status, status => status is { SnapshotIndex: > 0 });
     }
 
     [Fact]
-    public async Task Leases_are_agreed_on_and_given_up()
+    public async Task Leader_leases_can_be_enabled_and_disabled()
     {
         Assert.Contains("raft.heartbeat-interval", (await Node.Post("/v1/admin/lease", """{"duration_ms":10}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
         (await Node.Post("/v1/admin/lease", """{"duration_ms":-1}""")).Expect(HttpStatusCode.BadRequest);
 
         (await Node.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}""")).Expect(HttpStatusCode.OK);
-        await Patience.Until("the lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":{\"duration_ms\":900,\"max_drift_ms\":100}", StringComparison.Ordinal));
+        await Polling.Until("the lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":{\"duration_ms\":900,\"max_drift_ms\":100}", StringComparison.Ordinal));
         await Run("put", "leased", "v");
         Assert.Equal("v", (await Node.Get("/v1/kv/leased?read=lease")).Expect(HttpStatusCode.OK).Value);
 
         (await Node.Post("/v1/admin/lease", "{}")).Expect(HttpStatusCode.OK);
-        await Patience.Until("no lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":null", StringComparison.Ordinal));
+        await Polling.Until("no lease is in force", () => Node.Get("/v1/status"), status => status.Text.Contains("\"lease\":null", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task Limits_of_sessions_are_agreed_on_by_name_and_the_rest_stays()
+    public async Task Changing_one_session_limit_leaves_the_others_unchanged()
     {
         Assert.Contains("sessions.window-commands", (await Node.Post("/v1/admin/sessions", """{"window_commands":0}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
         (await Node.Post("/v1/admin/sessions", """{"window_commands":-1}""")).Expect(HttpStatusCode.BadRequest);
 
         (await Node.Post("/v1/admin/sessions", """{"max_reply_bytes":1000000}""")).Expect(HttpStatusCode.OK);
-        await Patience.Until(
+        await Polling.Until(
             "the limits are in force",
             () => Node.Get("/v1/status"),
             status => status.Text.Contains("\"sessions\":{\"max_sessions\":100000,\"window_commands\":1024,\"max_reply_bytes\":1000000,", StringComparison.Ordinal));
@@ -208,17 +208,17 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
         Assert.Contains("0 to 3", (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":4}}""")).Expect(HttpStatusCode.Conflict).Text, StringComparison.Ordinal);
 
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":2}}""")).Expect(HttpStatusCode.OK);
-        await Patience.Until("n2 has it", () => Node.Get("/v1/status"), status => status.Text.Contains("\"kind\":\"voter\",\"priority\":2}", StringComparison.Ordinal));
+        await Polling.Until("n2 has it", () => Node.Get("/v1/status"), status => status.Text.Contains("\"kind\":\"voter\",\"priority\":2}", StringComparison.Ordinal));
         (await Node.Post("/v1/admin/members", """{"prioritize":{"name":"n2","priority":0}}""")).Expect(HttpStatusCode.OK);
     }
 
     [Fact]
-    public void A_process_at_rest_takes_less_than_200_megabytes() =>
-        Assert.All(fixture.MemoryAtRest, bytes => Assert.InRange(bytes, 1, 200_000_000));
+    public void Idle_process_uses_less_than_200_MB() =>
+        Assert.All(fixture.IdleMemory, bytes => Assert.InRange(bytes, 1, 200_000_000));
 
-    private async Task<Answer> Run(string op, string key, string? value = null) =>
+    private async Task<StoreResponse> Run(string op, string key, string? value = null) =>
         (await Node.Command(new { op, key, value })).Expect(HttpStatusCode.OK);
 
-    private async Task<Answer> Cas(string key, string? expected, string value) =>
+    private async Task<StoreResponse> Cas(string key, string? expected, string value) =>
         (await Node.Command(new { op = "cas", key, expected, value })).Expect(HttpStatusCode.OK);
 }

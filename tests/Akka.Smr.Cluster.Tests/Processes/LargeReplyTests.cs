@@ -5,17 +5,17 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Tests replies that cannot be delivered because they exceed the command size limit or the session's reply limit.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class LargeReplyTests
 {
     private static readonly string Half = new('x', 600);
 
     [Fact]
-    public async Task A_value_that_has_grown_too_large_to_be_told_is_named_as_that_and_not_as_a_timeout()
+    public async Task Oversized_reply_is_reported_as_too_large_instead_of_as_a_timeout()
     {
         await using var group = await StoreGroup.Start("--max-command-bytes", "1024");
         var node = group["n2"];
-        await StoreGroup.Done(node, new { op = "put", key = "k", value = Half });
+        await StoreGroup.Execute(node, new { op = "put", key = "k", value = Half });
 
         var grown = await node.Command(new { op = "append", key = "k", value = Half });
 
@@ -28,26 +28,26 @@ public sealed class LargeReplyTests
         }
 
         // The command was applied, and smaller replies are still delivered.
-        Assert.Equal("False", (await StoreGroup.Done(node, new { op = "cas", key = "k", expected = Half, value = "y" })).Result);
-        await StoreGroup.Done(node, new { op = "put", key = "k", value = "y" });
+        Assert.Equal("False", (await StoreGroup.Execute(node, new { op = "cas", key = "k", expected = Half, value = "y" })).Result);
+        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "y" });
         Assert.Equal("y", await StoreGroup.Read(group["n3"], "k"));
     }
 
     [Fact]
     [Hazard("40")]
-    public async Task A_repeated_command_whose_reply_is_forgotten_is_not_done_again_and_says_that_it_was_done()
+    public async Task Retry_whose_reply_was_not_retained_is_deduplicated_and_reported_as_applied()
     {
         using var config = new TemporaryFile("akka.smr.groups.store.sessions.max-reply-bytes = 64 KiB");
         await using var group = await StoreGroup.Start("--config", config.Path);
         var command = new { op = "append", key = "k", value = new string('x', 70_000), session = "s", seq = 1 };
-        await StoreGroup.Done(group["n1"], command);
+        await StoreGroup.Execute(group["n1"], command);
 
         ExpectUnreadable(await group["n2"].Command(command), "sessions.max-reply-bytes");
 
         Assert.Equal(70_000, (await StoreGroup.Read(group["n3"], "k"))!.Length);
     }
 
-    private static void ExpectUnreadable(Answer answer, string key)
+    private static void ExpectUnreadable(StoreResponse answer, string key)
     {
         Assert.Equal("reply_unreadable", answer.Expect(HttpStatusCode.GatewayTimeout).Field("error"));
         Assert.Equal("unknown", answer.Field("applied"));

@@ -8,11 +8,11 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 /// <summary>
 /// Runs the example as a new user would: one command starts three nodes, Ctrl-C stops them, and the same command restarts them.
 /// </summary>
-[Collection(Lanes.IdleProcesses)]
+[Collection(TestCollections.IdleProcesses)]
 public sealed partial class LauncherTests
 {
     [Fact]
-    public async Task It_goes_on_where_it_was()
+    public async Task Launcher_keeps_its_data_across_a_restart()
     {
         var folder = Directory.CreateTempSubdirectory("akka-smr-launcher-");
         using var http = new HttpClient();
@@ -21,17 +21,17 @@ public sealed partial class LauncherTests
             await using (var first = new StoreProcess("--data", folder.FullName))
             {
                 var url = await FirstUrl(first);
-                await Patience.Until("it takes a value", () => Put(http, url), done => done);
+                await Polling.Until("it takes a value", () => Put(http, url), done => done);
                 await first.Terminate("INT");
-                Assert.Equal(0, await first.Ended(Patience.Long));
+                Assert.Equal(0, await first.WaitForExit(Polling.DefaultTimeout));
             }
 
             await using var second = new StoreProcess("--data", folder.FullName);
             var again = await FirstUrl(second);
-            await Patience.Until("it has the value", () => Get(http, again), value => value == "hello");
-            Assert.Contains(second.Said, line => line.Contains(folder.FullName, StringComparison.Ordinal));
+            await Polling.Until("it has the value", () => Get(http, again), value => value == "hello");
+            Assert.Contains(second.Output, line => line.Contains(folder.FullName, StringComparison.Ordinal));
             await second.Terminate();
-            Assert.Equal(0, await second.Ended(Patience.Long));
+            Assert.Equal(0, await second.WaitForExit(Polling.DefaultTimeout));
         }
         finally
         {
@@ -42,7 +42,7 @@ public sealed partial class LauncherTests
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task It_ends_with_the_code_of_the_nodes_when_all_have_given_up(int exitCode)
+    public async Task Launcher_exits_with_the_exit_code_of_the_nodes_when_all_have_failed(int exitCode)
     {
         var folder = Directory.CreateTempSubdirectory("akka-smr-launcher-");
         try
@@ -58,8 +58,8 @@ public sealed partial class LauncherTests
 
             await using var launcher = new StoreProcess("--data", folder.FullName);
 
-            Assert.Equal(exitCode, await launcher.Ended(Patience.Long));
-            Assert.Contains(launcher.Said, line => line.Contains($"ended with {exitCode}", StringComparison.Ordinal));
+            Assert.Equal(exitCode, await launcher.WaitForExit(Polling.DefaultTimeout));
+            Assert.Contains(launcher.Output, line => line.Contains($"ended with {exitCode}", StringComparison.Ordinal));
         }
         finally
         {
@@ -70,8 +70,8 @@ public sealed partial class LauncherTests
     /// <summary>Waits until the launcher shows a leader, and returns the first URL that it printed.</summary>
     private static async Task<string> FirstUrl(StoreProcess launcher)
     {
-        await Patience.Until("it shows a leader", () => launcher.Said.Any(line => LeaderLine().IsMatch(line)));
-        return launcher.Said.Select(line => Url().Match(line)).First(match => match.Success).Value;
+        await Polling.Until("it shows a leader", () => launcher.Output.Any(line => LeaderLine().IsMatch(line)));
+        return launcher.Output.Select(line => Url().Match(line)).First(match => match.Success).Value;
     }
 
     private static async Task<bool> Put(HttpClient http, string url)

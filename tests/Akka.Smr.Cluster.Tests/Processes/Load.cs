@@ -22,7 +22,7 @@ internal sealed class Load : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly StoreNode[] _nodes;
     private readonly Task<long>[] _clients;
-    private volatile TaskCompletionSource _rest = Open();
+    private volatile TaskCompletionSource _resumed = Open();
     private long _clock;
     private long _ids;
     private long _answered;
@@ -33,34 +33,34 @@ internal sealed class Load : IAsyncDisposable
         _nodes = nodes;
         _clients =
         [
-            .. Enumerable.Range(0, Writers).Select(client => ReadAndWrite(new Chance((ulong)client + 1))),
-            .. Enumerable.Range(0, Adders).Select(client => Add($"adder-{client}", new Chance((ulong)client + 100))),
+            .. Enumerable.Range(0, Writers).Select(client => ReadAndWrite(new SplitMixRandom((ulong)client + 1))),
+            .. Enumerable.Range(0, Adders).Select(client => Add($"adder-{client}", new SplitMixRandom((ulong)client + 100))),
         ];
     }
 
     /// <summary>Waits until the given number of further requests has succeeded.</summary>
-    public Task Progress(int requests)
+    public Task AwaitProgress(int requests)
     {
         var target = Interlocked.Read(ref _answered) + requests;
-        return Patience.Until($"{requests} further requests are done", () => Interlocked.Read(ref _answered) >= target);
+        return Polling.Until($"{requests} further requests are done", () => Interlocked.Read(ref _answered) >= target);
     }
 
     /// <summary>Runs an action while the clients send no new requests.</summary>
-    public async Task AtRest(Func<Task> act)
+    public async Task WhilePaused(Func<Task> act)
     {
-        _rest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _resumed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
             await act();
         }
         finally
         {
-            _rest.SetResult();
+            _resumed.SetResult();
         }
     }
 
     /// <summary>Stops the clients and verifies their results: no lost or duplicated commands, and no stale reads.</summary>
-    public async Task Judge()
+    public async Task Verify()
     {
         await _stop.CancelAsync();
         var added = (await Task.WhenAll(_clients)).Sum();
@@ -78,21 +78,21 @@ internal sealed class Load : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task<long> ReadAndWrite(Chance chance)
+    private async Task<long> ReadAndWrite(SplitMixRandom random)
     {
-        while (await MayGoOn())
+        while (await ShouldContinue())
         {
             var id = Interlocked.Increment(ref _ids);
             var operation = new Operation
             {
                 Id = id,
-                Key = chance.Below(Keys),
-                Kind = chance.Pick([OperationKind.Get, OperationKind.Get, OperationKind.Put, OperationKind.CompareAndSet]),
+                Key = random.Below(Keys),
+                Kind = random.Pick([OperationKind.Get, OperationKind.Get, OperationKind.Put, OperationKind.CompareAndSet]),
                 Argument = (ulong)id,
-                Expected = (ulong)chance.Below((int)Math.Min(id, int.MaxValue)),
+                Expected = (ulong)random.Below((int)Math.Min(id, int.MaxValue)),
             };
             _history.Enqueue(operation);
-            await Run(operation, chance.Pick<StoreNode>(_nodes));
+            await Run(operation, random.Pick<StoreNode>(_nodes));
         }
 
         return 0;
@@ -122,13 +122,13 @@ internal sealed class Load : IAsyncDisposable
     }
 
     /// <summary>Increments the counter repeatedly and returns the number of increments.</summary>
-    private async Task<long> Add(string session, Chance chance)
+    private async Task<long> Add(string session, SplitMixRandom random)
     {
         var sequence = 1L;
-        for (; await MayGoOn(); sequence++)
+        for (; await ShouldContinue(); sequence++)
         {
             var command = new { op = "incr", key = Counter, session, seq = sequence };
-            await Patience.Until($"{session} adds for the {sequence}th time", () => chance.Pick<StoreNode>(_nodes).Command(command), answer => answer.IsDone);
+            await Polling.Until($"{session} adds for the {sequence}th time", () => random.Pick<StoreNode>(_nodes).Command(command), answer => answer.IsDone);
             Interlocked.Increment(ref _answered);
         }
 
@@ -136,9 +136,9 @@ internal sealed class Load : IAsyncDisposable
     }
 
     /// <summary>Waits while the load is paused. Returns false once the load is stopped.</summary>
-    private async Task<bool> MayGoOn()
+    private async Task<bool> ShouldContinue()
     {
-        await _rest.Task;
+        await _resumed.Task;
         return !_stop.IsCancellationRequested;
     }
 

@@ -4,17 +4,17 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Checks that a request rejected for overload tells the client when to retry.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class OverloadTests
 {
     [Fact]
-    public async Task More_than_a_node_takes_are_refused_and_told_to_come_again()
+    public async Task Overloaded_node_rejects_requests_with_Retry_After()
     {
         await using var group = await StoreGroup.Start("--test-hooks", "--max-inflight", "1");
-        var leader = await group.Agrees(group.Nodes);
+        var leader = await group.AwaitLeader(group.Nodes);
         (await leader.Post("/v1/test/journal", """{"delay_ms":100}""")).Expect(HttpStatusCode.OK);
 
-        var answers = await Patience.Until(
+        var answers = await Polling.Until(
             "one of many at once is refused",
             () => Task.WhenAll(Enumerable.Range(0, 10).Select(_ => leader.Command(new { op = "incr", key = "k" }))),
             all => all.Any(answer => answer.Status == HttpStatusCode.ServiceUnavailable && answer.Field("error") == "overloaded"));

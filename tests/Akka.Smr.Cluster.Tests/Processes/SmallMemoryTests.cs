@@ -3,17 +3,17 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Checks that the retained log is bounded by the available memory.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 public sealed class SmallMemoryTests
 {
     [Fact]
-    public async Task A_node_with_little_memory_takes_more_than_would_fit_it()
+    public async Task Node_with_a_small_heap_accepts_more_writes_than_fit_in_memory()
     {
         await using var group = new StoreGroup();
         var node = group["n1"];
         node.HeapBytes = 96 << 20;
         node.Start($"{node.Name}={node.Akka}");
-        await group.Agrees([node]);
+        await group.AwaitLeader([node]);
 
         var value = new string('x', 65_000);
         for (var round = 0; round < 500; round++)
@@ -23,6 +23,6 @@ public sealed class SmallMemoryTests
         }
 
         Assert.True(await node.Status() is { Healthy: true, SnapshotIndex: > 0 });
-        Assert.DoesNotContain(node.Process.Said, line => line.Contains(nameof(OutOfMemoryException), StringComparison.Ordinal));
+        Assert.DoesNotContain(node.Process.Output, line => line.Contains(nameof(OutOfMemoryException), StringComparison.Ordinal));
     }
 }

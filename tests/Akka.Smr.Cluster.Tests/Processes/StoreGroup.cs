@@ -9,12 +9,12 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 internal sealed class StoreGroup : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-tests-");
-    private readonly string[] _further;
+    private readonly string[] _extraOptions;
 
-    /// <param name="further">Command-line options for every node.</param>
-    public StoreGroup(params string[] further)
+    /// <param name="extraOptions">Command-line options for every node.</param>
+    public StoreGroup(params string[] extraOptions)
     {
-        _further = further;
+        _extraOptions = extraOptions;
         // The fourth node is for tests that add a member.
         var ports = FreePorts.Take(8);
         All = Enumerable.Range(0, 4).Select(i => new StoreNode($"n{i + 1}", ports[i], ports[i + 4], Path.Combine(_folder.FullName, $"n{i + 1}"))).ToArray();
@@ -35,12 +35,12 @@ internal sealed class StoreGroup : IAsyncDisposable
     public StoreNode this[string name] => All.First(node => node.Name == name);
 
     /// <summary>Starts three nodes and waits until they agree on a leader.</summary>
-    public static async Task<StoreGroup> Start(params string[] further)
+    public static async Task<StoreGroup> Start(params string[] extraOptions)
     {
-        var group = new StoreGroup(further);
+        var group = new StoreGroup(extraOptions);
         try
         {
-            await group.Found();
+            await group.Bootstrap();
             return group;
         }
         catch
@@ -51,27 +51,27 @@ internal sealed class StoreGroup : IAsyncDisposable
     }
 
     /// <summary>Starts the initial members and waits until they agree on a leader.</summary>
-    public Task<StoreNode> Found()
+    public Task<StoreNode> Bootstrap()
     {
         foreach (var node in Nodes)
             StartNode(node);
-        return Agrees(Nodes);
+        return AwaitLeader(Nodes);
     }
 
     public void StartNode(StoreNode node, params string[] more) => node.Start(
-        string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")), [.. _further, .. more]);
+        string.Join(",", Nodes.Select(peer => $"{peer.Name}={peer.Akka}{(peer.Name == Witness ? " witness" : "")}")), [.. _extraOptions, .. more]);
 
     /// <summary>Waits until one of the given nodes is the leader and the others follow it, and returns the leader.</summary>
-    public async Task<StoreNode> Agrees(IEnumerable<StoreNode> nodes, TimeSpan? patience = null)
+    public async Task<StoreNode> AwaitLeader(IEnumerable<StoreNode> nodes, TimeSpan? maxWait = null)
     {
         var among = nodes.ToArray();
         try
         {
-            var seen = await Patience.Until(
+            var seen = await Polling.Until(
                 $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
                 () => Task.WhenAll(among.Select(StatusOf)),
                 HaveOneLeader,
-                patience);
+                maxWait);
             return this[seen[0]!.Leader!];
         }
         catch (FailException timeout)
@@ -87,11 +87,11 @@ internal sealed class StoreGroup : IAsyncDisposable
     }
 
     /// <summary>Transfers leadership until the given node is the leader.</summary>
-    public Task Lead(StoreNode node) => Patience.Until(
+    public Task MakeLeader(StoreNode node) => Polling.Until(
         $"{node.Name} leads",
         async () =>
         {
-            var leader = await Agrees(Nodes);
+            var leader = await AwaitLeader(Nodes);
             if (leader != node)
                 await node.Post("/v1/admin/transfer", $$"""{"to":"{{node.Name}}"}""");
             return leader.Name;
@@ -99,39 +99,39 @@ internal sealed class StoreGroup : IAsyncDisposable
         leader => leader == node.Name);
 
     /// <summary>Removes a node that lost its storage and adds it again as a new member.</summary>
-    public async Task Renew(StoreNode node, StoreNode through)
+    public async Task RemoveAndAddAgain(StoreNode node, StoreNode through)
     {
         // If the reply to a removal was lost, the retry reports that the member does not exist.
         await Administer("removed", $$$"""{"remove":{"name":"{{{node.Name}}}"}}""", $"No member is called {node.Name}");
         await Administer("added", $$$"""{"add":{"name":"{{{node.Name}}}","address":"{{{node.Akka}}}"}}""");
         await Administer("promoted", $$$"""{"promote":{"name":"{{{node.Name}}}"}}""");
-        await Agrees(Nodes);
+        await AwaitLeader(Nodes);
 
-        Task<Answer> Administer(string done, string change, string? wasDone = null) => Patience.Until(
+        Task<StoreResponse> Administer(string done, string change, string? wasDone = null) => Polling.Until(
             $"{node.Name} is {done}",
             () => through.Post("/v1/admin/members", change),
             answer => answer.IsDone || (wasDone is not null && answer.Text.Contains(wasDone, StringComparison.Ordinal)));
     }
 
     /// <summary>Waits until the given nodes have the same state at the same index.</summary>
-    public static Task<Digest?[]> AreEqual(params StoreNode[] nodes) => Patience.Until(
+    public static Task<Digest?[]> AwaitEqualDigests(params StoreNode[] nodes) => Polling.Until(
         "the nodes have one digest",
         () => Task.WhenAll(nodes.Select(node => node.Digest())),
         all => all.All(digest => digest is not null && digest == all[0]));
 
     /// <summary>Retries a command on a node until it succeeds.</summary>
-    public static async Task<Answer> Done(StoreNode node, object command) =>
-        await Patience.Until($"{node.Name} does {command}", () => node.Command(command), answer => answer.IsDone);
+    public static async Task<StoreResponse> Execute(StoreNode node, object command) =>
+        await Polling.Until($"{node.Name} does {command}", () => node.Command(command), answer => answer.IsDone);
 
     /// <summary>Retries a read on a node until it succeeds.</summary>
     public static async Task<string?> Read(StoreNode node, string key) =>
-        (await Patience.Until($"{node.Name} reads {key}", () => node.Get($"/v1/kv/{key}"), answer => answer.Status == HttpStatusCode.OK)).Value;
+        (await Polling.Until($"{node.Name} reads {key}", () => node.Get($"/v1/kv/{key}"), answer => answer.Status == HttpStatusCode.OK)).Value;
 
     /// <summary>Measures the time until a command succeeds on a node.</summary>
     public static async Task<TimeSpan> TimeUntilDone(StoreNode node, object command)
     {
         var started = Stopwatch.GetTimestamp();
-        await Done(node, command);
+        await Execute(node, command);
         return Stopwatch.GetElapsedTime(started);
     }
 
@@ -145,7 +145,7 @@ internal sealed class StoreGroup : IAsyncDisposable
     /// <summary>Returns a node's group status. Fails immediately if its process has exited.</summary>
     private static Task<Status?> StatusOf(StoreNode node)
     {
-        Assert.False(node.Process.HasEnded, $"{node.Name} has ended: {string.Join(Environment.NewLine, node.Process.Said)}");
+        Assert.False(node.Process.HasExited, $"{node.Name} has ended: {string.Join(Environment.NewLine, node.Process.Output)}");
         return node.Status();
     }
 }

@@ -10,12 +10,12 @@ public sealed class StoreGroupFixture : IAsyncLifetime
     internal StoreGroup Group => _group ?? throw new InvalidOperationException("The group has not started.");
 
     /// <summary>The memory use of each node in bytes, before the first client request.</summary>
-    internal long[] MemoryAtRest { get; private set; } = [];
+    internal long[] IdleMemory { get; private set; } = [];
 
     public async Task InitializeAsync()
     {
         _group = await StoreGroup.Start();
-        MemoryAtRest = [.. _group.Nodes.Select(node => node.Process.Memory)];
+        IdleMemory = [.. _group.Nodes.Select(node => node.Process.Memory)];
     }
 
     public async Task DisposeAsync()

@@ -24,29 +24,29 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
     public long? HeapBytes { get; set; }
 
     /// <summary>The program for the next start.</summary>
-    public FileInfo Program { get; set; } = StoreProcess.Today;
+    public FileInfo Program { get; set; } = StoreProcess.CurrentBuild;
 
     /// <summary>
     /// The output that marks a tolerated exit. After such an exit the node is restarted, as a process supervisor would do.
     /// </summary>
-    public string? MayEndWith { get; set; }
+    public string? ToleratedExitMessage { get; set; }
 
     public StoreProcess Process
     {
         get
         {
-            StartAgain();
+            RestartAfterToleratedExit();
             return _process ?? throw new InvalidOperationException($"{name} was not started.");
         }
     }
 
-    public void Start(string peers, params IEnumerable<string> further)
+    public void Start(string peers, params IEnumerable<string> extraOptions)
     {
         _start = () => new StoreProcess(
             Program,
             HeapBytes,
         [
-            "--node", name, "--http", $"127.0.0.1:{httpPort}", "--akka", Akka, "--data", folder, "--peers", peers, .. further,
+            "--node", name, "--http", $"127.0.0.1:{httpPort}", "--akka", Akka, "--data", folder, "--peers", peers, .. extraOptions,
         ]);
         _process = _start();
     }
@@ -59,7 +59,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
     {
         try
         {
-            return await Http.GetFromJsonAsync<Status>($"{Url}/v1/status", Answer.Json);
+            return await Http.GetFromJsonAsync<Status>($"{Url}/v1/status", StoreResponse.Json);
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
@@ -71,7 +71,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
     {
         try
         {
-            return await Http.GetFromJsonAsync<Digest>($"{Url}/v1/digest", Answer.Json);
+            return await Http.GetFromJsonAsync<Digest>($"{Url}/v1/digest", StoreResponse.Json);
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
@@ -79,12 +79,12 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         }
     }
 
-    public Task<Answer> Command(object command) => Post("/v1/cmd", JsonSerializer.Serialize(command));
+    public Task<StoreResponse> Command(object command) => Post("/v1/cmd", JsonSerializer.Serialize(command));
 
-    public Task<Answer> Post(string path, string body) => Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
+    public Task<StoreResponse> Post(string path, string body) => Send(new HttpRequestMessage(HttpMethod.Post, Url + path) { Content = new StringContent(body) });
 
     /// <summary>Sends the path verbatim. By default the HTTP client would remove dot segments.</summary>
-    public Task<Answer> Get(string path) =>
+    public Task<StoreResponse> Get(string path) =>
         Send(new HttpRequestMessage(HttpMethod.Get, new Uri(Url + path, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })));
 
     public async ValueTask DisposeAsync()
@@ -94,29 +94,29 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         _process = null;
     }
 
-    private void StartAgain()
+    private void RestartAfterToleratedExit()
     {
-        if (_process is { HasEnded: true } ended && MayEndWith is { } words && ended.Said.Any(line => line.Contains(words, StringComparison.Ordinal)))
+        if (_process is { HasExited: true } ended && ToleratedExitMessage is { } words && ended.Output.Any(line => line.Contains(words, StringComparison.Ordinal)))
             _process = _start!();
     }
 
     /// <summary>Sends a request. If there is no response, the result indicates whether the request may have been sent.</summary>
-    private async Task<Answer> Send(HttpRequestMessage request)
+    private async Task<StoreResponse> Send(HttpRequestMessage request)
     {
-        StartAgain();
+        RestartAfterToleratedExit();
         try
         {
             using (request)
             using (var response = await Http.SendAsync(request))
-                return new Answer(response.StatusCode, await response.Content.ReadAsStringAsync()) { RetryAfter = response.Headers.RetryAfter?.Delta };
+                return new StoreResponse(response.StatusCode, await response.Content.ReadAsStringAsync()) { RetryAfter = response.Headers.RetryAfter?.Delta };
         }
         catch (HttpRequestException failure) when (failure.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
         {
-            return Answer.NotSent;
+            return StoreResponse.NotSent;
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            return Answer.Lost;
+            return StoreResponse.Lost;
         }
     }
 }

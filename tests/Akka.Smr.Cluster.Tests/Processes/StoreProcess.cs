@@ -13,24 +13,24 @@ internal sealed class StoreProcess : IAsyncDisposable
     private const nint Default = 0;
 
     private readonly Process _process;
-    private readonly ConcurrentQueue<string> _said = new();
+    private readonly ConcurrentQueue<string> _output = new();
 
     // A shell without job control makes background processes ignore SIGINT, and children inherit that. Restore the default, so that child
     // processes handle SIGINT as in a terminal wherever the tests run.
     static StoreProcess() => SetDisposition(Interrupt, Default);
 
     /// <summary>Runs the current build of the example.</summary>
-    public StoreProcess(params IEnumerable<string> words)
-        : this(Today, null, words)
+    public StoreProcess(params IEnumerable<string> arguments)
+        : this(CurrentBuild, null, arguments)
     {
     }
 
     /// <summary>Runs the given program, with an optional heap limit.</summary>
-    public StoreProcess(FileInfo program, long? heapBytes, IEnumerable<string> words)
+    public StoreProcess(FileInfo program, long? heapBytes, IEnumerable<string> arguments)
     {
         _process = new Process
         {
-            StartInfo = new ProcessStartInfo("dotnet", [program.FullName, .. words])
+            StartInfo = new ProcessStartInfo("dotnet", [program.FullName, .. arguments])
             {
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
@@ -43,25 +43,25 @@ internal sealed class StoreProcess : IAsyncDisposable
 
         // Only methods that were called 0x800 times are compiled again with optimizations, instead of 30 times.
         _process.StartInfo.Environment["DOTNET_TC_CallCountThreshold"] = "800";
-        if (heapBytes is { } most)
-            _process.StartInfo.Environment["DOTNET_GCHeapHardLimit"] = most.ToString("X", CultureInfo.InvariantCulture);
-        _process.OutputDataReceived += Keep;
-        _process.ErrorDataReceived += Keep;
+        if (heapBytes is { } limit)
+            _process.StartInfo.Environment["DOTNET_GCHeapHardLimit"] = limit.ToString("X", CultureInfo.InvariantCulture);
+        _process.OutputDataReceived += OnOutput;
+        _process.ErrorDataReceived += OnOutput;
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
 
     /// <summary>The example as it was built with the tests.</summary>
-    public static FileInfo Today { get; } = new(Path.Combine(AppContext.BaseDirectory, "KeyValue.dll"));
+    public static FileInfo CurrentBuild { get; } = new(Path.Combine(AppContext.BaseDirectory, "KeyValue.dll"));
 
     /// <summary>Starts the host of <c>tests/Bank</c> with these configuration files.</summary>
     public static StoreProcess Bank(params IEnumerable<string> files) => new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "Bank.dll")), null, files);
 
-    public bool HasEnded => _process.HasExited;
+    public bool HasExited => _process.HasExited;
 
     /// <summary>All lines of output so far.</summary>
-    public IReadOnlyCollection<string> Said => _said;
+    public IReadOnlyCollection<string> Output => _output;
 
     /// <summary>The working set in bytes.</summary>
     public long Memory
@@ -75,7 +75,7 @@ internal sealed class StoreProcess : IAsyncDisposable
 
     /// <summary>Returns the processor time and the last output, which distinguish a stuck process from a starved one.</summary>
     public string Describe() =>
-        $"{(HasEnded ? "has ended" : $"has processor time {_process.TotalProcessorTime}")}:\n{string.Join('\n', _said.TakeLast(20))}";
+        $"{(HasExited ? "has ended" : $"has processor time {_process.TotalProcessorTime}")}:\n{string.Join('\n', _output.TakeLast(20))}";
 
     /// <summary>Kills the process immediately with SIGKILL.</summary>
     public async Task Kill()
@@ -92,18 +92,18 @@ internal sealed class StoreProcess : IAsyncDisposable
     public Task Terminate(string signal = "TERM") => Signal(signal);
 
     /// <summary>Writes a line to the standard input of the process.</summary>
-    public Task Say(string line) => _process.StandardInput.WriteLineAsync(line);
+    public Task WriteLine(string line) => _process.StandardInput.WriteLineAsync(line);
 
     /// <summary>Waits until the process exits, and returns its exit code.</summary>
-    public async Task<int> Ended(TimeSpan patience)
+    public async Task<int> WaitForExit(TimeSpan timeout)
     {
         try
         {
-            await _process.WaitForExitAsync().WaitAsync(patience);
+            await _process.WaitForExitAsync().WaitAsync(timeout);
         }
         catch (TimeoutException)
         {
-            Assert.Fail($"It has not ended. It said: {string.Join(Environment.NewLine, _said)}");
+            Assert.Fail($"It has not ended. It said: {string.Join(Environment.NewLine, _output)}");
         }
 
         return _process.ExitCode;
@@ -120,10 +120,10 @@ internal sealed class StoreProcess : IAsyncDisposable
     [DllImport("libc", EntryPoint = "signal")]
     private static extern nint SetDisposition(int signal, nint disposition);
 
-    private void Keep(object sender, DataReceivedEventArgs line)
+    private void OnOutput(object sender, DataReceivedEventArgs line)
     {
         if (line.Data is not null)
-            _said.Enqueue(line.Data);
+            _output.Enqueue(line.Data);
     }
 
     private async Task Signal(string name)

@@ -3,11 +3,11 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Tests the example with TLS enabled by a <c>--config</c> file.</summary>
-[Collection(Lanes.IdleProcesses)]
+[Collection(TestCollections.IdleProcesses)]
 public sealed class TlsTests
 {
     [Fact]
-    public async Task A_node_may_be_told_to_speak_under_TLS_and_may_be_added()
+    public async Task Group_with_TLS_serves_requests_and_adds_a_member()
     {
         using var tls = new SelfSigned();
         using var config = new TemporaryFile(tls.Configuration);
@@ -15,14 +15,14 @@ public sealed class TlsTests
 
         // Akka.NET terminates a node whose handshake is interrupted because the peer is just starting or stopping. See hocon/tls.conf.
         foreach (var node in group.All)
-            node.MayEndWith = "TLS handshake failed";
-        await group.Found();
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "k", value = "v" });
+            node.ToleratedExitMessage = "TLS handshake failed";
+        await group.Bootstrap();
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "k", value = "v" });
         Assert.Equal("v", await StoreGroup.Read(group["n3"], "k"));
 
         var fourth = group["n4"];
         group.StartNode(fourth, "--bootstrap", "join");
-        await Patience.Until(
+        await Polling.Until(
             "n4 is added",
             () => group["n1"].Post("/v1/admin/members", $$$"""{"add":{"name":"n4","address":"{{{fourth.Akka}}}","kind":"voter"}}"""),
             answer => answer.IsDone);

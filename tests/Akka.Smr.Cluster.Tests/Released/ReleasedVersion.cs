@@ -25,7 +25,7 @@ internal sealed class ReleasedVersion : IDisposable
     }
 
     /// <summary>The released build of the key-value example.</summary>
-    public FileInfo Program => Find(StoreProcess.Today);
+    public FileInfo Program => Find(StoreProcess.CurrentBuild);
 
     /// <summary>Returns the released build of a current program.</summary>
     public FileInfo Find(FileInfo current)

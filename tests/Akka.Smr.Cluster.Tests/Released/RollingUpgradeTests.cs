@@ -9,7 +9,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Checks that released and current nodes work in one group, so that an upgrade needs no downtime.</summary>
-[Collection(Lanes.Processes)]
+[Collection(TestCollections.Processes)]
 [Hazard(60)]
 public sealed class RollingUpgradeTests
 {
@@ -26,74 +26,74 @@ public sealed class RollingUpgradeTests
     [Theory]
     [InlineData("625584f")]
     [InlineData("1fa5962")]
-    public async Task Nodes_are_replaced_one_after_the_other_under_load(string version)
+    public async Task Rolling_upgrade_under_load_keeps_the_history_linearizable(string version)
     {
         using var released = new ReleasedVersion(version);
         await using var group = new StoreGroup();
         await Start(group, released, "n1", "n2", "n3");
         await using var load = new Load([.. group.Nodes]);
-        await load.Progress(100);
+        await load.AwaitProgress(100);
 
         foreach (var node in group.Nodes)
         {
             await node.Process.Terminate();
-            Assert.Equal(0, await node.Process.Ended(Patience.Long));
-            node.Program = StoreProcess.Today;
+            Assert.Equal(0, await node.Process.WaitForExit(Polling.DefaultTimeout));
+            node.Program = StoreProcess.CurrentBuild;
             group.StartNode(node);
 
             // Each version leads the other for a while.
             foreach (var leader in group.Nodes.Where(other => other == node || other.Program != node.Program).Take(2))
             {
-                await group.Lead(leader);
-                await load.Progress(100);
+                await group.MakeLeader(leader);
+                await load.AwaitProgress(100);
             }
 
-            await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
+            await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
         }
 
         // 625584f does not support session limits in the log. All members support them now, so the leader commits them.
-        await Patience.Until(
+        await Polling.Until(
             "the limits of sessions are agreed on",
             () => group["n1"].Get("/v1/status"),
             status => status.Text.Contains("\"sessions\":{\"max_sessions\":", StringComparison.Ordinal));
-        await load.Progress(100);
-        await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
-        await load.Judge();
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await load.AwaitProgress(100);
+        await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
+        await load.Verify();
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Theory]
     [InlineData("625584f", "")]
     [InlineData("625584f", AsJson)]
     [InlineData("1fa5962", AsJson)]
-    public async Task Half_way_a_group_serves_for_as_long_as_one_likes(string version, string configuration)
+    public async Task Mixed_version_group_supports_retries_leases_and_snapshot_transfer(string version, string configuration)
     {
         using var config = new TemporaryFile(configuration);
         using var released = new ReleasedVersion(version);
         await using var group = new StoreGroup("--config", config.Path, "--snapshot-trailing", "0");
         await Start(group, released, "n1", "n2");
         await using var load = new Load([.. group.Nodes]);
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "large-1", value = Large });
-        await StoreGroup.Done(group["n3"], new { op = "put", key = "large-2", value = Large });
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "large-1", value = Large });
+        await StoreGroup.Execute(group["n3"], new { op = "put", key = "large-2", value = Large });
 
         // The leader's snapshot goes to a node of the other version.
         foreach (var (leader, lost) in new[] { (group["n1"], group["n3"]), (group["n3"], group["n2"]) })
         {
-            await group.Lead(leader);
-            await AnswersAreRepeated(group, leader.Name);
-            await LeasesAreAgreedOn(group, leader);
+            await group.MakeLeader(leader);
+            await AssertRetriesGetTheSameReply(group, leader.Name);
+            await AssertLeaseReadsWork(group, leader);
             await RebuildFromSnapshot(group, lost, leader);
-            await load.Progress(100);
-            await load.AtRest(() => StoreGroup.AreEqual([.. group.Nodes]));
+            await load.AwaitProgress(100);
+            await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
         }
 
-        await load.Judge();
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await load.Verify();
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Theory]
     [InlineData("625584f")]
-    public async Task Members_that_know_no_bounds_of_reads_never_answer_with_an_older_state(string version)
+    public async Task Old_members_without_bounded_reads_never_return_stale_state(string version)
     {
         using var released = new ReleasedVersion(version);
         await using var group = new StoreGroup();
@@ -117,7 +117,7 @@ public sealed class RollingUpgradeTests
 
         for (var i = 1; i <= 20; i++)
         {
-            var index = long.Parse((await StoreGroup.Done(group[$"n{1 + (i % 3)}"], new { op = "put", key = "key", value = $"{i}" })).Field("index")!, CultureInfo.InvariantCulture);
+            var index = long.Parse((await StoreGroup.Execute(group[$"n{1 + (i % 3)}"], new { op = "put", key = "key", value = $"{i}" })).Field("index")!, CultureInfo.InvariantCulture);
             foreach (var bound in (ReadBound[])[ReadBound.AtLeast(index), ReadBound.NoOlderThan(TimeSpan.FromTicks(1))])
             {
                 var read = await client.Query<object>(get, bound);
@@ -133,11 +133,11 @@ public sealed class RollingUpgradeTests
     {
         foreach (var node in group.Nodes)
         {
-            node.Program = old.Contains(node.Name) ? released.Program : StoreProcess.Today;
+            node.Program = old.Contains(node.Name) ? released.Program : StoreProcess.CurrentBuild;
             group.StartNode(node);
         }
 
-        await group.Agrees(group.Nodes);
+        await group.AwaitLeader(group.Nodes);
     }
 
     /// <summary>Wipes a node and adds it again, so that it installs the snapshot of the given leader.</summary>
@@ -146,18 +146,18 @@ public sealed class RollingUpgradeTests
         // On a busy machine another node may be elected meanwhile, and send its log or its own snapshot. That attempt proves nothing.
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
-            await group.Lead(leader);
-            await Patience.Until($"{leader.Name} takes a snapshot", () => leader.Post("/v1/admin/snapshot", "{}"), answer => answer.IsDone);
-            await Patience.Until($"{leader.Name} truncates its log", leader.Status, status => status is { FirstLog: > 1 });
+            await group.MakeLeader(leader);
+            await Polling.Until($"{leader.Name} takes a snapshot", () => leader.Post("/v1/admin/snapshot", "{}"), answer => answer.IsDone);
+            await Polling.Until($"{leader.Name} truncates its log", leader.Status, status => status is { FirstLog: > 1 });
             await lost.Process.Kill();
             lost.Wipe();
             var before = await leader.Status();
             group.StartNode(lost);
-            await group.Renew(lost, through: leader);
+            await group.RemoveAndAddAgain(lost, through: leader);
             if (before is not { Role: "Leader" } || (await leader.Status())?.Term != before.Term)
                 continue;
 
-            await Patience.Until($"{lost.Name} installs the snapshot", lost.Status, status => status is { SnapshotIndex: > 0 });
+            await Polling.Until($"{lost.Name} installs the snapshot", lost.Status, status => status is { SnapshotIndex: > 0 });
             return;
         }
 
@@ -165,7 +165,7 @@ public sealed class RollingUpgradeTests
     }
 
     /// <summary>Checks that a retry of every kind of command, including a failed one, gets the same reply on every node.</summary>
-    private static async Task AnswersAreRepeated(StoreGroup group, string session)
+    private static async Task AssertRetriesGetTheSameReply(StoreGroup group, string session)
     {
         object[] commands =
         [
@@ -180,20 +180,20 @@ public sealed class RollingUpgradeTests
         ];
         foreach (var command in commands)
         {
-            var answers = new List<Answer>();
+            var answers = new List<StoreResponse>();
             foreach (var node in group.Nodes)
-                answers.Add(await Patience.Until($"{node.Name} answers {command}", () => node.Command(command), answer => answer.Status is HttpStatusCode.OK or HttpStatusCode.BadRequest));
+                answers.Add(await Polling.Until($"{node.Name} answers {command}", () => node.Command(command), answer => answer.Status is HttpStatusCode.OK or HttpStatusCode.BadRequest));
             Assert.All(answers, answer => Assert.Equal(answers[0], answer));
         }
 
         Assert.Equal("-5", await StoreGroup.Read(group["n2"], session));
     }
 
-    private static async Task LeasesAreAgreedOn(StoreGroup group, StoreNode leader)
+    private static async Task AssertLeaseReadsWork(StoreGroup group, StoreNode leader)
     {
-        await Patience.Until("leases are agreed on", () => leader.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}"""), answer => answer.IsDone);
+        await Polling.Until("leases are agreed on", () => leader.Post("/v1/admin/lease", """{"duration_ms":900,"max_drift_ms":100}"""), answer => answer.IsDone);
         foreach (var node in group.Nodes)
-            Assert.Equal("-5", (await Patience.Until($"{node.Name} reads under a lease", () => node.Get($"/v1/kv/{leader.Name}?read=lease"), answer => answer.IsDone)).Value);
-        await Patience.Until("leases are given up", () => leader.Post("/v1/admin/lease", "{}"), answer => answer.IsDone);
+            Assert.Equal("-5", (await Polling.Until($"{node.Name} reads under a lease", () => node.Get($"/v1/kv/{leader.Name}?read=lease"), answer => answer.IsDone)).Value);
+        await Polling.Until("leases are given up", () => leader.Post("/v1/admin/lease", "{}"), answer => answer.IsDone);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
 
     private StoreProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
 
-    private string[] Replies => [.. Process.Said.Where(line => line.StartsWith(ReplyPrefix, StringComparison.Ordinal))];
+    private string[] Replies => [.. Process.Output.Where(line => line.StartsWith(ReplyPrefix, StringComparison.Ordinal))];
 
     public void Start(FileInfo program) =>
         _process = new StoreProcess(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
@@ -24,18 +24,18 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
     public async Task<string> Run(string command)
     {
         var before = Replies.Length;
-        await Process.Say(command);
-        await Patience.Until($"n{number} replies to \"{command}\"", () => Process.HasEnded || Replies.Length > before);
-        if (Process.HasEnded)
-            Assert.Fail($"n{number} exited with {await Process.Ended(Patience.Long)} in {command}:\n{string.Join('\n', Process.Said)}");
+        await Process.WriteLine(command);
+        await Polling.Until($"n{number} replies to \"{command}\"", () => Process.HasExited || Replies.Length > before);
+        if (Process.HasExited)
+            Assert.Fail($"n{number} exited with {await Process.WaitForExit(Polling.DefaultTimeout)} in {command}:\n{string.Join('\n', Process.Output)}");
         return Replies[before][ReplyPrefix.Length..];
     }
 
     /// <summary>Stops the node by a coordinated shutdown.</summary>
     public async Task Stop()
     {
-        await Process.Say("stop");
-        Assert.Equal(0, await Process.Ended(Patience.Long));
+        await Process.WriteLine("stop");
+        Assert.Equal(0, await Process.WaitForExit(Polling.DefaultTimeout));
         await DisposeAsync();
     }
 

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>An application with a replicated actor, a region and coordination keys upgrades from a released version.</summary>
-[Collection(Lanes.IdleProcesses)]
+[Collection(TestCollections.IdleProcesses)]
 [Hazard(60)]
 public sealed class ShopUpgradeTests : IDisposable
 {
@@ -23,8 +23,8 @@ public sealed class ShopUpgradeTests : IDisposable
 
         await using var check = new StoreProcess(ShopProcess.Current, null, ["check", _folder.FullName, string.Join(',', _ports)]);
 
-        var exitCode = await check.Ended(Patience.Long);
-        Assert.True(exitCode == 0 && check.Said.Contains("0 differences"), string.Join('\n', check.Said));
+        var exitCode = await check.WaitForExit(Polling.DefaultTimeout);
+        Assert.True(exitCode == 0 && check.Output.Contains("0 differences"), string.Join('\n', check.Output));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class ShopUpgradeTests : IDisposable
         await Task.WhenAll(others.Select(other => other.Run("snapshot")));
 
         node.Start(program);
-        await Patience.Until(
+        await Polling.Until(
             "the node has installed a snapshot of every group",
             () => node.Run("snapshot-indexes"),
             after => !after.Split(';').Intersect(before).Any());
@@ -94,7 +94,7 @@ public sealed class ShopUpgradeTests : IDisposable
     private async Task AssertEqualState(ShopProcess[] nodes)
     {
         await Task.WhenAll(nodes.Select(node => node.Run($"verify {_rounds}")));
-        await Patience.Until(
+        await Polling.Until(
             "all nodes have the same digests",
             () => Task.WhenAll(nodes.Select(node => node.Run("digests"))),
             digests => digests.Distinct().Count() == 1);

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Checks that data stored by a released version opens without loss.</summary>
-[Collection(Lanes.IdleProcesses)]
+[Collection(TestCollections.IdleProcesses)]
 [Hazard(60)]
 public sealed class StoredFolderTests
 {
@@ -14,7 +14,7 @@ public sealed class StoredFolderTests
 
     [Theory]
     [InlineData("625584f")]
-    public async Task The_folders_of_a_released_version_open_with_state_and_sessions_and_go_on(string version)
+    public async Task Data_of_a_released_version_opens_with_state_and_sessions_and_accepts_writes(string version)
     {
         // The nodes run at addresses that differ from the stored ones.
         await using var group = new StoreGroup();
@@ -25,24 +25,24 @@ public sealed class StoredFolderTests
         await HasState(group, State);
 
         // Retry the first stored command of this session.
-        var again = await StoreGroup.Done(group["n2"], new { op = "put", key = "a", value = "again", session = "s1", seq = 1 });
+        var again = await StoreGroup.Execute(group["n2"], new { op = "put", key = "a", value = "again", session = "s1", seq = 1 });
         Assert.Equal(("2", null), (again.Field("index"), again.Result));
         await HasState(group, State);
 
-        Assert.Equal("8", (await StoreGroup.Done(group["n3"], new { op = "incr", key = "n" })).Result);
-        await StoreGroup.Done(group["n1"], new { op = "put", key = "a", value = "new", session = "s1", seq = 4 });
+        Assert.Equal("8", (await StoreGroup.Execute(group["n3"], new { op = "incr", key = "n" })).Result);
+        await StoreGroup.Execute(group["n1"], new { op = "put", key = "a", value = "new", session = "s1", seq = 4 });
         await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
         await StartAll(group);
 
         Assert.Equal("new v-b v-c 8", await Read(group, "a", "b", "c", "n"));
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     private static async Task StartAll(StoreGroup group)
     {
         foreach (var node in group.Nodes)
             group.StartNode(node);
-        await group.Agrees(group.Nodes);
+        await group.AwaitLeader(group.Nodes);
     }
 
     /// <summary>Reads each key on a different node.</summary>
@@ -51,7 +51,7 @@ public sealed class StoredFolderTests
 
     private static async Task HasState(StoreGroup group, string digest)
     {
-        await StoreGroup.AreEqual([.. group.Nodes]);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
         foreach (var node in group.Nodes)
             Assert.StartsWith(digest, (await node.Get("/v1/digest")).Field("state"), StringComparison.Ordinal);
     }

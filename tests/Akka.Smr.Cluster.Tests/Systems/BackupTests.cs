@@ -9,7 +9,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Backs up a running group to a file and bootstraps another group from it.</summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 public sealed class BackupTests : IDisposable
 {
     private readonly string _file = Path.Combine(Directory.CreateTempSubdirectory("akka-smr-backup-").FullName, "tally.backup");
@@ -20,7 +20,7 @@ public sealed class BackupTests : IDisposable
     [InlineData(true)]
     [InlineData(false)]
     [Hazard(72)]
-    public async Task What_was_done_until_then_is_there_and_nothing_of_the_old_group_is_taken_for_the_new_ones(bool hasSnapshot)
+    public async Task Restore_keeps_state_and_sessions_and_rejects_lost_indexes_of_the_old_group(bool hasSnapshot)
     {
         long lost;
         SmrResult<Sum> first;
@@ -36,7 +36,7 @@ public sealed class BackupTests : IDisposable
             lost = (await old.All[0].Client.Execute<Sum>(new Add(100), "order", 3)).Index;
         }
 
-        await using var restored = await TestNodes.Start("remote", further: RestoreFrom(0));
+        await using var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(0));
         var client = restored.All[2].Client;
         Assert.Equal(new Sum(15), (await client.Query<Sum>(new GetSum())).Value);
 
@@ -51,14 +51,14 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(new Sum(16), (await client.Query<Sum>(new GetSum(), ReadBound.AtLeast(next.Index))).Value);
 
         // A joining member has none of the backup's data.
-        restored.Outsider.StartReplica();
-        var added = await client.AddMember(restored.Outsider.Name, restored.Outsider.Address);
+        restored.ExtraNode.StartReplica();
+        var added = await client.AddMember(restored.ExtraNode.Name, restored.ExtraNode.Address);
         Assert.True(added.IsDone, added.Detail);
-        await Patience.Until("it has all", () => restored.Outsider.Client.Query<Sum>(new GetSum(), ReadConsistency.Local), read => read.Value == new Sum(16));
+        await Polling.Until("it has all", () => restored.ExtraNode.Client.Query<Sum>(new GetSum(), ReadConsistency.Local), read => read.Value == new Sum(16));
     }
 
     [Fact]
-    public async Task An_earlier_index_can_be_restored_and_a_damaged_file_founds_nothing()
+    public async Task Earlier_index_can_be_restored_and_a_corrupt_backup_does_not_bootstrap()
     {
         long second;
         await using (var old = await TestNodes.Start("remote"))
@@ -69,18 +69,18 @@ public sealed class BackupTests : IDisposable
             await old.All[0].Client.Backup(_file);
         }
 
-        await using (var restored = await TestNodes.Start("remote", further: RestoreFrom(second)))
+        await using (var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(second)))
             Assert.Equal(new Sum(3), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
 
         var bytes = await File.ReadAllBytesAsync(_file);
         bytes[^40] ^= 1;
         await File.WriteAllBytesAsync(_file, bytes);
-        await using var damaged = await TestNodes.Start("remote", further: $"{RestoreFrom(0)}\nakka.smr.group.request-timeout = 3 s");
+        await using var damaged = await TestNodes.Start("remote", extraConfig: $"{RestoreFrom(0)}\nakka.smr.group.request-timeout = 3 s");
         Assert.False((await damaged.All[0].Client.Query<Sum>(new GetSum())).IsDone);
     }
 
     [Fact]
-    public async Task Who_is_left_of_a_majority_gives_what_it_has()
+    public async Task Sole_survivor_can_be_backed_up_without_a_majority()
     {
         await using (var old = await TestNodes.Start("remote"))
         {
@@ -92,7 +92,7 @@ public sealed class BackupTests : IDisposable
             Assert.True(await survivor.Client.Backup(_file) > 0);
         }
 
-        await using var restored = await TestNodes.Start("remote", further: RestoreFrom(0));
+        await using var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(0));
         Assert.Equal(new Sum(10), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
     }
 
@@ -103,7 +103,7 @@ public sealed class BackupTests : IDisposable
         await using (var old = await TestNodes.Start("remote", isDurable: true))
         {
             // The leader's own write may lag behind the commit, so the survivor is a follower that has stored the last command.
-            var leader = await old.Agree(old.Members);
+            var leader = await old.AwaitLeader(old.Members);
             var survivor = old.Members.First(node => node != leader);
             await old.Members.Single(node => node != leader && node != survivor).System.Terminate();
             await leader.Client.Execute<Sum>(new Add(10));
@@ -112,19 +112,19 @@ public sealed class BackupTests : IDisposable
             await leader.System.Terminate();
             await survivor.System.Terminate();
             survivor.StartReplica();
-            await Patience.Until("the survivor has read its log", survivor.Status, status => status?.LastLogIndex >= last.Index);
+            await Polling.Until("the survivor has read its log", survivor.Status, status => status?.LastLogIndex >= last.Index);
 
             Assert.True(await survivor.Client.Backup(_file) >= last.Index);
 
             await AssertStaleCursorIsRefused(survivor);
         }
 
-        await using var restored = await TestNodes.Start("remote", further: RestoreFrom(0));
+        await using var restored = await TestNodes.Start("remote", extraConfig: RestoreFrom(0));
         Assert.Equal(new Sum(15), (await restored.All[0].Client.Query<Sum>(new GetSum())).Value);
     }
 
     [Fact]
-    public async Task Timers_and_calls_rest_until_an_operator_lets_them_go_on()
+    public async Task Restored_timers_are_suspended_until_ReleaseRestored()
     {
         await using var first = new TestNodes("remote");
         foreach (var node in first.Members)
@@ -132,23 +132,23 @@ public sealed class BackupTests : IDisposable
         await first.All[0].Client.Execute<bool>(new Set(TimeSpan.FromSeconds(2)));
         await first.All[0].Client.Backup(_file);
 
-        await using var restored = new TestNodes("remote", further: RestoreFrom(0));
+        await using var restored = new TestNodes("remote", extraConfig: RestoreFrom(0));
         foreach (var node in restored.Members)
             node.StartReplica(Props.Create<Alarm>());
         var client = restored.All[0].Client;
-        await Patience.Until("the old one has rung", () => first.All[0].Client.Query<bool>(new HasRung()), rung => rung.Value);
+        await Polling.Until("the old one has rung", () => first.All[0].Client.Query<bool>(new HasRung()), rung => rung.Value);
         var silent = await client.Query<bool>(new HasRung());
         Assert.Equal((SmrOutcome.Done, false), (silent.Outcome, silent.Value));
 
-        Assert.True((await client.ReleaseRestored()).IsDone);
+        Assert.True((await client.ResumeAfterRestore()).IsDone);
 
-        await Patience.Until("it has rung", () => client.Query<bool>(new HasRung()), rung => rung.Value);
-        Assert.True((await client.ReleaseRestored()).IsDone);
+        await Polling.Until("it has rung", () => client.Query<bool>(new HasRung()), rung => rung.Value);
+        Assert.True((await client.ResumeAfterRestore()).IsDone);
     }
 
     [Fact]
     [Hazard(72)]
-    public async Task Events_begin_anew_and_who_read_the_old_ones_is_told()
+    public async Task Events_restart_after_a_restore_and_old_readers_get_SmrEventsGoneException()
     {
         await using (var old = new TestNodes("remote"))
         {
@@ -159,7 +159,7 @@ public sealed class BackupTests : IDisposable
             await old.All[0].Client.Backup(_file);
         }
 
-        await using var restored = new TestNodes("remote", further: RestoreFrom(0));
+        await using var restored = new TestNodes("remote", extraConfig: RestoreFrom(0));
         foreach (var node in restored.Members)
             node.StartReplica(Props.Create<Diary>());
         var client = restored.All[0].Client;
@@ -180,9 +180,9 @@ public sealed class BackupTests : IDisposable
     private static async Task AssertStaleCursorIsRefused(TestNode node)
     {
         var replica = node.System.ActorSelection(GroupPaths.ReplicaAt(Address.Parse(node.Address), TestNodes.Group));
-        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupCursor.AsItIs), TimeSpan.FromSeconds(30));
-        var place = BackupCursor.TryDecode(header.Next)!;
-        var stale = place with { Last = place.Last with { Term = place.Last.Term.Previous } };
+        var header = await replica.Ask<BackupPart>(new ReadBackup(BackupCursor.StartFromLocalState), TimeSpan.FromSeconds(30));
+        var cursor = BackupCursor.TryDecode(header.Next)!;
+        var stale = cursor with { Last = cursor.Last with { Term = cursor.Last.Term.Previous } };
         var refusal = await replica.Ask<AdministrationDone>(new ReadBackup(stale.Encode()), TimeSpan.FromSeconds(30));
         Assert.Contains("replaced uncommitted entries", refusal.ToString(), StringComparison.Ordinal);
     }

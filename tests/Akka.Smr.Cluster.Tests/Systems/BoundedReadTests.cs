@@ -8,10 +8,10 @@ public sealed class BoundedReadTests
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Fact]
-    public async Task An_index_reads_a_write_through_every_node()
+    public async Task Read_bounded_by_a_write_index_sees_that_write_on_every_node()
     {
         await using var nodes = await TestNodes.Start("remote");
-        nodes.Outsider.StartProxy();
+        nodes.ExtraNode.StartProxy();
         for (var i = 1; i <= 20; i++)
         {
             var writer = nodes.All[i % 4];
@@ -26,7 +26,7 @@ public sealed class BoundedReadTests
     }
 
     [Fact]
-    public async Task The_last_node_goes_on_with_reads_that_need_no_leader()
+    public async Task Last_surviving_node_serves_reads_that_need_no_leader()
     {
         await using var nodes = await TestNodes.Start("remote");
         var last = nodes.All[0];

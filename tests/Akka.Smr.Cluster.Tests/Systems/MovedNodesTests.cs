@@ -4,33 +4,33 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Tests nodes that restart with their storage at new addresses, which the member list provides.</summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 public sealed class MovedNodesTests
 {
     [Theory]
     [Hazard(64)]
     [InlineData("remote")]
     [InlineData("cluster")]
-    public async Task Members_that_all_move_at_once_go_on_whole(string provider)
+    public async Task Group_keeps_its_state_when_all_members_change_address_at_once(string provider)
     {
         await using var nodes = await TestNodes.Start(provider, isDurable: true);
         await Add(nodes.All[0], 10);
 
         await Move(nodes, FreePorts.Take(3));
 
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await Add(nodes.All[0], 11);
-        await HasLearned(nodes);
+        await AwaitNewAddresses(nodes);
     }
 
     [Fact]
     [Hazard(64)]
-    public async Task Members_that_move_one_after_the_other_go_on_and_so_does_a_proxy_that_stays()
+    public async Task Group_and_proxy_keep_working_when_members_change_address_one_by_one()
     {
         await using var nodes = await TestNodes.Start("remote", isDurable: true);
-        nodes.Outsider.StartProxy();
+        nodes.ExtraNode.StartProxy();
         var sum = 10;
-        await Add(nodes.Outsider, sum);
+        await Add(nodes.ExtraNode, sum);
         var ports = FreePorts.Take(3);
 
         for (var i = 0; i < 3; i++)
@@ -38,33 +38,33 @@ public sealed class MovedNodesTests
             await nodes.All[i].Leave();
             nodes.All[i].Port = ports[i];
             nodes.All[i].StartReplica();
-            await nodes.Agree(nodes.Members);
+            await nodes.AwaitLeader(nodes.Members);
             await Add(nodes.All[i], ++sum);
-            await Add(nodes.Outsider, ++sum);
+            await Add(nodes.ExtraNode, ++sum);
         }
 
-        await HasLearned(nodes);
+        await AwaitNewAddresses(nodes);
     }
 
     [Fact]
     [Hazard(64)]
-    public async Task Members_that_have_swapped_their_addresses_go_on_whole()
+    public async Task Group_keeps_its_state_when_members_swap_addresses()
     {
         await using var nodes = await TestNodes.Start("remote", isDurable: true);
         await Add(nodes.All[0], 10);
 
         await Move(nodes, [nodes.All[1].Port, nodes.All[0].Port, nodes.All[2].Port]);
 
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await Add(nodes.All[0], 11);
-        await HasLearned(nodes);
+        await AwaitNewAddresses(nodes);
     }
 
     [Theory]
     [Hazard(64)]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Members_without_names_found_no_group_over_their_disks_and_go_on_when_told_their_old_names(bool areShuffled)
+    public async Task Moved_unnamed_members_do_not_bootstrap_again_and_recover_under_their_old_names(bool areShuffled)
     {
         await using var nodes = new TestNodes("remote", isDurable: true) { ListsNames = false };
         foreach (var node in nodes.Members)
@@ -73,7 +73,7 @@ public sealed class MovedNodesTests
             node.StartReplica();
         }
 
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await Add(nodes.All[0], 10);
         var names = nodes.Members.Select(node => node.Name).ToArray();
 
@@ -83,7 +83,7 @@ public sealed class MovedNodesTests
         for (var i = 0; i < 3; i++)
         {
             var node = nodes.All[i];
-            var refused = await Patience.Until($"{node.Name} says why it is out", node.Status, status => status?.Fault is not null);
+            var refused = await Polling.Until($"{node.Name} says why it is out", node.Status, status => status?.Fault is not null);
             Assert.Contains($"under the name \"{names[i]}\"", refused!.Fault, StringComparison.Ordinal);
             node.GivenName = names[i];
         }
@@ -91,9 +91,9 @@ public sealed class MovedNodesTests
         nodes.ListsNames = areShuffled;
         await Move(nodes, [.. nodes.Members.Select(node => node.Port)]);
 
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await Add(nodes.All[0], 11);
-        await HasLearned(nodes);
+        await AwaitNewAddresses(nodes);
     }
 
     [Fact]
@@ -105,11 +105,11 @@ public sealed class MovedNodesTests
             node.Host = "LocalHost";
         foreach (var node in nodes.Members)
             node.StartReplica();
-        nodes.Outsider.StartProxy();
+        nodes.ExtraNode.StartProxy();
 
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await Add(nodes.All[0], 1);
-        await Add(nodes.Outsider, 2);
+        await Add(nodes.ExtraNode, 2);
     }
 
     private static async Task Move(TestNodes nodes, int[] ports)
@@ -124,14 +124,14 @@ public sealed class MovedNodesTests
     /// <summary>Adds one, or ten as the first command, and asserts the sum.</summary>
     private static async Task Add(TestNode node, long expected)
     {
-        var added = await Patience.Until(
+        var added = await Polling.Until(
             $"{node.Name} adds", () => node.Client.Execute<Sum>(new Add(expected == 10 ? 10 : 1)), result => result.Outcome != SmrOutcome.Rejected);
         Assert.True(added.IsDone, added.Detail);
         Assert.Equal(expected, added.Value!.Value);
     }
 
     /// <summary>Waits until the group's Raft configuration has the members' current addresses.</summary>
-    private static async Task HasLearned(TestNodes nodes) => await Patience.Until(
+    private static async Task AwaitNewAddresses(TestNodes nodes) => await Polling.Until(
         "the configuration has the new addresses",
         nodes.All[0].Status,
         status => nodes.Members.All(node => status!.Members.Any(member => member == new GroupMember(node.Name, node.Address, "voter"))));

@@ -6,10 +6,10 @@ namespace Akka.Smr.Cluster.Tests.Systems;
 public sealed class PastStateTests
 {
     [Fact]
-    public async Task Each_past_state_is_the_same_through_every_node()
+    public async Task Historical_query_returns_the_same_state_on_every_node()
     {
         await using var nodes = await TestNodes.Start("remote");
-        nodes.Outsider.StartProxy();
+        nodes.ExtraNode.StartProxy();
         var sums = new List<SmrResult<Sum>>();
         for (var i = 0; i < 5; i++)
             sums.Add(await nodes.All[i % 4].Client.Execute<Sum>(new Add(i)));
@@ -22,7 +22,7 @@ public sealed class PastStateTests
             }
         }
 
-        var now = await nodes.Outsider.Client.Query<Sum>(new GetSum(), new StateAt(DateTimeOffset.UtcNow));
+        var now = await nodes.ExtraNode.Client.Query<Sum>(new GetSum(), new StateAt(DateTimeOffset.UtcNow));
         Assert.Equal(new Sum(10), now.Value);
         Assert.Equal(SmrRejection.StateTooOld, (await nodes.All[0].Client.Query<Sum>(new GetSum(), new StateAt(1_000_000))).Rejection);
         Assert.Equal(SmrRejection.NotHandled, (await nodes.All[0].Client.Query<Sum>(new Add(1), new StateAt(1))).Rejection);

@@ -10,18 +10,18 @@ internal sealed class TestNodes : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-systems-");
     private readonly string _provider;
-    private readonly string _further;
+    private readonly string _extraConfig;
     private readonly bool _isDurable;
 
     /// <param name="provider">"remote" or "cluster".</param>
     /// <param name="isDurable">True to store journals and snapshots in SQLite files; false to keep them in memory.</param>
-    /// <param name="further">HOCON for all nodes.</param>
+    /// <param name="extraConfig">HOCON for all nodes.</param>
     /// <param name="protocol">The scheme of the nodes' addresses.</param>
-    public TestNodes(string provider, bool isDurable = false, string further = "", string protocol = "akka.tcp")
+    public TestNodes(string provider, bool isDurable = false, string extraConfig = "", string protocol = "akka.tcp")
     {
         _provider = provider;
         _isDurable = isDurable;
-        _further = further;
+        _extraConfig = extraConfig;
         var ports = FreePorts.Take(4);
         All = ports.Select((port, i) => new TestNode($"n{i + 1}", protocol, port, Configure)).ToArray();
     }
@@ -36,18 +36,18 @@ internal sealed class TestNodes : IAsyncDisposable
     public IEnumerable<TestNode> Members => All.Take(3);
 
     /// <summary>The node that is not initially a member.</summary>
-    public TestNode Outsider => All[3];
+    public TestNode ExtraNode => All[3];
 
     /// <summary>Starts three members and waits until they have a leader.</summary>
     public static async Task<TestNodes> Start(
-        string provider, bool isDurable = false, string further = "", string protocol = "akka.tcp")
+        string provider, bool isDurable = false, string extraConfig = "", string protocol = "akka.tcp")
     {
-        var nodes = new TestNodes(provider, isDurable, further, protocol);
+        var nodes = new TestNodes(provider, isDurable, extraConfig, protocol);
         try
         {
             foreach (var node in nodes.Members)
                 node.StartReplica();
-            await nodes.Agree(nodes.Members);
+            await nodes.AwaitLeader(nodes.Members);
             return nodes;
         }
         catch
@@ -58,10 +58,10 @@ internal sealed class TestNodes : IAsyncDisposable
     }
 
     /// <summary>Waits until the given nodes follow one leader, and returns the leader.</summary>
-    public async Task<TestNode> Agree(IEnumerable<TestNode> nodes)
+    public async Task<TestNode> AwaitLeader(IEnumerable<TestNode> nodes)
     {
         var among = nodes.ToArray();
-        var seen = await Patience.Until(
+        var seen = await Polling.Until(
             $"{string.Join(", ", among.Select(node => node.Name))} follow one leader",
             () => Task.WhenAll(among.Select(node => node.Status())),
             all => all.All(status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
@@ -76,7 +76,7 @@ internal sealed class TestNodes : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private Config Configure(TestNode node) => ConfigurationFactory.ParseString(_further)
+    private Config Configure(TestNode node) => ConfigurationFactory.ParseString(_extraConfig)
         .WithFallback(ConfigurationFactory.ParseString(_isDurable ? SqlOf(node) : MemoryOf()))
         .WithFallback(ConfigurationFactory.ParseString($$"""
             akka {
@@ -94,7 +94,7 @@ internal sealed class TestNodes : IAsyncDisposable
                 form-cluster-after = 1 s
                 groups.{{Group}} {
                   members = [{{string.Join(", ", Members.Select(member => $"\"{(ListsNames ? $"{member.Name}=" : "")}{member.Address}\""))}}]
-                  bootstrap = {{(node == Outsider ? "join" : "new")}}
+                  bootstrap = {{(node == ExtraNode ? "join" : "new")}}
                   request-timeout = 10 s
                 }
               }

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Systems;
 
 /// <summary>Tests members that run two versions of a state machine. The newer version also supports subtraction.</summary>
-[Collection(Lanes.Systems)]
+[Collection(TestCollections.Systems)]
 [Hazard(65)]
 public sealed class VersionTests
 {
@@ -16,21 +16,21 @@ public sealed class VersionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_command_that_one_member_does_not_know_yet_is_in_no_log_until_it_is_updated(bool doesOlderLead)
+    public async Task Command_is_rejected_until_every_member_supports_it(bool doesOlderLead)
     {
         await using var nodes = new TestNodes("remote", isDurable: true);
         foreach (var node in nodes.Members)
             node.StartReplica(node == nodes.All[2] ? Older : Newer);
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         Assert.True((await nodes.All[0].Client.Execute<Sum>(new Add(10))).IsDone);
         if (doesOlderLead)
         {
-            await Patience.Until(
+            await Polling.Until(
                 "the older member leads",
                 async () =>
                 {
                     await nodes.All[0].Client.TransferLeadership("n3");
-                    return await nodes.Agree(nodes.Members);
+                    return await nodes.AwaitLeader(nodes.Members);
                 },
                 leader => leader == nodes.All[2]);
         }
@@ -42,24 +42,24 @@ public sealed class VersionTests
 
         await nodes.All[2].System.Terminate();
         nodes.All[2].StartReplica(Newer);
-        await nodes.Agree(nodes.Members);
-        await Patience.Until("it is done once all are updated", () => Take(nodes.All[0], 3), result => result.IsDone);
+        await nodes.AwaitLeader(nodes.Members);
+        await Polling.Until("it is done once all are updated", () => Take(nodes.All[0], 3), result => result.IsDone);
         await AllRead(nodes, 7);
     }
 
     [Fact]
-    public async Task A_member_that_comes_back_without_a_command_of_the_log_stops_and_names_it_and_goes_on_with_the_version_that_knows_it()
+    public async Task Downgraded_member_stops_at_an_unknown_command_and_recovers_after_an_upgrade()
     {
         await using var nodes = new TestNodes("remote", isDurable: true);
         foreach (var node in nodes.Members)
             node.StartReplica(Newer);
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         Assert.True((await nodes.All[0].Client.Execute<Sum>(new Add(10))).IsDone);
         Assert.Equal(new Sum(7), (await Take(nodes.All[0], 3)).Value);
 
         await nodes.All[2].System.Terminate();
         nodes.All[2].StartReplica(Older);
-        var stopped = await Patience.Until("n3 stops", nodes.All[2].Status, status => status is { FaultKind: ReplicaFault.MachineFailed });
+        var stopped = await Polling.Until("n3 stops", nodes.All[2].Status, status => status is { FaultKind: ReplicaFault.MachineFailed });
         Assert.Equal("Stopped", stopped!.Role);
         Assert.Contains(typeof(Take).FullName!, stopped.Fault!, StringComparison.Ordinal);
         Assert.Contains("Install a version that knows it", stopped.Fault!, StringComparison.Ordinal);
@@ -70,18 +70,18 @@ public sealed class VersionTests
 
         await nodes.All[2].System.Terminate();
         nodes.All[2].StartReplica(Newer);
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         await AllRead(nodes, 8);
-        await Patience.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
+        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
     }
 
     [Fact]
-    public async Task A_replica_without_memory_for_a_moment_begins_anew_and_passes_over_nothing()
+    public async Task Transient_out_of_memory_error_restarts_the_replica_without_skipping_a_command()
     {
         await using var nodes = new TestNodes("remote", isDurable: true);
         foreach (var node in nodes.Members)
             node.StartReplica(Newer);
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
 
         // The leader deserializes the command, and the two followers check that they support it. The next deserialization is for applying
         // it.
@@ -89,15 +89,15 @@ public sealed class VersionTests
         Assert.Equal(new Sum(1), (await nodes.All[0].Client.Execute<Sum>(new Hiccup(1))).Value);
 
         await AllRead(nodes, 1);
-        await nodes.Agree(nodes.Members);
+        await nodes.AwaitLeader(nodes.Members);
         Assert.True(Hiccup.Read > 5, $"It was read {Hiccup.Read} times.");
-        await Patience.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
+        await Polling.Until("all states are the same", () => Task.WhenAll(nodes.Members.Select(node => node.Client.Digest())), digests => digests.Distinct().Count() == 1);
     }
 
     /// <summary>
     /// A proxy's list of supported commands depends on which member replied last. Retries until the proxy forwards the command.
     /// </summary>
-    private static Task<SmrResult<Sum>> Take(TestNode node, long number) => Patience.Until(
+    private static Task<SmrResult<Sum>> Take(TestNode node, long number) => Polling.Until(
         "the proxy has heard of the command",
         () => node.Client.Execute<Sum>(new Take(number)),
         result => result.Detail is not { } detail || !detail.Contains("declares no handler", StringComparison.Ordinal));
@@ -105,7 +105,7 @@ public sealed class VersionTests
     private static async Task AllRead(TestNodes nodes, long sum)
     {
         foreach (var node in nodes.Members)
-            await Patience.Until($"{node.Name} reads {sum}", () => node.Client.Query<Sum>(new GetSum()), result => result.IsDone && result.Value == new Sum(sum));
+            await Polling.Until($"{node.Name} reads {sum}", () => node.Client.Query<Sum>(new GetSum()), result => result.IsDone && result.Value == new Sum(sum));
     }
 }
 

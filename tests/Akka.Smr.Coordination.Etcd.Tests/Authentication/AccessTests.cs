@@ -14,10 +14,10 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
 /// <summary>Tests client authentication by token and by certificate.</summary>
 public sealed class AccessTests : IDisposable
 {
-    private readonly Papers _papers = new();
+    private readonly TestCertificateAuthority _certificates = new();
 
     [Fact]
-    public async Task Users_come_in_with_a_token()
+    public async Task Configured_users_require_a_valid_token()
     {
         await using var node = new EtcdNode("users { shop = secret }");
         var store = new KV.KVClient(node.Channel);
@@ -34,7 +34,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_there_are_no_users_a_client_that_has_a_name_is_told_so()
+    public async Task Authenticate_reports_that_authentication_is_disabled_when_there_are_no_users()
     {
         await using var node = new EtcdNode();
         var asking = async () => await new Auth.AuthClient(node.Channel).AuthenticateAsync(new AuthenticateRequest { Name = "shop", Password = "secret" });
@@ -42,34 +42,34 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public async Task Clients_come_in_with_a_certificate_of_the_authority()
+    public async Task Only_client_certificates_of_the_configured_CA_are_accepted()
     {
         await using var node = new EtcdNode(Tls());
         Assert.Equal("https", node.Server.Address.Scheme);
-        using var certificate = _papers.Client();
+        using var certificate = _certificates.Client();
         using (var known = Connect(node, certificate))
             Assert.Equal(0, (await new KV.KVClient(known).RangeAsync(AnyKey())).Count);
 
         using (var unknown = Connect(node, null))
             await Refused(new KV.KVClient(unknown));
-        using var others = new Papers();
+        using var others = new TestCertificateAuthority();
         using var foreign = others.Client();
-        using (var stranger = Connect(node, foreign))
-            await Refused(new KV.KVClient(stranger));
+        using (var untrusted = Connect(node, foreign))
+            await Refused(new KV.KVClient(untrusted));
     }
 
     [EtcdFact]
-    public async Task Etcdctl_comes_in_with_both()
+    public async Task Etcdctl_authenticates_with_a_certificate_and_a_password()
     {
         await using var node = new EtcdNode($"users {{ shop = secret }}\n{Tls()}");
-        string[] papers = ["--cacert", _papers.Authority, "--cert", _papers.PathOf("client.pem"), "--key", _papers.PathOf("client.key")];
-        Assert.Equal("OK\n[0]\n", await Etcdctl.Run(node.Server.Address, [.. papers, "--user", "shop:secret", "put", "a", "1"]));
-        var refused = await Etcdctl.Run(node.Server.Address, [.. papers, "--user", "shop:wrong", "put", "a", "2"]);
+        string[] tlsOptions = ["--cacert", _certificates.Authority, "--cert", _certificates.PathOf("client.pem"), "--key", _certificates.PathOf("client.key")];
+        Assert.Equal("OK\n[0]\n", await Etcdctl.Run(node.Server.Address, [.. tlsOptions, "--user", "shop:secret", "put", "a", "1"]));
+        var refused = await Etcdctl.Run(node.Server.Address, [.. tlsOptions, "--user", "shop:wrong", "put", "a", "2"]);
         Assert.Contains("etcdserver: authentication failed, invalid user ID or password", refused, StringComparison.Ordinal);
         Assert.Equal("1", (await node.Coordination.Keys.Get("a"))!.Text);
     }
 
-    public void Dispose() => _papers.Dispose();
+    public void Dispose() => _certificates.Dispose();
 
     private static async Task<Status> Refused(KV.KVClient store, string? token = null) =>
         (await Assert.ThrowsAsync<RpcException>(async () => await store.RangeAsync(AnyKey(), token is null ? [] : new Metadata { { "token", token } }))).Status;
@@ -86,7 +86,7 @@ public sealed class AccessTests : IDisposable
                 CertificateChainPolicy = new X509ChainPolicy
                 {
                     TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_papers.Authority) },
+                    CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_certificates.Authority) },
                     RevocationMode = X509RevocationMode.NoCheck,
                 },
                 ClientCertificates = certificate is null ? null : [certificate],
@@ -94,5 +94,5 @@ public sealed class AccessTests : IDisposable
         },
     });
 
-    private string Tls() => $"tls {{ certificate = {_papers.Quoted("server.pem")}\n key = {_papers.Quoted("server.key")}\n client-authorities = {_papers.Quoted("authority.pem")} }}";
+    private string Tls() => $"tls {{ certificate = {_certificates.Quoted("server.pem")}\n key = {_certificates.Quoted("server.key")}\n client-authorities = {_certificates.Quoted("authority.pem")} }}";
 }

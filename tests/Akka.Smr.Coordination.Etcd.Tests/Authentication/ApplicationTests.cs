@@ -23,13 +23,13 @@ public class ApplicationTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Nobody_comes_in_before_the_application_has_said_who_may(bool isSaid)
+    public async Task Requests_are_denied_until_the_application_configures_authorization(bool isConfigured)
     {
         var system = EtcdNode.Start("", extensions: "");
-        await using var application = await Start(system, isSaid);
+        await using var application = await Start(system, isConfigured);
         using var channel = GrpcChannel.ForAddress(application.Urls.First());
         var asking = async () => await new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8("a") });
-        if (isSaid)
+        if (isConfigured)
         {
             Assert.Equal(0, (await asking()).Count);
         }
@@ -45,15 +45,15 @@ public class ApplicationTests
     }
 
     [Fact]
-    public async Task An_application_that_stops_ends_its_streams_and_says_why()
+    public async Task Stopping_the_application_ends_streams_with_server_stopped()
     {
         var system = EtcdNode.Start("", extensions: "");
         await using var application = await Start(system, isOpen: true);
         using var channel = GrpcChannel.ForAddress(application.Urls.First());
-        using var watch = new Watch.WatchClient(channel).Watch(deadline: DateTime.UtcNow + Patience.Long);
+        using var watch = new Watch.WatchClient(channel).Watch(deadline: DateTime.UtcNow + Polling.DefaultTimeout);
         await watch.RequestStream.WriteAsync(new WatchRequest { Create = new WatchCreateRequest() });
         Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));
-        using var leases = new Lease.LeaseClient(channel).LeaseKeepAlive(deadline: DateTime.UtcNow + Patience.Long);
+        using var leases = new Lease.LeaseClient(channel).LeaseKeepAlive(deadline: DateTime.UtcNow + Polling.DefaultTimeout);
         await leases.RequestStream.WriteAsync(new LeaseKeepAliveRequest { Id = 1 });
         Assert.True(await leases.ResponseStream.MoveNext(CancellationToken.None));
 
@@ -69,14 +69,14 @@ public class ApplicationTests
     }
 
     [Fact]
-    public void What_is_missing_is_said_when_it_is_mapped()
+    public void MapEtcd_without_AddEtcd_throws()
     {
         using var application = WebApplication.CreateSlimBuilder().Build();
         Assert.Contains("AddEtcd", Assert.Throws<InvalidOperationException>(() => application.MapEtcd()).Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_node_that_would_let_anybody_in_does_not_start()
+    public async Task Node_with_an_insecure_or_invalid_listener_does_not_start()
     {
         // A documentation address that no machine has.
         var refused = Assert.Throws<ConfigurationException>(() => EtcdNode.Start("hostname = 192.0.2.1"));

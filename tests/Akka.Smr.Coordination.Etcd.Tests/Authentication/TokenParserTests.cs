@@ -19,10 +19,10 @@ public sealed class TokenParserTests
         using var users = Users.Of(settings, static () => DateTimeOffset.UnixEpoch.AddYears(50))!;
         var token = await users.Authenticate("anna", "secret", CancellationToken.None);
 
-        users.Admit(token);
+        users.ValidateToken(token);
         ParserCheck.DetectsDamage(
             Gen.Const(Encoding.Latin1.GetBytes(token)),
-            bytes => users.Admit(Encoding.Latin1.GetString(bytes)),
+            bytes => users.ValidateToken(Encoding.Latin1.GetString(bytes)),
             static e => e is RpcException);
     }
 }

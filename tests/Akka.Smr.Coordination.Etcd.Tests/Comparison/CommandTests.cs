@@ -3,11 +3,11 @@ using Xunit;
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
 /// <summary>Checks that etcdctl prints the same output for this server as for a real etcd.</summary>
-[Collection(Rivals.Name)]
-public class CommandTests(Rivals rivals)
+[Collection(ComparedServers.Name)]
+public class CommandTests(ComparedServers servers)
 {
     [EtcdFact]
-    public Task Put_and_get() => rivals.Compare("""
+    public Task Put_and_get() => servers.Compare("""
         put p/a 1
         put p/a 2 --prev-kv
         put p/b 3 -w json
@@ -37,7 +37,7 @@ public class CommandTests(Rivals rivals)
         """);
 
     [EtcdFact]
-    public Task Delete() => rivals.Compare("""
+    public Task Delete() => servers.Compare("""
         put d/a 1
         put d/b 2
         put d/c 3
@@ -53,7 +53,7 @@ public class CommandTests(Rivals rivals)
         """);
 
     [EtcdFact]
-    public Task Transactions() => rivals.Compare("""
+    public Task Transactions() => servers.Compare("""
         put t/a 1
         txn <<
         value("t/a") = "1"
@@ -95,7 +95,7 @@ public class CommandTests(Rivals rivals)
         """);
 
     [EtcdFact]
-    public Task Old_revisions_and_compaction() => rivals.Compare("""
+    public Task Old_revisions_and_compaction() => servers.Compare("""
         put c/a 1 -w fields
         compaction 1000000
         compaction 2
@@ -106,7 +106,7 @@ public class CommandTests(Rivals rivals)
         """);
 
     [EtcdFact]
-    public Task Leases() => rivals.Compare("""
+    public Task Leases() => servers.Compare("""
         lease grant 1
         lease revoke $LEASE
         lease grant 500 -w json
@@ -128,7 +128,7 @@ public class CommandTests(Rivals rivals)
         """);
 
     [EtcdFact]
-    public Task What_is_asked_of_a_node() => rivals.Compare("""
+    public Task Alarms() => servers.Compare("""
         alarm list
         alarm disarm
         """);

@@ -43,13 +43,13 @@ internal sealed class Etcdctl : IAsyncDisposable
     public static async Task<string> Run(Uri server, string[] arguments, string input = "")
     {
         await using var run = new Etcdctl(server, arguments);
-        await run.Say(input);
+        await run.WriteInput(input);
         run._process.StandardInput.Close();
-        return await run.End();
+        return await run.WaitForExit();
     }
 
     /// <summary>Writes to the standard input of etcdctl.</summary>
-    public async Task Say(string input)
+    public async Task WriteInput(string input)
     {
         await _process.StandardInput.WriteAsync(input);
         await _process.StandardInput.FlushAsync();
@@ -57,14 +57,14 @@ internal sealed class Etcdctl : IAsyncDisposable
 
     /// <summary>Waits until the output contains the text.</summary>
     public Task<string> Until(string text) =>
-        Patience.Until($"etcdctl prints {text}", () => Task.FromResult(Output), output => output.Contains(text, StringComparison.Ordinal));
+        Polling.Until($"etcdctl prints {text}", () => Task.FromResult(Output), output => output.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Waits until the process exits.</summary>
     /// <returns>The output and the exit code.</returns>
-    public async Task<string> End()
+    public async Task<string> WaitForExit()
     {
-        using var patience = new CancellationTokenSource(Patience.Long);
-        await _process.WaitForExitAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(Polling.DefaultTimeout);
+        await _process.WaitForExitAsync(timeout.Token);
         await _reading;
         return $"{Output}[{_process.ExitCode}]\n";
     }
@@ -84,13 +84,13 @@ internal sealed class Etcdctl : IAsyncDisposable
         _process.Dispose();
     }
 
-    private async Task Read(StreamReader from, StringBuilder to, Predicate<string> counts)
+    private async Task Read(StreamReader from, StringBuilder to, Predicate<string> include)
     {
         while (await from.ReadLineAsync() is { } line)
         {
             lock (_output)
             {
-                if (counts(line))
+                if (include(line))
                     to.Append(line).Append('\n');
             }
         }

@@ -3,8 +3,8 @@ using Xunit;
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
 /// <summary>Like <see cref="CommandTests"/>, but for commands that run until they are interrupted.</summary>
-[Collection(Rivals.Name)]
-public class InteractiveTests(Rivals rivals)
+[Collection(ComparedServers.Name)]
+public class InteractiveTests(ComparedServers servers)
 {
     [EtcdFact]
     public Task Watch() => Both(static async (server, next) =>
@@ -23,10 +23,10 @@ public class InteractiveTests(Rivals rivals)
     public Task Watch_several_from_standard_input() => Both(static async (server, next) =>
     {
         await using var watch = new Etcdctl(server, "watch", "-i");
-        await watch.Say($"watch i/a --rev={next}\n");
+        await watch.WriteInput($"watch i/a --rev={next}\n");
         await Etcdctl.Run(server, ["put", "i/a", "one"]);
         await watch.Until("one");
-        await watch.Say($"watch i/b i/d --rev={next} --prev-kv\n");
+        await watch.WriteInput($"watch i/b i/d --rev={next} --prev-kv\n");
         await Etcdctl.Run(server, ["put", "i/c", "two"]);
         await watch.Until("two");
         await Etcdctl.Run(server, ["del", "i/a"]);
@@ -36,32 +36,32 @@ public class InteractiveTests(Rivals rivals)
     });
 
     [EtcdFact]
-    public Task A_lock_goes_to_the_next_in_line() => Both(static async (server, _) =>
+    public Task Lock_passes_to_the_next_waiter() => Both(static async (server, _) =>
     {
         await using var first = new Etcdctl(server, "lock", "held");
         await first.Until("held/");
         await using var second = new Etcdctl(server, "lock", "held", "--ttl=20", "echo", "mine");
-        await Rivals.UntilThere(server, "held/", 2);
+        await ComparedServers.AwaitKeyCount(server, "held/", 2);
         Assert.Empty(second.Output);
         first.Interrupt();
-        return await first.End() + await second.End() + await Etcdctl.Run(server, ["get", "held/", "--prefix"]);
+        return await first.WaitForExit() + await second.WaitForExit() + await Etcdctl.Run(server, ["get", "held/", "--prefix"]);
     });
 
     [EtcdFact]
-    public Task An_election_is_told_to_who_listens() => Both(static async (server, _) =>
+    public Task Election_listener_sees_each_leader() => Both(static async (server, _) =>
     {
         await using var first = new Etcdctl(server, "elect", "chair", "ann");
         await first.Until("ann");
         await using var listener = new Etcdctl(server, "elect", "chair", "--listen");
         await listener.Until("ann");
         await using var second = new Etcdctl(server, "elect", "chair", "bob");
-        await Rivals.UntilThere(server, "chair/", 2);
+        await ComparedServers.AwaitKeyCount(server, "chair/", 2);
         Assert.Empty(second.Output);
         first.Interrupt();
         await second.Until("bob");
         await listener.Until("bob");
         second.Interrupt();
-        return await first.End() + await second.End() + listener.Output;
+        return await first.WaitForExit() + await second.WaitForExit() + listener.Output;
     });
 
     [EtcdFact]
@@ -74,15 +74,15 @@ public class InteractiveTests(Rivals rivals)
         await Etcdctl.Run(server, ["lease", "revoke", lease]);
 
         // The number of keep-alive lines depends on timing.
-        return granted + string.Join('\n', (await keeper.End()).Split('\n').Distinct());
+        return granted + string.Join('\n', (await keeper.WaitForExit()).Split('\n').Distinct());
     });
 
     /// <summary>Runs the same scenario against both servers and compares the output.</summary>
-    /// <param name="talk">The scenario. Receives a server and the revision that the next change on it will create.</param>
-    private async Task Both(Func<Uri, long, Task<string>> talk)
+    /// <param name="scenario">The scenario. Receives a server and the revision that the next change on it will create.</param>
+    private async Task Both(Func<Uri, long, Task<string>> scenario)
     {
-        var revision = await rivals.Align();
-        var said = await Task.WhenAll(rivals.Servers.Select(server => talk(server, revision + 1)));
-        Assert.Equal(Rivals.Anonymize(said[0]), Rivals.Anonymize(said[1]));
+        var revision = await servers.Align();
+        var outputs = await Task.WhenAll(servers.Servers.Select(server => scenario(server, revision + 1)));
+        Assert.Equal(ComparedServers.Anonymize(outputs[0]), ComparedServers.Anonymize(outputs[1]));
     }
 }

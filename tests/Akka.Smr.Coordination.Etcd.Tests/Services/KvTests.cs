@@ -8,13 +8,13 @@ using Xunit;
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
 /// <summary>Tests KV requests that etcdctl cannot send.</summary>
-[Collection(Rivals.Name)]
-public class KvTests(Rivals rivals)
+[Collection(ComparedServers.Name)]
+public class KvTests(ComparedServers servers)
 {
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
     public async Task Keys_are_counted_and_filtered_by_revision(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var store = new KV.KVClient(channel);
         var first = (await store.PutAsync(Put("k/a", "1"))).Header.Revision;
         await store.PutAsync(Put("k/b", "1"));
@@ -30,10 +30,10 @@ public class KvTests(Rivals rivals)
         Assert.Equal(2, (await store.RangeAsync(new RangeRequest { Key = Bytes("k/"), RangeEnd = ByteString.CopyFrom(0), Limit = 2 })).Kvs.Count);
     }
 
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
-    public async Task A_transaction_may_lie_in_another(string server)
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
+    public async Task Transactions_can_be_nested(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var inner = new TxnRequest
         {
             Compare = { new Compare { Key = Bytes("n/"), RangeEnd = Bytes("n0"), Target = Compare.Types.CompareTarget.Version, Result = Compare.Types.CompareResult.Greater } },
@@ -50,10 +50,10 @@ public class KvTests(Rivals rivals)
         Assert.Equal(done.Header.Revision, done.Responses[0].ResponsePut.Header.Revision);
     }
 
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
-    public async Task What_makes_no_sense_is_refused_in_the_same_words(string server)
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
+    public async Task Invalid_requests_are_rejected_with_the_error_messages_of_etcd(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var store = new KV.KVClient(channel);
         var put = new RequestOp { RequestPut = Put("r/a", "1") };
         var nested = new TxnRequest { Success = { Enumerable.Repeat(new RequestOp { RequestTxn = new TxnRequest { Success = { Enumerable.Repeat(put, 65) } } }, 64) } };
@@ -70,27 +70,27 @@ public class KvTests(Rivals rivals)
     }
 
     [Fact]
-    public async Task An_order_that_does_not_exist_is_refused_as_by_newer_versions()
+    public async Task Unknown_sort_order_is_rejected_as_in_newer_etcd_versions()
     {
-        using var channel = rivals.ChannelTo("the node");
+        using var channel = servers.ChannelTo("the node");
         var request = new RangeRequest { Key = Bytes("r"), SortOrder = (RangeRequest.Types.SortOrder)9 };
         await Refused(StatusCode.InvalidArgument, "etcdserver: invalid sort option", new KV.KVClient(channel).RangeAsync(request));
     }
 
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
-    public async Task A_request_that_needs_a_leader_is_answered_where_one_is_known(string server)
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
+    public async Task Request_with_hasleader_succeeds_when_a_leader_is_known(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var answer = await new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = Bytes("h") }, new Metadata { { "hasleader", "true" } });
         Assert.NotEqual(0UL, answer.Header.ClusterId);
         Assert.NotEqual(0UL, answer.Header.MemberId);
         Assert.NotEqual(0UL, answer.Header.RaftTerm);
     }
 
-    private static async Task Refused<T>(StatusCode code, string said, AsyncUnaryCall<T> call)
+    private static async Task Refused<T>(StatusCode code, string expectedError, AsyncUnaryCall<T> call)
     {
         var refused = await Assert.ThrowsAsync<RpcException>(async () => await call);
-        Assert.Equal((code, said), (refused.StatusCode, refused.Status.Detail));
+        Assert.Equal((code, expectedError), (refused.StatusCode, refused.Status.Detail));
     }
 
     private static PutRequest Put(string key, string value) => new() { Key = Bytes(key), Value = Bytes(value) };

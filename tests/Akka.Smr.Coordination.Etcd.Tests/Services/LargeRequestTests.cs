@@ -10,13 +10,13 @@ using static Akka.Smr.Coordination.Protos.RangeRequest.Types;
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
 /// <summary>Replies that exceed one message of the group, which is 1 MiB on these nodes, and deeply nested transactions.</summary>
-[Collection(Rivals.Name)]
-public class LargeRequestTests(Rivals rivals)
+[Collection(ComparedServers.Name)]
+public class LargeRequestTests(ComparedServers servers)
 {
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
     public async Task Large_sorted_ranges_transactions_and_deletions_return_all_entries(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var store = new KV.KVClient(channel);
         foreach (var name in "cadb")
             await store.PutAsync(new PutRequest { Key = Bytes($"paged/{name}"), Value = Bytes(new string(name, 400_000)) });
@@ -56,14 +56,14 @@ public class LargeRequestTests(Rivals rivals)
     [InlineData(120, false)]
     public async Task Transactions_nested_more_than_48_deep_are_refused_before_they_are_applied(int depth, bool isAllowed)
     {
-        using var channel = rivals.ChannelTo("the node");
+        using var channel = servers.ChannelTo("the node");
         var key = $"nested/{depth}";
         var request = new TxnRequest { Success = { Put(key) } };
         for (var level = 0; level < depth; level++)
             request = new TxnRequest { Success = { new RequestOp { RequestTxn = request } } };
 
         var failure = await Record.ExceptionAsync(async () => await new KV.KVClient(channel).TxnAsync(request));
-        Assert.Equal(isAllowed, await rivals.Node.Coordination.Keys.Get(key) is not null);
+        Assert.Equal(isAllowed, await servers.Node.Coordination.Keys.Get(key) is not null);
         Assert.Equal(isAllowed, failure is null);
         if (isAllowed)
             return;

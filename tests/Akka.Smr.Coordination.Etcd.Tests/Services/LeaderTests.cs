@@ -14,14 +14,14 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 public class LeaderTests
 {
     [Fact]
-    public async Task Who_needs_a_leader_is_sent_away_when_nobody_leads()
+    public async Task Requests_and_streams_with_hasleader_fail_when_there_is_no_leader()
     {
         var ports = FreePorts.Take(2);
         var (staying, leaving) = (Start(ports, 0), Start(ports, 1));
         using var channel = GrpcChannel.ForAddress(EtcdServer.Get(staying).Address);
-        var needy = new Metadata { { "hasleader", "true" } };
-        await Patience.Until("somebody leads", async () => await Ask(channel, needy), static said => said.StatusCode == StatusCode.OK);
-        using var watch = new Watch.WatchClient(channel).Watch(needy, DateTime.UtcNow + Patience.Long);
+        var requireLeader = new Metadata { { "hasleader", "true" } };
+        await Polling.Until("somebody leads", async () => await Ask(channel, requireLeader), static status => status.StatusCode == StatusCode.OK);
+        using var watch = new Watch.WatchClient(channel).Watch(requireLeader, DateTime.UtcNow + Polling.DefaultTimeout);
         await watch.RequestStream.WriteAsync(new WatchRequest { Create = new WatchCreateRequest() });
         Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));
 
@@ -29,7 +29,7 @@ public class LeaderTests
         await leaving.Terminate();
         var ended = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(CancellationToken.None));
         Assert.True(ended.Status is { StatusCode: StatusCode.Unavailable, Detail: "etcdserver: no leader" }, ended.ToString());
-        Assert.Equal("etcdserver: no leader", (await Ask(channel, needy)).Detail);
+        Assert.Equal("etcdserver: no leader", (await Ask(channel, requireLeader)).Detail);
         await staying.Terminate();
     }
 

@@ -8,17 +8,17 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
-[Collection(Rivals.Name)]
-public class LeaseTests(Rivals rivals)
+[Collection(ComparedServers.Name)]
+public class LeaseTests(ComparedServers servers)
 {
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
     public async Task Many_leases_are_kept_alive_by_one_stream_and_answered_in_order(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var client = new Lease.LeaseClient(channel);
         var granted = await Task.WhenAll(Enumerable.Range(0, 200).Select(async i => (await client.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 100 + i })).Id));
         long[] asked = [.. granted, 12345, granted[0]];
-        using var stream = client.LeaseKeepAlive(deadline: DateTime.UtcNow + Patience.Long);
+        using var stream = client.LeaseKeepAlive(deadline: DateTime.UtcNow + Polling.DefaultTimeout);
         foreach (var id in asked)
             await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { Id = id });
         await stream.RequestStream.CompleteAsync();
@@ -31,10 +31,10 @@ public class LeaseTests(Rivals rivals)
         Assert.All(await Task.WhenAll(granted.Select(async id => await client.LeaseRevokeAsync(new LeaseRevokeRequest { Id = id }))), static revoked => Assert.NotNull(revoked.Header));
     }
 
-    [Theory, MemberData(nameof(Rivals.Each), MemberType = typeof(Rivals))]
-    public async Task Keys_go_with_a_lease_that_nobody_keeps_alive(string server)
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
+    public async Task Keys_are_deleted_when_their_lease_expires(string server)
     {
-        using var channel = rivals.ChannelTo(server);
+        using var channel = servers.ChannelTo(server);
         var (leases, store) = (new Lease.LeaseClient(channel), new KV.KVClient(channel));
         var lease = await leases.LeaseGrantAsync(new LeaseGrantRequest { Ttl = 1, Id = 77 });
         Assert.Equal((77, 2, ""), (lease.Id, lease.Ttl, lease.Error));
@@ -46,15 +46,15 @@ public class LeaseTests(Rivals rivals)
         var left = await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { Id = 77, Keys = true });
         Assert.Equal((2, key), (left.GrantedTtl, left.Keys.Single()));
         Assert.Contains(77, (await leases.LeaseLeasesAsync(new LeaseLeasesRequest())).Leases.Select(static status => status.Id));
-        await Patience.Until("the key is gone", async () => (await store.RangeAsync(new RangeRequest { Key = key })).Count, static count => count == 0);
+        await Polling.Until("the key is gone", async () => (await store.RangeAsync(new RangeRequest { Key = key })).Count, static count => count == 0);
         Assert.Equal(-1, (await leases.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { Id = 77 })).Ttl);
     }
 
     [Fact]
     public async Task A_lease_is_a_session_of_the_store()
     {
-        using var channel = rivals.ChannelTo("the node");
-        await using var session = await rivals.Node.Coordination.OpenSession();
+        using var channel = servers.ChannelTo("the node");
+        await using var session = await servers.Node.Coordination.OpenSession();
         var left = await new Lease.LeaseClient(channel).LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { Id = session.Id });
         Assert.Equal(session.TimeToLive, TimeSpan.FromSeconds(left.GrantedTtl));
     }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Settings;
 public class SettingsTests
 {
     [Fact]
-    public void Left_alone_it_listens_on_the_loopback()
+    public void Server_listens_on_loopback_by_default()
     {
         var settings = Read("");
         Assert.Equal("127.0.0.1", ListenEndpoint.AddressOf(settings).ToString());
@@ -17,7 +17,7 @@ public class SettingsTests
     }
 
     [Fact]
-    public void Every_key_is_read()
+    public void Every_setting_is_parsed()
     {
         var settings = Read("""
             hostname = localhost, port = 1, token-time-to-live = 2 s, max-request-bytes = 3 KiB, max-operations = 4, max-watches = 5, progress-interval = 6 s
@@ -36,7 +36,7 @@ public class SettingsTests
     [InlineData("hostname = 10.0.0.1, users { shop = secret }", "tls.certificate")]
     [InlineData("hostname = 10.0.0.1, tls { certificate = a.pem, key = b.pem }", "users")]
     [InlineData("hostname = store.example", "hostname")]
-    public void What_would_let_anybody_in_is_refused(string written, string key)
+    public void Non_loopback_address_without_TLS_and_authentication_is_rejected(string written, string key)
     {
         var refused = Assert.Throws<ConfigurationException>(() => ListenEndpoint.AddressOf(Read(written)));
         Assert.StartsWith("akka.smr.coordination.etcd.hostname = ", refused.Message, StringComparison.Ordinal);
@@ -46,7 +46,7 @@ public class SettingsTests
     [Theory]
     [InlineData("users { shop = secret }")]
     [InlineData("tls.client-authorities = ca.pem")]
-    public void Others_come_in_under_TLS_when_they_say_who_they_are(string written) =>
+    public void Non_loopback_address_is_allowed_with_TLS_and_authentication(string written) =>
         Assert.Equal("0.0.0.0", ListenEndpoint.AddressOf(Read($"hostname = 0.0.0.0, tls.certificate = a.pem, {written}")).ToString());
 
     [Theory]
@@ -60,7 +60,7 @@ public class SettingsTests
     [InlineData("tls.key = a.pem", "etcd.tls.key")]
     [InlineData("tls.client-authorities = a.pem", "etcd.tls.client-authorities")]
     [InlineData("hostnam = localhost", "The closest valid key is hostname.")]
-    public void What_makes_no_sense_is_refused_by_its_key(string written, string named) =>
+    public void Invalid_setting_is_rejected_with_its_key_in_the_error(string written, string named) =>
         Assert.Contains(named, Assert.Throws<ConfigurationException>(() => Read(written)).Message, StringComparison.Ordinal);
 
     private static EtcdSettings Read(string written) => EtcdSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination.etcd {{ {written} }}"));

@@ -25,7 +25,7 @@ public sealed class CancellationTests
         node.System.EventStream.Subscribe(node.System.ActorOf(Props.Create(() => new Collector(errors.Writer))), typeof(Error));
 
         // Kestrel sometimes fails the read of a reset stream before it cancels the call's token. A real client cannot force that order.
-        using var front = Fronts.Open(node.System, CancellationToken.None);
+        using var front = EtcdServiceContextFactory.Create(node.System, CancellationToken.None);
         var reset = await Assert.ThrowsAsync<RpcException>(() => new AuthInterceptor(front).UnaryServerHandler<string, string>(
             "", new UncancelledCall(), (_, _) => throw new IOException("The client reset the request stream.")));
         Assert.Equal(StatusCode.Cancelled, reset.StatusCode);
@@ -41,7 +41,7 @@ public sealed class CancellationTests
         await Assert.ThrowsAsync<RpcException>(
             async () => await new Election.ElectionClient(node.Channel).LeaderAsync(new() { Name = key }));
         node.System.EventStream.Publish(new Error(null, nameof(CancellationTests), typeof(CancellationTests), "end of the test"));
-        using var timeout = new CancellationTokenSource(Patience.Long);
+        using var timeout = new CancellationTokenSource(Polling.DefaultTimeout);
         Assert.Contains("end of the test", (await errors.Reader.ReadAsync(timeout.Token)).ToString(), StringComparison.Ordinal);
     }
 

@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Watches;
 public class FragmentsTests
 {
     [Fact]
-    public void Parts_are_as_large_as_asked_for_and_say_that_more_follows()
+    public void Fragments_respect_the_size_limit_and_all_but_the_last_are_flagged()
     {
         var whole = Answer(Enumerable.Repeat(1000, 10));
         var parts = Fragments.Of(whole, 3200).ToList();
@@ -23,14 +23,14 @@ public class FragmentsTests
     }
 
     [Fact]
-    public void What_is_small_stays_whole()
+    public void Small_response_is_not_fragmented()
     {
         var whole = Answer([100, 100]);
         Assert.Same(whole, Assert.Single(Fragments.Of(whole, 3000)));
     }
 
     [Fact]
-    public void An_event_is_never_cut()
+    public void Event_is_never_split()
     {
         var parts = Fragments.Of(Answer([10, 5000, 10]), 1000).ToList();
         Assert.Equal([1, 1, 1], parts.Select(static part => part.Events.Count));

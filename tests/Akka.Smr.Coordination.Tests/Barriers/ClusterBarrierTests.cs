@@ -24,7 +24,7 @@ public sealed class ClusterBarrierTests
     });
 
     [Fact]
-    public void Who_comes_too_late_belongs_to_the_next_round() => CoordinationWorld.Run(2, world =>
+    public void Late_participant_joins_the_next_round() => CoordinationWorld.Run(2, world =>
     {
         var first = world.Await(Task.WhenAll(Enter(world, "n1"), Enter(world, "n2"), Enter(world, "n3")));
         var second = Task.WhenAll(Enter(world, "n1"), Enter(world, "n2"), Enter(world, "guest"));
@@ -35,7 +35,7 @@ public sealed class ClusterBarrierTests
     });
 
     [Fact]
-    public void Nobody_waits_for_the_dead() => CoordinationWorld.Run(3, world =>
+    public void Leave_does_not_wait_for_a_killed_participant() => CoordinationWorld.Run(3, world =>
     {
         var inside = world.Await(Task.WhenAll(Enter(world, "n1"), Enter(world, "n2"), Enter(world, "guest")));
         var leaving = Task.WhenAll(inside[0].Leave(), inside[1].Leave());
@@ -45,7 +45,7 @@ public sealed class ClusterBarrierTests
     });
 
     [Fact]
-    public void Who_gives_up_has_not_come() => CoordinationWorld.Run(4, world =>
+    public void Failed_or_cancelled_Enter_does_not_count_as_a_participant() => CoordinationWorld.Run(4, world =>
     {
         using var givesUp = new CancellationTokenSource();
         var two = Task.WhenAll(Enter(world, "n1"), Enter(world, "n2"));

@@ -10,11 +10,11 @@ namespace Akka.Smr.Coordination.Tests.Caching;
 [Trait("Category", "Slow")]
 public sealed class CacheTests
 {
-    private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
     private static readonly KeyRange Settings = KeyRange.Prefix("settings/");
 
     [Fact]
-    public void What_is_held_is_read_without_the_group() => SimulatedWorld.Run(1, world =>
+    public void Cached_range_is_read_without_contacting_the_group() => SimulatedWorld.Run(1, world =>
     {
         var nodes = new SimulatedNodes(world, "one", "two");
         nodes.Await(nodes["two"].Keys.Put("settings/a", "1"));
@@ -28,7 +28,7 @@ public sealed class CacheTests
     });
 
     [Fact]
-    public void A_write_returns_when_all_have_let_go() => SimulatedWorld.Run(2, world =>
+    public void Write_completes_after_all_caches_are_invalidated() => SimulatedWorld.Run(2, world =>
     {
         var nodes = new SimulatedNodes(world, "one", "two", "three");
         KeyCache[] caches = [Hold(world, nodes, "one"), Hold(world, nodes, "two")];
@@ -50,7 +50,7 @@ public sealed class CacheTests
     });
 
     [Fact]
-    public void A_write_waits_for_who_is_cut_off_until_he_knows() => SimulatedWorld.Run(3, world =>
+    public void Write_waits_until_a_partitioned_node_has_invalidated_its_cache() => SimulatedWorld.Run(3, world =>
     {
         var nodes = new SimulatedNodes(world, "one", "two");
         var cache = Hold(world, nodes, "one");
@@ -62,7 +62,7 @@ public sealed class CacheTests
                 Assert.False(write.IsCompleted && cache.IsHeld);
                 return write.IsCompleted;
             },
-            Long);
+            WaitTimeout);
         nodes.Await(write);
 
         world.Network.All.Heal();
@@ -72,19 +72,19 @@ public sealed class CacheTests
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
-    public void Nobody_reads_what_is_old(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Cached_reads_are_never_stale_under_partitions(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var nodes = new SimulatedNodes(world, "one", "two", "writer");
         var (acknowledged, sent, hits, isOver) = (0, 0, 0, false);
-        var chance = world.RandomOf("faults");
+        var random = world.RandomOf("faults");
         var work = Task.WhenAll(Write(), Read("one"), Read("two"));
         for (var round = 0; round < 8; round++)
         {
-            var node = chance.Pick(["n1", "n2", "n3", "one"]);
+            var node = random.Pick(["n1", "n2", "n3", "one"]);
             world.Network.Around(node).Partition();
-            world.RunFor(TimeSpan.FromMilliseconds(chance.Next(8000)));
+            world.RunFor(TimeSpan.FromMilliseconds(random.Next(8000)));
             world.Network.All.Heal();
-            world.RunFor(TimeSpan.FromMilliseconds(chance.Next(8000)));
+            world.RunFor(TimeSpan.FromMilliseconds(random.Next(8000)));
         }
 
         isOver = true;
@@ -95,7 +95,7 @@ public sealed class CacheTests
         {
             while (!isOver)
             {
-                await nodes["writer"].Time.Delay(TimeSpan.FromMilliseconds(chance.Next(3000)), CancellationToken.None);
+                await nodes["writer"].Time.Delay(TimeSpan.FromMilliseconds(random.Next(3000)), CancellationToken.None);
                 try
                 {
                     await nodes["writer"].Keys.Put("settings/a", $"{++sent}");
@@ -141,7 +141,7 @@ public sealed class CacheTests
     private static KeyCache Hold(SimulatedWorld world, SimulatedNodes nodes, string node)
     {
         var cache = nodes[node].Keys.Cached(Settings);
-        var deadline = world.Now + Long;
+        var deadline = world.Now + WaitTimeout;
         while (!cache.IsHeld && world.Now < deadline)
         {
             nodes.Await(cache.List().AsTask());

@@ -8,7 +8,7 @@ namespace Akka.Smr.Coordination.Tests.Elections;
 public sealed class ElectionTests
 {
     [Fact]
-    public void One_leads_and_the_next_follows() => CoordinationWorld.Run(1, world =>
+    public void Next_candidate_is_elected_when_the_leader_resigns() => CoordinationWorld.Run(1, world =>
     {
         Assert.Null(world.Await(world["n1"].Election("x").Leader()));
         var first = world.Await(world["n1"].Election("x").Campaign("one"));
@@ -28,7 +28,7 @@ public sealed class ElectionTests
     });
 
     [Fact]
-    public void Who_leads_no_more_proclaims_nothing() => CoordinationWorld.Run(2, world =>
+    public void Proclaim_by_a_deposed_leader_throws() => CoordinationWorld.Run(2, world =>
     {
         var deposed = world.Await(world["guest"].Election("x").Campaign("one"));
         var next = world["n1"].Election("x").Campaign("two");
@@ -41,10 +41,10 @@ public sealed class ElectionTests
     });
 
     [Fact]
-    public void All_who_lead_are_told() => CoordinationWorld.Run(3, world =>
+    public void Leaders_stream_reports_every_leader_change() => CoordinationWorld.Run(3, world =>
     {
         using var enough = new CancellationTokenSource();
-        var told = new List<string?>();
+        var observed = new List<string?>();
         var listening = Listen();
         Expect(null);
         var first = world.Await(world["n1"].Election("x").Campaign("one"));
@@ -57,17 +57,17 @@ public sealed class ElectionTests
         Assert.True(second.IsCompletedSuccessfully);
         world.World["guest"].Kill();
         Expect(null);
-        Assert.Equal([null, "one", "uno", "two", null], told);
+        Assert.Equal([null, "one", "uno", "two", null], observed);
 
         enough.Cancel();
         Assert.ThrowsAny<OperationCanceledException>(() => world.Await(listening));
 
-        void Expect(string? leader) => world.Await(() => told.Count > 0 && told[^1] == leader);
+        void Expect(string? leader) => world.Await(() => observed.Count > 0 && observed[^1] == leader);
 
         async Task Listen()
         {
             await foreach (var leader in world["n3"].Election("x").Leaders(enough.Token))
-                told.Add(leader?.Value);
+                observed.Add(leader?.Value);
         }
     });
 }

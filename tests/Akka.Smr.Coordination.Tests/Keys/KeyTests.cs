@@ -10,10 +10,10 @@ public sealed class KeyTests(CoordinationNodes nodes)
 {
     private readonly string _prefix = nodes.NewPrefix();
 
-    private KeyStore Keys => nodes.Outside.Keys;
+    private KeyStore Keys => nodes.ClientNode.Keys;
 
     [Fact]
-    public async Task A_key_tells_what_has_become_of_it()
+    public async Task Entry_reports_its_value_revisions_and_version()
     {
         var key = _prefix + "schlüssel";
         Assert.Null(await Keys.Get(key));
@@ -36,7 +36,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     public async Task The_largest_value_that_can_be_written_can_be_read()
     {
         var key = _prefix + "large";
-        var largest = new byte[nodes.Outside.Store.EntryBytes - Encoding.UTF8.GetByteCount(key)];
+        var largest = new byte[nodes.ClientNode.Store.MaxEntryBytes - Encoding.UTF8.GetByteCount(key)];
         await Keys.Put(key, largest);
         Assert.Equal(largest.Length, (await Keys.Get(key))!.Value.Length);
 
@@ -47,7 +47,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task A_list_has_the_keys_of_its_range_alone()
+    public async Task List_returns_only_the_keys_in_its_range()
     {
         string[] names = ["a", "a/1", "a/2", "a\uffff", "b"];
         foreach (var name in names)
@@ -69,7 +69,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task A_transaction_does_all_of_one_list()
+    public async Task Transaction_applies_all_operations_of_one_branch()
     {
         var (from, to) = (_prefix + "from", _prefix + "to");
         await Keys.Put(from, "10");
@@ -89,7 +89,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task Numbered_keys_are_in_the_order_of_their_making()
+    public async Task PutNext_keys_sort_in_creation_order()
     {
         var made = new List<KeyEntry>();
         for (var i = 0; i < 5; i++)
@@ -100,7 +100,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task Counting_up_by_transactions_loses_nothing()
+    public async Task Concurrent_compare_and_swap_increments_lose_no_update()
     {
         var key = _prefix + "count";
         await Keys.Put(key, "0");
@@ -119,7 +119,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task What_can_be_no_key_is_refused()
+    public async Task Invalid_keys_and_arguments_are_rejected()
     {
         await Assert.ThrowsAnyAsync<ArgumentException>(() => Keys.Get(""));
         await Assert.ThrowsAnyAsync<ArgumentException>(() => Keys.Put("half a \ud800 letter", "x"));
@@ -129,7 +129,7 @@ public sealed class KeyTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task The_store_says_by_a_code_why_it_refuses()
+    public async Task Store_rejection_carries_an_error_code()
     {
         var twice = await Assert.ThrowsAsync<StoreRefusedException>(() => Keys.Transact([], [KeyOperation.Put(_prefix, "1"), KeyOperation.Put(_prefix, "2")]));
         Assert.Equal(StoreRefusedException.DuplicateKey, twice.Code);

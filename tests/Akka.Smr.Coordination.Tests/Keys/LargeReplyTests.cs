@@ -8,7 +8,7 @@ using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Keys;
 
@@ -68,27 +68,27 @@ public sealed class LargeReplyTests
     [Fact]
     public void Paged_transactions_and_ranges_equal_unpaged_ones() => Run(SmallMessages, nodes =>
     {
-        var (store, model, commands) = (nodes["n1"].Store, new LoneStore(), new RandomCommands(new Random(7)));
+        var (store, model, commands) = (nodes["n1"].Store, new UnreplicatedStore(), new RandomCommands(new Random(7)));
         var paged = 0;
         for (var round = 0; round < 250; round++)
         {
             foreach (var key in (string[])["a", "b", "c", "d"])
             {
                 var put = new PutRequest { Key = Bytes(key), Value = Bytes(new string((char)('a' + ((round * key[0]) % 5)), 1600)) };
-                model.Do(put);
+                model.Execute(put);
                 nodes.Await(store.Execute<PutResponse>(put));
             }
 
             var range = commands.Range(model.State.Revision);
-            if (model.Do(range) is RangeResponse entries)
+            if (model.Execute(range) is RangeResponse entries)
                 Assert.Equal(entries, WithHeader(nodes.Await(store.Range(range)), entries.Header));
             var request = commands.Transaction(model.State.Revision, depth: 0);
-            if (model.Do(request) is not TxnResponse expected)
+            if (model.Execute(request) is not TxnResponse expected)
                 continue;
             var actual = nodes.Await(store.Transact(request));
             actual.Header.RaftTerm = expected.Header.RaftTerm;
             Assert.Equal(expected, actual);
-            paged += expected.CalculateSize() > store.EntryBytes ? 1 : 0;
+            paged += expected.CalculateSize() > store.MaxEntryBytes ? 1 : 0;
         }
 
         Assert.InRange(paged, 10, 250);

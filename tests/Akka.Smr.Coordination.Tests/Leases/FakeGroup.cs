@@ -18,23 +18,23 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
     public List<FakeSession> Sessions { get; } = [];
 
     /// <summary>A hook that never completes unless it is cancelled.</summary>
-    public static Task Silence(CancellationToken patience) => Task.Delay(Timeout.Infinite, patience);
+    public static Task NeverReply(CancellationToken cancellationToken) => Task.Delay(Timeout.Infinite, cancellationToken);
 
-    public static Task NoLeader(CancellationToken patience) => throw new SmrRejectedException(SmrRejection.NoLeader, "Nobody leads.");
+    public static Task NoLeader(CancellationToken cancellationToken) => throw new SmrRejectedException(SmrRejection.NoLeader, "Nobody leads.");
 
     public string? OwnerOf(string lease) => Find(lease)?.Name;
 
-    public Task<LeaseOwner?> Read(string lease, CancellationToken patience) => Answer(() => Find(lease), patience);
+    public Task<LeaseOwner?> Read(string lease, CancellationToken cancellationToken) => Answer(() => Find(lease), cancellationToken);
 
-    public Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken patience) => Answer<ILeaseSession>(
+    public Task<ILeaseSession> Open(TimeSpan timeToLive, TimeSpan timeToStop, CancellationToken cancellationToken) => Answer<ILeaseSession>(
         () =>
         {
             Sessions.Add(new FakeSession(clock, timeToLive, timeToStop));
             return Sessions[^1];
         },
-        patience);
+        cancellationToken);
 
-    public Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken patience) => Answer<long?>(
+    public Task<long?> Claim(string lease, string owner, long readAt, ILeaseSession session, CancellationToken cancellationToken) => Answer<long?>(
         () =>
         {
             if ((Find(lease)?.Revision ?? 0) != readAt || ((FakeSession)session).IsGone)
@@ -43,12 +43,12 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
             _leases[lease] = (new LeaseOwner(owner, ++_revision), (FakeSession)session);
             return _revision;
         },
-        patience);
+        cancellationToken);
 
-    public Task Overtaken(string lease, long token, CancellationToken patience)
+    public Task WaitUntilClaimLost(string lease, long token, CancellationToken cancellationToken)
     {
         _watches.Add((lease, token, new TaskCompletionSource()));
-        return _watches[^1].Overtaken.Task.WaitAsync(patience);
+        return _watches[^1].Overtaken.Task.WaitAsync(cancellationToken);
     }
 
     /// <summary>Deletes a lease, as an operator would do manually.</summary>
@@ -66,11 +66,11 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
 
     private LeaseOwner? Find(string lease) => _leases.TryGetValue(lease, out var held) && !held.Session.IsGone ? held.Owner : null;
 
-    private async Task<T> Answer<T>(Func<T> work, CancellationToken patience)
+    private async Task<T> Answer<T>(Func<T> work, CancellationToken cancellationToken)
     {
-        await Before(patience).ConfigureAwait(false);
+        await Before(cancellationToken).ConfigureAwait(false);
         var answer = work();
-        await After(patience).ConfigureAwait(false);
+        await After(cancellationToken).ConfigureAwait(false);
         return answer;
     }
 }
@@ -79,24 +79,24 @@ internal sealed class FakeGroup(TimeProvider clock) : ILeaseStore
 internal sealed class FakeSession(TimeProvider clock, TimeSpan timeToLive, TimeSpan timeToStop) : ILeaseSession, IDisposable
 {
     private readonly CancellationTokenSource _ended = new();
-    private long _heard = clock.GetTimestamp();
+    private long _lastKeepAlive = clock.GetTimestamp();
 
     /// <summary>True if the group has removed the session and the leases claimed with it.</summary>
-    public bool IsGone => IsClosed || clock.GetElapsedTime(_heard) >= timeToLive + timeToStop;
+    public bool IsGone => IsClosed || clock.GetElapsedTime(_lastKeepAlive) >= timeToLive + timeToStop;
 
     public bool IsClosed { get; private set; }
 
-    public bool IsAlive => !IsClosed && clock.GetElapsedTime(_heard) < timeToLive;
+    public bool IsAlive => !IsClosed && clock.GetElapsedTime(_lastKeepAlive) < timeToLive;
 
     public CancellationToken Ended => _ended.Token;
 
     /// <summary>A hook that runs before the session is closed.</summary>
     public Func<Task> Closing { get; set; } = () => Task.CompletedTask;
 
-    public void Hear() => _heard = clock.GetTimestamp();
+    public void KeepAlive() => _lastKeepAlive = clock.GetTimestamp();
 
     /// <summary>Signals <see cref="Ended"/>, as the process does when it detects that <see cref="IsAlive"/> is false.</summary>
-    public void Notice() => _ended.Cancel();
+    public void SignalEnded() => _ended.Cancel();
 
     public async Task Close()
     {

@@ -11,7 +11,7 @@ public sealed class LeaseTimesTests
     private const string Resolver = "akka.cluster.split-brain-resolver { active-strategy = lease-majority, stable-after = 10 s }";
 
     [Fact]
-    public void What_is_configured_is_what_counts()
+    public void Timeouts_are_derived_from_the_configuration()
     {
         Assert.Equal(Seconds(12, 3, 8, 2), Of("a", ""));
         Assert.Equal(Seconds(50, 10, 1, 1), Of("a", "heartbeat-timeout = 60 s, time-to-stop = 10 s, lease-operation-timeout = 1 s"));
@@ -20,7 +20,7 @@ public sealed class LeaseTimesTests
     [Theory]
     [InlineData("bank-akka-sbr", "")]
     [InlineData("mine", "akka.cluster.split-brain-resolver.lease-majority.lease-name = mine")]
-    public void The_resolvers_own_lease_fits_its_plans(string lease, string further)
+    public void Split_brain_resolver_lease_gets_timeouts_that_fit_stable_after(string lease, string further)
     {
         Assert.Equal(Seconds(7.5, 2.5, 4, 2), Of(lease, "", $"{Resolver}\n{further}"));
         Assert.Equal(Seconds(12, 3, 8, 2), Of("another", "", $"{Resolver}\n{further}"));
@@ -32,7 +32,7 @@ public sealed class LeaseTimesTests
     [InlineData("time-to-stop = 8 s", "time-to-stop")]
     [InlineData("time-to-stop = -1 s", "time-to-stop")]
     [InlineData("lease-operation-timeout = 0 s", "lease-operation-timeout")]
-    public void Nonsense_is_refused_by_the_keys_name(string section, string key) =>
+    public void Invalid_setting_is_rejected_with_its_key_in_the_error(string section, string key) =>
         Assert.Contains(key, Assert.Throws<ConfigurationException>(() => Of("a", section)).Message, StringComparison.Ordinal);
 
     private static LeaseTimes Of(string lease, string section, string system = "")

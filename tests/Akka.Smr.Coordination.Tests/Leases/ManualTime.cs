@@ -5,7 +5,7 @@ namespace Akka.Smr.Coordination.Tests.Leases;
 /// <summary>A clock that advances only on request. Due timers fire in order on the thread that advances it.</summary>
 internal sealed class ManualTime : TimeProvider
 {
-    private readonly List<Due> _timers = [];
+    private readonly List<ManualTimer> _timers = [];
     private long _now;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -24,24 +24,24 @@ internal sealed class ManualTime : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new Due(this, () => callback(state));
+        var timer = new ManualTimer(this, () => callback(state));
         timer.Change(dueTime, period);
         return timer;
     }
 
-    public void Pass(TimeSpan time)
+    public void Advance(TimeSpan time)
     {
         // Run continuations inline. On another thread they would race with the advancing clock.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         var until = _now + time.Ticks;
-        while (TakeNext(until) is { } due)
+        while (DequeueDue(until) is { } due)
             due.Callback();
         Volatile.Write(ref _now, until);
         SynchronizationContext.SetSynchronizationContext(context);
     }
 
-    private Due? TakeNext(long until)
+    private ManualTimer? DequeueDue(long until)
     {
         lock (_timers)
         {
@@ -56,7 +56,7 @@ internal sealed class ManualTime : TimeProvider
         }
     }
 
-    private sealed class Due(ManualTime time, Action callback) : ITimer
+    private sealed class ManualTimer(ManualTime time, Action callback) : ITimer
     {
         public long At { get; private set; }
 

@@ -18,7 +18,7 @@ public sealed partial class PageTests
     private static readonly string Page = File.ReadAllText(Path.Combine(Top, "docs/guides/coordination/leases.md"));
 
     [Fact]
-    public async Task One_line_takes_a_cluster_from_kubernetes_lease_to_this_one()
+    public async Task Documented_one_line_change_replaces_the_Kubernetes_lease()
     {
         string[] shown = [.. Hocon().Matches(Page).Select(block => block.Groups[1].Value)];
         var line = Assert.Single(shown[0].Split('\n'), line => line.Contains("lease-implementation", StringComparison.Ordinal));
@@ -46,7 +46,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public void The_settings_have_the_defaults_that_it_gives()
+    public void Documented_defaults_match_the_reference_configuration()
     {
         var section = SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath);
         var rows = Row().Matches(Page);
@@ -55,7 +55,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public void The_deployment_says_the_same_as_the_package()
+    public void Deployment_configuration_matches_the_package_defaults()
     {
         var deployment = ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(Top, "hocon/leases.conf"))).GetConfig(SmrLease.ConfigPath);
         var package = SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath);
@@ -63,7 +63,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
-    public void What_a_storage_needs_is_what_the_one_under_test_does()
+    public void Documented_fencing_code_matches_the_tested_storage()
     {
         var storage = File.ReadAllText(Path.Combine(Top, "tests/Vault/Storage.cs")) + File.ReadAllText(Path.Combine(Top, "tests/Vault/Cashier.cs"));
         Assert.Contains(Sql().Match(Page).Groups[1].Value, storage, StringComparison.Ordinal);

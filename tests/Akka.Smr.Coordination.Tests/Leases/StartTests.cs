@@ -11,44 +11,44 @@ namespace Akka.Smr.Coordination.Tests.Leases;
 [Trait("Category", "Slow")]
 public sealed class StartTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task The_resolver_has_it_before_anything_else_is_there_and_gets_it()
+    public async Task Lease_created_by_the_resolver_during_startup_can_be_acquired()
     {
         var port = FreePorts.Take(1)[0];
         using var system = Start(port, $"akka.smr.groups.coordination.members = [\"n1=akka.tcp://bank@127.0.0.1:{port}\"]");
         var lease = LeaseProvider.Get(system).GetLease("bank-akka-sbr", SmrLease.ConfigPath, $"127.0.0.1:{port}");
 
-        Assert.True(await lease.Acquire().WaitAsync(Patience));
+        Assert.True(await lease.Acquire().WaitAsync(WaitTimeout));
         Assert.True(lease.CheckLease());
         Assert.Equal($"127.0.0.1:{port}", (await Coordination.Get(system).Keys.Get("akka.lease/bank-akka-sbr"))?.Text);
 
         var other = LeaseProvider.Get(system).GetLease("bank-akka-sbr", SmrLease.ConfigPath, "another");
-        Assert.False(await other.Acquire().WaitAsync(Patience));
-        Assert.True(await lease.Release().WaitAsync(Patience));
-        Assert.True(await other.Acquire().WaitAsync(Patience));
+        Assert.False(await other.Acquire().WaitAsync(WaitTimeout));
+        Assert.True(await lease.Release().WaitAsync(WaitTimeout));
+        Assert.True(await other.Acquire().WaitAsync(WaitTimeout));
         Assert.True(((SmrLease)other).FencingToken > 0);
 
         var lost = new TaskCompletionSource<Exception>();
-        Assert.True(await other.Acquire(lost.SetResult).WaitAsync(Patience));
+        Assert.True(await other.Acquire(lost.SetResult).WaitAsync(WaitTimeout));
         await Coordination.Get(system).Keys.Delete("akka.lease/bank-akka-sbr");
-        Assert.Contains("deleted", (await lost.Task.WaitAsync(Patience)).Message, StringComparison.Ordinal);
+        Assert.Contains("deleted", (await lost.Task.WaitAsync(WaitTimeout)).Message, StringComparison.Ordinal);
         Assert.False(other.CheckLease());
-        await system.Terminate().WaitAsync(Patience);
+        await system.Terminate().WaitAsync(WaitTimeout);
     }
 
     [Fact]
-    public async Task A_group_without_members_is_named_as_the_reason()
+    public async Task Acquire_error_names_the_group_that_has_no_members()
     {
         var port = FreePorts.Take(1)[0];
         using var system = Start(port, "");
         var lease = LeaseProvider.Get(system).GetLease("bank-akka-sbr", SmrLease.ConfigPath, $"127.0.0.1:{port}");
 
-        var fault = await Assert.ThrowsAsync<LeaseException>(() => lease.Acquire()).WaitAsync(Patience);
+        var fault = await Assert.ThrowsAsync<LeaseException>(() => lease.Acquire()).WaitAsync(WaitTimeout);
 
         Assert.Contains("akka.smr.groups.coordination", fault.Message, StringComparison.Ordinal);
-        await system.Terminate().WaitAsync(Patience);
+        await system.Terminate().WaitAsync(WaitTimeout);
     }
 
     private static ActorSystem Start(int port, string further) => ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""

@@ -9,7 +9,7 @@ namespace Akka.Smr.Coordination.Tests.Locks;
 public sealed class ClusterLockTests
 {
     [Fact]
-    public void It_is_held_by_one_after_the_other_in_the_order_in_which_they_came() => CoordinationWorld.Run(1, world =>
+    public void Lock_is_granted_to_one_waiter_at_a_time_in_FIFO_order() => CoordinationWorld.Run(1, world =>
     {
         var first = world.Await(world["n1"].Lock("x").Acquire());
         var waiting = new List<Task<HeldLock>>();
@@ -34,7 +34,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void It_is_not_reentrant() => CoordinationWorld.Run(2, world =>
+    public void Lock_is_not_reentrant() => CoordinationWorld.Run(2, world =>
     {
         var mutex = world["n1"].Lock("x");
         var held = world.Await(mutex.Acquire());
@@ -46,7 +46,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void Trying_leaves_nothing_behind() => CoordinationWorld.Run(3, world =>
+    public void Failed_TryAcquire_leaves_no_key() => CoordinationWorld.Run(3, world =>
     {
         var held = world.Await(world["n1"].Lock("x").TryAcquire());
         Assert.NotNull(held);
@@ -58,7 +58,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void Names_that_begin_alike_are_different_locks() => CoordinationWorld.Run(4, world =>
+    public void Names_with_a_common_prefix_are_different_locks() => CoordinationWorld.Run(4, world =>
     {
         world.Await(world["n1"].Lock("x/y").Acquire());
         Assert.NotNull(world.Await(world["n1"].Lock("x").TryAcquire()));
@@ -67,7 +67,7 @@ public sealed class ClusterLockTests
 
     /// <summary>Creates a key manually, in the same way as <c>etcdctl lock</c>.</summary>
     [Fact]
-    public void Its_keys_are_those_of_etcds_clients() => CoordinationWorld.Run(5, world =>
+    public void Lock_keys_are_compatible_with_etcd_clients() => CoordinationWorld.Run(5, world =>
     {
         var session = world.Await(world["n2"].OpenSession());
         world.Await(world["n2"].Keys.Put($"x/{session.Id:x}", "", session));
@@ -82,7 +82,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void A_transaction_can_depend_on_it() => CoordinationWorld.Run(6, world =>
+    public void StillHeld_condition_fails_after_release() => CoordinationWorld.Run(6, world =>
     {
         var held = world.Await(world["n1"].Lock("x").Acquire());
         Assert.True(Write("first").Succeeded);
@@ -95,16 +95,16 @@ public sealed class ClusterLockTests
 
     /// <summary>A waiter in the middle of the queue cancels. Its successor must keep waiting for the holder.</summary>
     [Fact]
-    public void Who_gives_up_lets_nobody_past() => CoordinationWorld.Run(7, world =>
+    public void Cancelled_waiter_does_not_let_its_successor_bypass_the_holder() => CoordinationWorld.Run(7, world =>
     {
-        using var givesUp = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         var held = world.Await(world["n1"].Lock("x").Acquire());
-        var second = world["n2"].Lock("x").Acquire(givesUp.Token);
+        var second = world["n2"].Lock("x").Acquire(cancellation.Token);
         world.AwaitKeys("x/", 2);
         var third = world["n3"].Lock("x").Acquire();
         world.AwaitKeys("x/", 3);
 
-        givesUp.Cancel();
+        cancellation.Cancel();
         Assert.Throws<TaskCanceledException>(() => world.Await(second));
         Assert.Equal(2, world.Keys("x/").Count);
         world.ExpectToWait(third);
@@ -116,15 +116,15 @@ public sealed class ClusterLockTests
     /// Hazard 76: cancelling at any moment must neither report the lock as held too early nor leave it held without an owner.
     /// </summary>
     [Fact]
-    public void Cancelled_at_any_moment_it_leaves_nothing_behind() => CoordinationWorld.Run(8, world =>
+    public void Acquire_cancelled_at_any_moment_leaves_no_key() => CoordinationWorld.Run(8, world =>
     {
         var (held, cancelled) = (0, 0);
         for (var moment = TimeSpan.Zero; moment < TimeSpan.FromMilliseconds(12); moment += TimeSpan.FromMilliseconds(0.1))
         {
-            using var givesUp = new CancellationTokenSource();
-            var acquired = world["guest"].Lock("x").Acquire(givesUp.Token);
+            using var cancellation = new CancellationTokenSource();
+            var acquired = world["guest"].Lock("x").Acquire(cancellation.Token);
             world.World.RunFor(moment);
-            givesUp.Cancel();
+            cancellation.Cancel();
             world.Await(() => acquired.IsCompleted);
             if (acquired.IsCompletedSuccessfully)
             {
@@ -145,17 +145,17 @@ public sealed class ClusterLockTests
 
     /// <summary>A lost command is retried and may be applied after later commands, even after the queue entry was removed.</summary>
     [Fact]
-    public void What_is_done_late_leaves_nothing_behind() => CoordinationWorld.Run(13, world =>
+    public void Retry_applied_after_cancellation_leaves_no_key() => CoordinationWorld.Run(13, world =>
     {
         world.Await(world.Await(world["guest"].Lock("x").Acquire()).DisposeAsync());
         var cancelled = 0;
         for (var moment = TimeSpan.Zero; moment < TimeSpan.FromMilliseconds(4); moment += TimeSpan.FromMilliseconds(0.05))
         {
-            using var givesUp = new CancellationTokenSource();
-            var acquired = world["guest"].Lock("x").Acquire(givesUp.Token);
+            using var cancellation = new CancellationTokenSource();
+            var acquired = world["guest"].Lock("x").Acquire(cancellation.Token);
             world.World.RunFor(moment);
             world.World.Network.Around("guest").Reset();
-            givesUp.Cancel();
+            cancellation.Cancel();
             world.Await(() => acquired.IsCompleted);
             if (acquired.IsCompletedSuccessfully)
                 world.Await(acquired.Result.DisposeAsync());
@@ -177,7 +177,7 @@ public sealed class ClusterLockTests
     [InlineData(2)]
     [InlineData(4)]
     [InlineData(8)]
-    public void The_group_loses_its_leader_meanwhile(int milliseconds) => CoordinationWorld.Run(9, world =>
+    public void Partition_during_Acquire_leaves_the_lock_available(int milliseconds) => CoordinationWorld.Run(9, world =>
     {
         world.Await(world["n1"].Keys.Put("y", "1"));
         var acquired = world["guest"].Lock("x").Acquire();
@@ -197,7 +197,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void Who_is_not_heard_of_has_lost_it_before_another_gets_it() => CoordinationWorld.Run(10, world =>
+    public void Partitioned_holder_sees_the_loss_before_the_next_waiter_acquires() => CoordinationWorld.Run(10, world =>
     {
         var options = new SessionOptions { TimeToLive = TimeSpan.FromSeconds(5), LockDelay = TimeSpan.FromSeconds(20) };
         var held = world.Await(world["guest"].Lock("x", options).Acquire());
@@ -216,7 +216,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void Who_waits_and_is_not_heard_of_waits_again_behind_the_others() => CoordinationWorld.Run(11, world =>
+    public void Waiter_whose_session_expired_rejoins_at_the_end_of_the_queue() => CoordinationWorld.Run(11, world =>
     {
         var held = world.Await(world["n1"].Lock("x").Acquire());
         var cutOff = world["guest"].Lock("x").Acquire();
@@ -235,7 +235,7 @@ public sealed class ClusterLockTests
     });
 
     [Fact]
-    public void Without_a_group_it_says_so() => CoordinationWorld.Run(12, world =>
+    public void Acquire_is_rejected_when_the_group_is_unreachable() => CoordinationWorld.Run(12, world =>
     {
         world.Await(world["n1"].Keys.Put("y", "1"));
         world.World.Network.Around("guest").Partition();

@@ -6,7 +6,7 @@ namespace Akka.Smr.Coordination.Tests.Locks;
 public sealed class ClusterReadWriteLockTests
 {
     [Fact]
-    public void Readers_hold_it_together_and_a_writer_alone() => CoordinationWorld.Run(1, world =>
+    public void Readers_share_the_lock_and_a_writer_is_exclusive() => CoordinationWorld.Run(1, world =>
     {
         var one = world.Await(world["n1"].ReadWriteLock("x").AcquireRead());
         var other = world.Await(world["n2"].ReadWriteLock("x").AcquireRead());

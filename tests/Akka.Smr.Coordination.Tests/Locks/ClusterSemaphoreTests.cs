@@ -8,7 +8,7 @@ namespace Akka.Smr.Coordination.Tests.Locks;
 public sealed class ClusterSemaphoreTests
 {
     [Fact]
-    public void No_more_hold_it_than_there_are_permits() => CoordinationWorld.Run(1, world =>
+    public void Holders_never_exceed_the_permit_count() => CoordinationWorld.Run(1, world =>
     {
         var held = new List<HeldLock>();
         foreach (var node in new[] { "n1", "n2", "n1" })
@@ -31,7 +31,7 @@ public sealed class ClusterSemaphoreTests
     });
 
     [Fact]
-    public void All_must_agree_on_the_number() => CoordinationWorld.Run(2, world =>
+    public void Mismatched_permit_count_is_rejected() => CoordinationWorld.Run(2, world =>
     {
         var held = world.Await(world["n1"].Semaphore("x", 1).Acquire());
         var wrong = Assert.Throws<InvalidOperationException>(() => world.Await(world["n2"].Semaphore("x", 2).Acquire()));
@@ -49,7 +49,7 @@ public sealed class ClusterSemaphoreTests
     });
 
     [Fact]
-    public void A_permit_comes_back_from_who_has_died() => CoordinationWorld.Run(3, world =>
+    public void Permit_of_a_killed_holder_is_released() => CoordinationWorld.Run(3, world =>
     {
         world.Await(world["guest"].Semaphore("x", 1).Acquire());
         var next = world["n1"].Semaphore("x", 1).Acquire();
@@ -59,15 +59,15 @@ public sealed class ClusterSemaphoreTests
     });
 
     [Fact]
-    public void Cancelled_at_any_moment_it_leaves_nothing_behind() => CoordinationWorld.Run(4, world =>
+    public void Acquire_cancelled_at_any_moment_leaves_no_key() => CoordinationWorld.Run(4, world =>
     {
         var (held, cancelled) = (0, 0);
         for (var moment = TimeSpan.Zero; moment < TimeSpan.FromMilliseconds(20); moment += TimeSpan.FromMilliseconds(0.25))
         {
-            using var givesUp = new CancellationTokenSource();
-            var acquired = world["guest"].Semaphore("x", 1).Acquire(givesUp.Token);
+            using var cancellation = new CancellationTokenSource();
+            var acquired = world["guest"].Semaphore("x", 1).Acquire(cancellation.Token);
             world.World.RunFor(moment);
-            givesUp.Cancel();
+            cancellation.Cancel();
             world.Await(() => acquired.IsCompleted);
             if (acquired.IsCompletedSuccessfully)
             {

@@ -19,25 +19,25 @@ public sealed class ManyClientsTests
     [Hazard(41)]
     [Theory]
     [MemberData(nameof(Played))]
-    public void No_lock_has_two_holders_and_no_semaphore_too_many(ulong seed) => CoordinationWorld.Run(seed, world => new Contest(world).Play());
+    public void Lock_and_semaphore_never_exceed_their_holder_limits_under_faults(ulong seed) => CoordinationWorld.Run(seed, world => new ContentionScenario(world).Run());
 
-    private sealed class Contest(CoordinationWorld world)
+    private sealed class ContentionScenario(CoordinationWorld world)
     {
-        private readonly SeededRandom _chance = world.World.RandomOf("contest");
-        private readonly Referee _lock = new(world, 1);
-        private readonly Referee _semaphore = new(world, Permits);
+        private readonly SeededRandom _random = world.World.RandomOf("contest");
+        private readonly HolderLimitChecker _lock = new(world, 1);
+        private readonly HolderLimitChecker _semaphore = new(world, Permits);
         private readonly Dictionary<string, Task> _clients = [];
         private readonly List<Task> _all = [];
         private bool _isOver;
         private int _gaveUp;
 
-        public void Play()
+        public void Run()
         {
-            new Hardship(world, Enter, () =>
+            new NodeFaultInjector(world, StartClients, () =>
             {
-                _lock.Judge();
-                _semaphore.Judge();
-            }).Play(strokes: 15);
+                _lock.Verify();
+                _semaphore.Verify();
+            }).Run(steps: 15);
             _isOver = true;
             world.Await(Task.WhenAll(_clients.Values));
             Assert.All(_all, client => Assert.Null(client.Exception));
@@ -47,7 +47,7 @@ public sealed class ManyClientsTests
             Assert.True(_lock.Taken > 20 && _semaphore.Taken > 20 && _gaveUp > 10, $"{_lock.Taken} locks, {_semaphore.Taken} permits, {_gaveUp} gave up.");
         }
 
-        private void Enter(string node)
+        private void StartClients(string node)
         {
             var here = world[node];
             var clients = new List<Task>();
@@ -62,23 +62,23 @@ public sealed class ManyClientsTests
         }
 
         private async Task Compete(
-            string node, Referee referee, Func<CancellationToken, Task<HeldLock>> acquire, Func<CancellationToken, Task<HeldLock?>> tryAcquire)
+            string node, HolderLimitChecker checker, Func<CancellationToken, Task<HeldLock>> acquire, Func<CancellationToken, Task<HeldLock?>> tryAcquire)
         {
             while (!_isOver)
             {
-                await world.Rest(node, _chance.Next(100));
-                using var givesUp = new CancellationTokenSource();
-                if (_chance.Chance(0.3))
-                    _ = GiveUp(node, givesUp);
+                await world.Delay(node, _random.Next(100));
+                using var cancellation = new CancellationTokenSource();
+                if (_random.Chance(0.3))
+                    _ = CancelLater(node, cancellation);
                 try
                 {
-                    var held = _chance.Chance(0.2) ? await tryAcquire(givesUp.Token) : await acquire(givesUp.Token);
+                    var held = _random.Chance(0.2) ? await tryAcquire(cancellation.Token) : await acquire(cancellation.Token);
                     if (held is null)
                         continue;
-                    referee.Took(node, held.Token, () => held.IsHeld);
-                    await world.Rest(node, _chance.Next(500));
+                    checker.RecordAcquired(node, held.Token, () => held.IsHeld);
+                    await world.Delay(node, _random.Next(500));
                     await held.DisposeAsync();
-                    referee.GaveBack(held.Token);
+                    checker.RecordReleased(held.Token);
                 }
                 catch (Exception expected) when (expected is OperationCanceledException or SmrRejectedException or SmrUnknownOutcomeException)
                 {
@@ -87,9 +87,9 @@ public sealed class ManyClientsTests
             }
         }
 
-        private async Task GiveUp(string node, CancellationTokenSource source)
+        private async Task CancelLater(string node, CancellationTokenSource source)
         {
-            await world.Rest(node, _chance.Next(300));
+            await world.Delay(node, _random.Next(300));
             try
             {
                 source.Cancel();

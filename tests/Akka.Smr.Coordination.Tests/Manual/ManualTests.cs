@@ -23,7 +23,7 @@ public sealed class ManualTests(CoordinationNodes nodes)
     [Fact]
     public async Task Workers_are_known_while_they_are_there()
     {
-        using var stop = new CancellationTokenSource(CoordinationNodes.Patience);
+        using var stop = new CancellationTokenSource(CoordinationNodes.WaitTimeout);
         var seen = new List<string>();
         var (isEmpty, isSeen) = (new TaskCompletionSource(), new TaskCompletionSource());
         var following = Workers.Follow(
@@ -54,7 +54,7 @@ public sealed class ManualTests(CoordinationNodes nodes)
         Assert.False(await features.IsOn("dark"));
         await nodes[0].Keys.Put("features/dark", "on");
         Assert.True(await features.IsOn("dark"));
-        while (!nodes.Outside.Keys.Cached(KeyRange.Prefix("features/")).IsHeld)
+        while (!nodes.ClientNode.Keys.Cached(KeyRange.Prefix("features/")).IsHeld)
             Assert.True(await features.IsOn("dark"));
         await nodes[1].Keys.Put("features/dark", "off");
         Assert.False(await features.IsOn("dark"));

@@ -27,7 +27,7 @@ internal sealed class GuardedStorage : IGuardedStorage
     /// <summary>
     /// Checks for lost updates. Every client increments the value that it read, so two concurrent holders would overwrite each other.
     /// </summary>
-    public void Judge() => Assert.True(_number == _written, $"The storage was written {_written} times, and {_number} of them are left.");
+    public void Verify() => Assert.True(_number == _written, $"The storage was written {_written} times, and {_number} of them are left.");
 
     private bool Accept(long token)
     {

@@ -10,21 +10,21 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <param name="coordination">The node's coordination service.</param>
 /// <param name="acquire">Acquires the lock. Returns null if the session was lost while waiting.</param>
 /// <param name="storage">The storage to update under the lock.</param>
-/// <param name="look">Called periodically while this client works under the lock.</param>
-/// <param name="chance">The source of random delays.</param>
-internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>> acquire, IGuardedStorage storage, Action<Holding> look, SeededRandom chance)
+/// <param name="onHeld">Called periodically while this client works under the lock.</param>
+/// <param name="random">The source of random delays.</param>
+internal sealed class LockClient(Coordination coordination, Func<Task<AcquiredLock?>> acquire, IGuardedStorage storage, Action<AcquiredLock> onHeld, SeededRandom random)
 {
     public async Task Run(Func<bool> isOver)
     {
         while (!isOver())
         {
-            await Rest(300);
+            await RandomDelay(300);
             try
             {
                 if (await acquire() is not { } holding)
                     continue;
                 await Work(holding);
-                await holding.GiveBack();
+                await holding.Release();
             }
             catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException or StoreRefusedException)
             {
@@ -33,19 +33,19 @@ internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>>
         }
     }
 
-    private async Task Work(Holding holding)
+    private async Task Work(AcquiredLock holding)
     {
-        look(holding);
+        onHeld(holding);
         if (await storage.Read(holding.Token) is not { } number)
         {
             ExpectLost(holding);
             return;
         }
 
-        for (var step = chance.Next(5); step > 0; step--)
+        for (var step = random.Next(5); step > 0; step--)
         {
-            await Rest(200);
-            look(holding);
+            await RandomDelay(200);
+            onHeld(holding);
         }
 
         if (!await storage.Write(holding.Token, number + 1))
@@ -53,8 +53,8 @@ internal sealed class LockClient(Coordination coordination, Func<Task<Holding?>>
     }
 
     // The rejection precedes this check. If the lock is held now, it was also held at the time of the rejection.
-    private static void ExpectLost(Holding holding) =>
+    private static void ExpectLost(AcquiredLock holding) =>
         Assert.False(holding.IsHeld(), $"Who holds the lock by {holding.Token} was refused, as another one came before with a greater token.");
 
-    private Task Rest(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + chance.Next(milliseconds)), CancellationToken.None);
+    private Task RandomDelay(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
 }

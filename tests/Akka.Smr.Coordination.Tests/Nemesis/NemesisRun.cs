@@ -11,18 +11,18 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// </summary>
 internal sealed class NemesisRun
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private const string LockName = "lock";
 
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);
     private static readonly string[] Members = ["n1", "n2", "n3"];
     private static readonly string[] Watched = ["", Cells.Prefix];
-    private static readonly SessionOptions ShortLife = new() { TimeToLive = TimeSpan.FromSeconds(2) };
+    private static readonly SessionOptions ShortSession = new() { TimeToLive = TimeSpan.FromSeconds(2) };
 
     private readonly SimulatedWorld _world;
-    private readonly Turmoil _turmoil;
-    private readonly SeededRandom _chance;
+    private readonly NemesisFaultInjector _faults;
+    private readonly SeededRandom _random;
     private readonly List<(SimulatedNode Node, Task Working)> _clients = [];
     private readonly Dictionary<(string Node, string Prefix), Watcher> _watchers = [];
     private bool _isOver;
@@ -30,13 +30,13 @@ internal sealed class NemesisRun
     private NemesisRun(SimulatedWorld world)
     {
         _world = world;
-        _chance = world.RandomOf("run");
-        _turmoil = new Turmoil(world, Start, () => Books.Holders.Last ?? Members[0]);
+        _random = world.RandomOf("run");
+        _faults = new NemesisFaultInjector(world, Start, () => Records.Holders.Last ?? Members[0]);
         foreach (var name in (string[])[.. Members, "guest"])
             world.AddNode(name, ConfigurationOf(name));
     }
 
-    public Books Books { get; } = new();
+    public RunRecords Records { get; } = new();
 
     /// <summary>Runs one seed and verifies the results.</summary>
     /// <exception cref="SimulationException">An invariant was violated.</exception>
@@ -45,7 +45,7 @@ internal sealed class NemesisRun
         var run = new NemesisRun(new SimulatedWorld(seed));
         try
         {
-            run.Play();
+            run.Run();
             return run;
         }
         catch (Exception failure)
@@ -59,60 +59,60 @@ internal sealed class NemesisRun
         }
     });
 
-    private void Play()
+    private void Run()
     {
         foreach (var node in _world.Nodes)
             Start(node);
-        _world.RunUntil(() => Books.Exchanges.Done > 10, Patience);
+        _world.RunUntil(() => Records.Transactions.Done > 10, WaitTimeout);
         for (var end = _world.Now + Duration; _world.Now < end;)
         {
-            _turmoil.Strike();
-            Bury();
+            _faults.InjectFault();
+            RemoveDeadClients();
             Compact();
-            _world.RunFor(_turmoil.Pause());
-            Complain();
+            _world.RunFor(_faults.NextInterval());
+            RethrowClientFailures();
         }
 
-        _turmoil.Heal();
+        _faults.Heal();
         _isOver = true;
-        _world.RunUntil(() => _clients.TrueForAll(client => client.Working.IsCompleted), Patience);
-        Complain();
-        Books.Judge(_world.RunUntil(Books.Close(Coordination.Get(_world.Nodes[0].System), _watchers.Values), 2 * Patience));
+        _world.RunUntil(() => _clients.TrueForAll(client => client.Working.IsCompleted), WaitTimeout);
+        RethrowClientFailures();
+        Records.Verify(_world.RunUntil(Records.Close(Coordination.Get(_world.Nodes[0].System), _watchers.Values), 2 * WaitTimeout));
     }
 
     private void Start(SimulatedNode node)
     {
         var coordination = Coordination.Get(node.Start());
         for (var i = 0; i < 2; i++)
-            Add(new ExchangeClient(coordination, Books.Exchanges, Books.Chronicle, ChanceOf($"exchange {i}")).Run(IsOver));
-        Add(new SessionClient(coordination, ShortLife, ChanceOf("session")).Run(IsOver));
+            Add(new CellTransactionClient(coordination, Records.Transactions, Records.Revisions, RandomFor($"exchange {i}")).Run(IsOver));
+        Add(new SessionClient(coordination, ShortSession, RandomFor("session")).Run(IsOver));
 
         // etcd-style clients share one wait queue with this package's clients.
-        AddHolder("lock by hand", new LockByHand(coordination, LockName, ShortLife).Acquire);
-        AddHolder("lock", () => Holding.Of(coordination.Lock(LockName, ShortLife)));
+        AddHolder("lock by hand", new EtcdStyleLock(coordination, LockName, ShortSession).Acquire);
+        AddHolder("lock", () => AcquiredLock.Of(coordination.Lock(LockName, ShortSession)));
 
         // A watcher resumes at the revision that it had reached when its node died.
         foreach (var prefix in Watched)
         {
-            var from = _watchers.GetValueOrDefault((node.Name, prefix))?.Record?.GoesOnAt ?? 1;
-            var watcher = _watchers[(node.Name, prefix)] = new Watcher(coordination, Books.Chronicle, node.Name, prefix);
+            var from = _watchers.GetValueOrDefault((node.Name, prefix))?.Record?.ResumeRevision ?? 1;
+            var watcher = _watchers[(node.Name, prefix)] = new Watcher(coordination, Records.Revisions, node.Name, prefix);
             _ = watcher.Run(from);
         }
 
-        void AddHolder(string client, Func<Task<Holding?>> acquire) =>
-            Add(new LockClient(coordination, acquire, Books.Storage, holding => Books.Holders.Look(_world.Now, node.Name, holding), ChanceOf(client)).Run(IsOver));
+        void AddHolder(string client, Func<Task<AcquiredLock?>> acquire) =>
+            Add(new LockClient(coordination, acquire, Records.Storage, holding => Records.Holders.Sample(_world.Now, node.Name, holding), RandomFor(client)).Run(IsOver));
 
         bool IsOver() => _isOver;
 
         void Add(Task working) => _clients.Add((node, working));
 
-        SeededRandom ChanceOf(string client) => _world.RandomOf($"{node.Name} {_world.Now.Ticks} {client}");
+        SeededRandom RandomFor(string client) => _world.RandomOf($"{node.Name} {_world.Now.Ticks} {client}");
     }
 
     /// <summary>Removes the clients of nodes that are down, because their tasks never complete.</summary>
-    private void Bury() => _clients.RemoveAll(client => client.Node.State == NodeState.Down);
+    private void RemoveDeadClients() => _clients.RemoveAll(client => client.Node.State == NodeState.Down);
 
-    private void Complain()
+    private void RethrowClientFailures()
     {
         foreach (var (_, working) in _clients.Where(client => client.Working.IsFaulted))
             working.GetAwaiter().GetResult();
@@ -121,9 +121,9 @@ internal sealed class NemesisRun
     /// <summary>Compacts revisions that the checker already knows in full, but that some watchers may not have seen yet.</summary>
     private void Compact()
     {
-        var node = _chance.Pick(_world.Nodes);
-        var revision = Books.Chronicle.Complete - _chance.Next(20);
-        if (_chance.Chance(0.2) && node.State == NodeState.Running && revision > 0)
+        var node = _random.Pick(_world.Nodes);
+        var revision = Records.Revisions.Complete - _random.Next(20);
+        if (_random.Chance(0.2) && node.State == NodeState.Running && revision > 0)
             _ = Coordination.Get(node.System).Keys.Compact(revision);
     }
 

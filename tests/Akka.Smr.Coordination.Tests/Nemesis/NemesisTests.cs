@@ -19,7 +19,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
     [Fact]
     [Hazard(77)]
-    public void Transactions_locks_sessions_and_watches_keep_their_promises_under_every_seed()
+    public void Transactions_locks_sessions_and_watches_keep_their_invariants_under_random_faults()
     {
         var chosen = Soak.Number(Count);
         var seeds = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
@@ -31,10 +31,10 @@ public sealed class NemesisTests(ITestOutputHelper output)
         for (var played = 0; played < seeds || (needsCoverage && played < SoakSeeds && !IsCovered()); played++)
         {
             var run = NemesisRun.Of(from + (ulong)played);
-            done += run.Books.Exchanges.Done;
-            taken += run.Books.Holders.Taken;
-            refused += run.Books.Storage.Refused;
-            compacted += run.Books.Chronicle.Compacted;
+            done += run.Records.Transactions.Done;
+            taken += run.Records.Holders.Taken;
+            refused += run.Records.Storage.Refused;
+            compacted += run.Records.Revisions.Compacted;
         }
 
         output.WriteLine($"{done} transactions, {taken} times locked, {refused} times refused by the storage, {compacted} watches were told of a compaction");

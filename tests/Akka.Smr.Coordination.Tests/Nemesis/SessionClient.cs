@@ -7,7 +7,7 @@ namespace Akka.Smr.Coordination.Tests.Nemesis;
 /// <summary>
 /// Opens sessions with one key each. The key must exist while its session is alive, and be gone after the session is closed.
 /// </summary>
-internal sealed class SessionClient(Coordination coordination, SessionOptions options, SeededRandom chance)
+internal sealed class SessionClient(Coordination coordination, SessionOptions options, SeededRandom random)
 {
     public const string Prefix = "here/";
 
@@ -15,11 +15,11 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
     {
         while (!isOver())
         {
-            await Rest(1000);
+            await RandomDelay(1000);
             try
             {
                 var session = await coordination.OpenSession(options);
-                await Stay(session, $"{Prefix}{session.Id:x}");
+                await CheckKeyLifetime(session, $"{Prefix}{session.Id:x}");
             }
             catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException or StoreRefusedException)
             {
@@ -28,14 +28,14 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
         }
     }
 
-    private async Task Stay(Session session, string key)
+    private async Task CheckKeyLifetime(Session session, string key)
     {
         try
         {
             await coordination.Keys.Put(key, "", session);
-            for (var looks = chance.Next(5); looks > 0; looks--)
+            for (var checks = random.Next(5); checks > 0; checks--)
             {
-                await Rest(1000);
+                await RandomDelay(1000);
                 var isThere = await coordination.Keys.Get(key) is not null;
                 Assert.True(isThere || !session.IsAlive, $"{key} has gone before its session.");
             }
@@ -50,5 +50,5 @@ internal sealed class SessionClient(Coordination coordination, SessionOptions op
         Assert.True(await coordination.Keys.Get(key) is null || !isKnown, $"{key} has outlived its session, which was closed.");
     }
 
-    private Task Rest(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + chance.Next(milliseconds)), CancellationToken.None);
+    private Task RandomDelay(int milliseconds) => coordination.Time.Delay(TimeSpan.FromMilliseconds(1 + random.Next(milliseconds)), CancellationToken.None);
 }

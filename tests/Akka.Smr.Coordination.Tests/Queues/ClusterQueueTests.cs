@@ -8,7 +8,7 @@ namespace Akka.Smr.Coordination.Tests.Queues;
 public sealed class ClusterQueueTests
 {
     [Fact]
-    public void Items_come_by_priority_and_in_order() => CoordinationWorld.Run(1, world =>
+    public void Items_are_taken_by_priority_then_in_FIFO_order() => CoordinationWorld.Run(1, world =>
     {
         var queue = world["n1"].Queue("x");
         Assert.Null(world.Await(queue.TryTake()));
@@ -33,7 +33,7 @@ public sealed class ClusterQueueTests
     });
 
     [Fact]
-    public void An_item_is_hidden_while_its_taker_lives_and_back_in_its_place_when_it_dies() => CoordinationWorld.Run(2, world =>
+    public void Taken_item_is_hidden_and_returns_to_its_position_when_the_consumer_dies() => CoordinationWorld.Run(2, world =>
     {
         foreach (var text in new[] { "a", "b", "c" })
             world.Await(world["n1"].Queue("x").Add(text));
@@ -53,7 +53,7 @@ public sealed class ClusterQueueTests
     });
 
     [Fact]
-    public void Who_has_lost_an_item_does_not_complete_it() => CoordinationWorld.Run(3, world =>
+    public void Completing_a_lost_item_throws() => CoordinationWorld.Run(3, world =>
     {
         world.Await(world["n1"].Queue("x").Add("a"));
         var lost = world.Await(world["guest"].Queue("x").Take());
@@ -68,7 +68,7 @@ public sealed class ClusterQueueTests
     });
 
     [Fact]
-    public void Takers_are_served_in_the_order_in_which_they_came() => CoordinationWorld.Run(4, world =>
+    public void Waiting_consumers_are_served_in_FIFO_order() => CoordinationWorld.Run(4, world =>
     {
         var takers = new List<Task<QueueItem>>();
         foreach (var node in CoordinationWorld.Nodes)

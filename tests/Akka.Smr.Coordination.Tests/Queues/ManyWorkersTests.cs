@@ -14,43 +14,43 @@ public sealed class ManyWorkersTests
 
     [Theory]
     [MemberData(nameof(Played))]
-    public void Nothing_is_lost_and_no_two_work_on_the_same(ulong seed) => CoordinationWorld.Run(seed, world => new Workshop(world).Play());
+    public void No_item_is_lost_or_held_by_two_workers_under_faults(ulong seed) => CoordinationWorld.Run(seed, world => new WorkerScenario(world).Run());
 
-    private sealed class Workshop(CoordinationWorld world)
+    private sealed class WorkerScenario(CoordinationWorld world)
     {
-        private readonly SeededRandom _chance = world.World.RandomOf("workshop");
-        private readonly Dictionary<long, Referee> _referees = [];
+        private readonly SeededRandom _random = world.World.RandomOf("workshop");
+        private readonly Dictionary<long, HolderLimitChecker> _checkers = [];
         private readonly List<Task> _all = [];
         private readonly HashSet<string> _added = [];
-        private readonly HashSet<string> _saidDone = [];
+        private readonly HashSet<string> _processed = [];
         private readonly HashSet<long> _completed = [];
         private bool _isOver;
 
-        public void Play()
+        public void Run()
         {
-            new Hardship(world, Enter, () => _referees.Values.ToList().ForEach(referee => referee.Judge())).Play(strokes: 12);
+            new NodeFaultInjector(world, StartClients, () => _checkers.Values.ToList().ForEach(checker => checker.Verify())).Run(steps: 12);
             _isOver = true;
             world.AwaitKeys("x.queue/", 0);
             Assert.All(_all, one => Assert.Null(one.Exception));
-            Assert.Empty(_added.Except(_saidDone));
+            Assert.Empty(_added.Except(_processed));
             Assert.True(_added.Count > 20, $"{_added.Count} items were added.");
-            Assert.True(_referees.Values.Sum(referee => referee.Taken) > _referees.Count, "No item was taken again.");
+            Assert.True(_checkers.Values.Sum(checker => checker.Taken) > _checkers.Count, "No item was taken again.");
         }
 
-        private void Enter(string node)
+        private void StartClients(string node)
         {
-            _all.AddRange(Order(node), Work(node), Work(node));
+            _all.AddRange(Produce(node), Work(node), Work(node));
         }
 
-        private async Task Order(string node)
+        private async Task Produce(string node)
         {
             while (!_isOver)
             {
-                await world.Rest(node, 200 + _chance.Next(2000));
+                await world.Delay(node, 200 + _random.Next(2000));
                 var item = $"{node} {world.World.Now}";
                 try
                 {
-                    await world[node].Queue("x").Add(item, _chance.Next(3));
+                    await world[node].Queue("x").Add(item, _random.Next(3));
                     _added.Add(item);
                 }
                 catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException)
@@ -68,26 +68,26 @@ public sealed class ManyWorkersTests
                 try
                 {
                     await using var item = await queue.Take();
-                    Judge(node, item);
-                    await world.Rest(node, _chance.Next(1000));
-                    if (_chance.Chance(0.1))
+                    RecordTaken(node, item);
+                    await world.Delay(node, _random.Next(1000));
+                    if (_random.Chance(0.1))
                         continue;
-                    _saidDone.Add(item.Text);
+                    _processed.Add(item.Text);
                     await item.Complete();
                     Assert.True(_completed.Add(item.Id), $"{item.Text} was completed twice.");
                 }
                 catch (Exception expected) when (expected is SmrRejectedException or SmrUnknownOutcomeException or NoLongerHeldException)
                 {
-                    await world.Rest(node, 100);
+                    await world.Delay(node, 100);
                 }
             }
         }
 
-        private void Judge(string node, QueueItem item)
+        private void RecordTaken(string node, QueueItem item)
         {
-            if (!_referees.TryGetValue(item.Id, out var referee))
-                _referees[item.Id] = referee = new Referee(world, 1);
-            referee.Took(node, item.Token, () => item.IsHeld);
+            if (!_checkers.TryGetValue(item.Id, out var checker))
+                _checkers[item.Id] = checker = new HolderLimitChecker(world, 1);
+            checker.RecordAcquired(node, item.Token, () => item.IsHeld);
         }
     }
 }

@@ -35,7 +35,7 @@ public sealed class StoreParserTests
     });
 
     [Fact]
-    public void Damaged_store_error_never_throws() => NeverThrows(
+    public void Parsing_a_corrupt_store_error_never_throws() => NeverThrows(
         Errors.Select(static error => Encoding.UTF8.GetBytes(error.ToString())),
         static bytes => _ = StoreError.TryParse(Encoding.UTF8.GetString(bytes), out _));
 
@@ -49,7 +49,7 @@ public sealed class StoreParserTests
     });
 
     [Fact]
-    public void Damaged_service_record_never_throws() =>
+    public void Parsing_a_corrupt_service_record_never_throws() =>
         NeverThrows(Instances.Select(static instance => ServiceRecord.Write(instance).ToArray()), static bytes => ReadInstance(bytes));
 
     private static ServiceInstance? ReadInstance(byte[] value) =>

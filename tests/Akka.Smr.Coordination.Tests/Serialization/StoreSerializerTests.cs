@@ -31,7 +31,7 @@ public sealed class StoreSerializerTests : IDisposable
     public void Dispose() => _system.Terminate().Wait(TimeSpan.FromSeconds(60));
 
     [Fact]
-    public void Every_message_has_this_serializer_and_comes_back()
+    public void Every_message_is_bound_to_this_serializer_and_round_trips()
     {
         var types = typeof(IStoreMessage).Assembly.GetTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(IStoreMessage)));
         Assert.All(types, type =>
@@ -49,26 +49,26 @@ public sealed class StoreSerializerTests : IDisposable
     [Fact]
     public void Stored_bytes_stay_readable()
     {
-        var put = new PutRequest { Key = LoneBytes("k"), Value = LoneBytes("v"), Lease = 7 };
+        var put = new PutRequest { Key = Utf8Bytes("k"), Value = Utf8Bytes("v"), Lease = 7 };
         Assert.Equal(("p", "0A016B1201761807"), (_serializer.Manifest(put), Convert.ToHexString(_serializer.ToBinary(put))));
-        var part = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = LoneBytes("k"), ModRevision = 3 } } };
+        var part = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = Utf8Bytes("k"), ModRevision = 3 } } };
         Assert.Equal(("z", "0A0208032A050A016B1803"), (_serializer.Manifest(part), Convert.ToHexString(_serializer.ToBinary(part))));
     }
 
     [Fact]
-    public void What_a_newer_version_has_added_is_kept()
+    public void Unknown_fields_are_preserved()
     {
         // Unknown field 100 with the value 5.
-        byte[] newer = [.. new PutRequest { Key = LoneBytes("k") }.ToByteArray(), 0xA0, 0x06, 0x05];
+        byte[] newer = [.. new PutRequest { Key = Utf8Bytes("k") }.ToByteArray(), 0xA0, 0x06, 0x05];
         var read = Assert.IsType<PutRequest>(_serializer.FromBinary(newer, "p"));
         Assert.Equal(newer, _serializer.ToBinary(read));
     }
 
     [Fact]
-    public void Nonsense_is_a_serialization_exception_and_nothing_else()
+    public void Invalid_input_throws_only_SerializationException()
     {
         var parsers = typeof(StoreSerializer).GetField("Parsers", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null);
-        var valid = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = LoneBytes("k") } } }.ToByteArray();
+        var valid = new StorePart { Head = new StoreHead { Revision = 3 }, Keys = { new KeyValue { Key = Utf8Bytes("k") } } }.ToByteArray();
         var inputs = Gen.Select(
             Gen.OneOf([.. ((IReadOnlyDictionary<string, MessageParser>)parsers!).Keys.Order(StringComparer.Ordinal)]),
             Gen.OneOf<byte[]>(ParserCheck.Bytes, ByteDamage.Of(valid)));
@@ -83,5 +83,5 @@ public sealed class StoreSerializerTests : IDisposable
         Assert.Throws<SerializationException>(() => _serializer.Manifest("a text"));
     }
 
-    private static ByteString LoneBytes(string text) => ByteString.CopyFromUtf8(text);
+    private static ByteString Utf8Bytes(string text) => ByteString.CopyFromUtf8(text);
 }

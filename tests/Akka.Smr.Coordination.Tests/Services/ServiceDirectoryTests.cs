@@ -34,16 +34,16 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void An_instance_goes_with_its_node_and_comes_back_with_it() => CoordinationWorld.Run(2, world =>
+    public void Instance_is_removed_while_its_node_is_unreachable_and_registered_again_afterwards() => CoordinationWorld.Run(2, world =>
     {
         var guest = Register(world, "guest");
         Register(world, "n1");
         world.World.Network.Around("guest").Partition();
         world.AwaitKeys("services/shop/", 1);
-        var told = guest.Report(ServiceHealth.Warning, "cut off");
-        world.ExpectToWait(told);
+        var reported = guest.Report(ServiceHealth.Warning, "cut off");
+        world.ExpectToWait(reported);
         world.World.Network.All.Heal();
-        world.Await(told);
+        world.Await(reported);
         Assert.Equal(ServiceHealth.Warning, world.Await(world["n1"].Services.Find("shop")).Instances[1].Health);
 
         world.World["guest"].Kill();
@@ -51,7 +51,7 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void Who_does_not_report_in_time_is_critical_until_it_does() => CoordinationWorld.Run(3, world =>
+    public void Instance_that_misses_its_report_deadline_is_critical_until_it_reports() => CoordinationWorld.Run(3, world =>
     {
         var instance = Register(world, "n1", options: new ServiceOptions { ReportWithin = TimeSpan.FromSeconds(30) });
         for (var time = 0; time < 5; time++)
@@ -69,7 +69,7 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void A_report_that_is_refused_does_not_hold_up_the_next() => CoordinationWorld.Run(8, world =>
+    public void Rejected_report_does_not_block_the_next() => CoordinationWorld.Run(8, world =>
     {
         var instance = Register(world, "n1");
         Assert.Throws<SmrRejectedException>(() => world.Await(instance.Report(ServiceHealth.Warning, new string('x', 200_000))));
@@ -78,7 +78,7 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void A_list_is_waited_for_until_it_differs() => CoordinationWorld.Run(4, world =>
+    public void FindNext_waits_until_the_list_changes() => CoordinationWorld.Run(4, world =>
     {
         var services = world["n2"].Services;
         var first = Register(world, "n1");
@@ -107,10 +107,10 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void Lists_are_followed() => CoordinationWorld.Run(5, world =>
+    public void Follow_yields_each_changed_list() => CoordinationWorld.Run(5, world =>
     {
         using var enough = new CancellationTokenSource();
-        var told = new List<string>();
+        var reported = new List<string>();
         var following = Follow();
         Expect("");
         var first = Register(world, "n1");
@@ -121,21 +121,21 @@ public sealed class ServiceDirectoryTests
         Expect("guest");
         world.World["guest"].Kill();
         Expect("");
-        Assert.Equal(5, told.Count);
+        Assert.Equal(5, reported.Count);
         enough.Cancel();
         Assert.ThrowsAny<OperationCanceledException>(() => world.Await(following));
 
-        void Expect(string ids) => world.Await(() => told.Count > 0 && told[^1] == ids);
+        void Expect(string ids) => world.Await(() => reported.Count > 0 && reported[^1] == ids);
 
         async Task Follow()
         {
             await foreach (var list in world["n2"].Services.Follow("shop", Healthy, enough.Token))
-                told.Add(string.Join(' ', list.Instances.Select(one => one.Id)));
+                reported.Add(string.Join(' ', list.Instances.Select(one => one.Id)));
         }
     });
 
     [Fact]
-    public void Whoever_registers_the_same_later_takes_its_place() => CoordinationWorld.Run(6, world =>
+    public void Later_registration_with_the_same_id_replaces_the_earlier() => CoordinationWorld.Run(6, world =>
     {
         var old = Register(world, "n1", id: "a");
         var young = Register(world, "n2", id: "a");
@@ -148,7 +148,7 @@ public sealed class ServiceDirectoryTests
     });
 
     [Fact]
-    public void What_is_no_instance_is_none() => CoordinationWorld.Run(7, world =>
+    public void Malformed_records_are_ignored_and_invalid_service_names_rejected() => CoordinationWorld.Run(7, world =>
     {
         world.Await(world["n1"].Keys.Put("services/shop/a", "{"));
         world.Await(world["n1"].Keys.Put("services/shop/b", """{ "health": "dead" }"""));

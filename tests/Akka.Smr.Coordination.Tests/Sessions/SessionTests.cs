@@ -10,12 +10,12 @@ public sealed class SessionTests(CoordinationNodes nodes)
 {
     private readonly string _prefix = nodes.NewPrefix();
 
-    private KeyStore Keys => nodes.Outside.Keys;
+    private KeyStore Keys => nodes.ClientNode.Keys;
 
     [Fact]
-    public async Task Keys_go_with_their_session()
+    public async Task Keys_are_deleted_when_their_session_closes()
     {
-        var session = await nodes.Outside.OpenSession();
+        var session = await nodes.ClientNode.OpenSession();
         Assert.True(session.IsAlive);
         await Keys.Put(_prefix + "a", "x", session);
         await Keys.PutNext(_prefix, "y"u8.ToArray(), session);
@@ -35,24 +35,24 @@ public sealed class SessionTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task A_session_that_the_group_has_ended_ends_here()
+    public async Task Session_closed_in_the_store_signals_Ended_on_its_node()
     {
-        var session = await nodes.Outside.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromSeconds(3) });
+        var session = await nodes.ClientNode.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromSeconds(3) });
         await nodes[0].Store.Execute<Protos.Sessions>(new Protos.CloseSession { Id = session.Id });
         await Ended(session);
     }
 
     [Fact]
-    public async Task Times_out_of_their_bounds_are_refused()
+    public async Task Out_of_range_session_options_are_rejected()
     {
-        await Assert.ThrowsAsync<ArgumentException>(() => nodes.Outside.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromMilliseconds(999) }));
-        await Assert.ThrowsAsync<ArgumentException>(() => nodes.Outside.OpenSession(new SessionOptions { LockDelay = TimeSpan.FromSeconds(-1) }));
+        await Assert.ThrowsAsync<ArgumentException>(() => nodes.ClientNode.OpenSession(new SessionOptions { TimeToLive = TimeSpan.FromMilliseconds(999) }));
+        await Assert.ThrowsAsync<ArgumentException>(() => nodes.ClientNode.OpenSession(new SessionOptions { LockDelay = TimeSpan.FromSeconds(-1) }));
     }
 
     private static async Task Ended(Session session)
     {
         var ended = new TaskCompletionSource();
         await using var registration = session.Ended.Register(ended.SetResult);
-        await ended.Task.WaitAsync(CoordinationNodes.Patience);
+        await ended.Task.WaitAsync(CoordinationNodes.WaitTimeout);
     }
 }

@@ -8,14 +8,14 @@ namespace Akka.Smr.Coordination.Tests.Sessions;
 /// <summary>Tests session expiry in virtual time.</summary>
 public sealed class SessionTimeTests
 {
-    private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
     private static readonly SessionOptions TenSeconds = new() { TimeToLive = TimeSpan.FromSeconds(10) };
 
     [Theory]
     [InlineData(1, 0)]
     [InlineData(2, 20_000)]
     [InlineData(3, -20_000)]
-    public void Who_is_cut_off_knows_before_his_keys_go(ulong seed, int drift) => SimulatedWorld.Run(seed, world =>
+    public void Partitioned_owner_sees_the_session_end_before_its_keys_are_deleted(ulong seed, int drift) => SimulatedWorld.Run(seed, world =>
     {
         var nodes = new SimulatedNodes(world, "holder");
         world["holder"].Clock.Drift(drift);
@@ -25,7 +25,7 @@ public sealed class SessionTimeTests
         Assert.True(session.IsAlive);
 
         world.Network.Around("holder").Partition();
-        world.RunUntil(() => session.Ended.IsCancellationRequested, Long);
+        world.RunUntil(() => session.Ended.IsCancellationRequested, WaitTimeout);
         Assert.NotNull(nodes.Await(nodes["n1"].Keys.Get("held")));
         Assert.False(session.IsAlive);
 
@@ -34,7 +34,7 @@ public sealed class SessionTimeTests
     });
 
     [Fact]
-    public void After_a_pause_a_session_is_over_before_anything_else_is_believed() => SimulatedWorld.Run(4, world =>
+    public void IsAlive_is_false_immediately_after_a_long_pause() => SimulatedWorld.Run(4, world =>
     {
         var nodes = new SimulatedNodes(world, "holder");
         var session = nodes.Await(nodes["holder"].OpenSession(TenSeconds));
@@ -50,7 +50,7 @@ public sealed class SessionTimeTests
     });
 
     [Fact]
-    public void Sessions_outlive_an_election() => SimulatedWorld.Run(5, world =>
+    public void Sessions_survive_a_leader_election() => SimulatedWorld.Run(5, world =>
     {
         var nodes = new SimulatedNodes(world, "holder");
         var session = nodes.Await(nodes["holder"].OpenSession(TenSeconds));
@@ -69,7 +69,7 @@ public sealed class SessionTimeTests
     });
 
     [Fact]
-    public void A_thousand_sessions_cost_an_entry_each_third_of_their_time() => SimulatedWorld.Run(6, world =>
+    public void Keep_alives_of_1000_sessions_share_one_log_entry_per_third_of_the_time_to_live() => SimulatedWorld.Run(6, world =>
     {
         var nodes = new SimulatedNodes(world, "holder");
         var opening = new List<Task<Session>>();

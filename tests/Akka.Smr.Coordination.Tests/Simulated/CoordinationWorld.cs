@@ -9,7 +9,7 @@ namespace Akka.Smr.Coordination.Tests.Simulated;
 internal sealed class CoordinationWorld
 {
     /// <summary>The timeout for waits. It is in virtual time, so a long value is cheap.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     public static readonly IReadOnlyList<string> Members = ["n1", "n2", "n3"];
 
@@ -33,16 +33,16 @@ internal sealed class CoordinationWorld
 
     public void Start(string node) => _nodes.Start(node);
 
-    public T Await<T>(Task<T> task) => World.RunUntil(task, Patience);
+    public T Await<T>(Task<T> task) => World.RunUntil(task, WaitTimeout);
 
-    public void Await(Task task) => World.RunUntil(task, Patience);
+    public void Await(Task task) => World.RunUntil(task, WaitTimeout);
 
-    public void Await(ValueTask task) => World.RunUntil(task.AsTask(), Patience);
+    public void Await(ValueTask task) => World.RunUntil(task.AsTask(), WaitTimeout);
 
-    public void Await(Func<bool> condition) => World.RunUntil(condition, Patience);
+    public void Await(Func<bool> condition) => World.RunUntil(condition, WaitTimeout);
 
     /// <summary>Waits for the given milliseconds plus one on the node's own clock, so a paused node waits longer.</summary>
-    public Task Rest(string node, int milliseconds) => this[node].Time.Delay(TimeSpan.FromMilliseconds(1 + milliseconds), CancellationToken.None);
+    public Task Delay(string node, int milliseconds) => this[node].Time.Delay(TimeSpan.FromMilliseconds(1 + milliseconds), CancellationToken.None);
 
     /// <summary>Returns the names of the keys with a prefix, using a linearizable read.</summary>
     public IReadOnlyList<string> Keys(string prefix, string node = "n1") =>
@@ -51,7 +51,7 @@ internal sealed class CoordinationWorld
     /// <summary>Waits until the given number of keys has the prefix, for example the entries of a wait queue.</summary>
     public void AwaitKeys(string prefix, int count)
     {
-        var end = World.Now + Patience;
+        var end = World.Now + WaitTimeout;
         while (Keys(prefix).Count != count)
         {
             Xunit.Assert.True(World.Now < end, $"There are {Keys(prefix).Count} keys in {prefix}, and not {count}.");

@@ -2,13 +2,13 @@ using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
 public sealed class CompactedTailTests
 {
-    private readonly LoneStore _store = new();
+    private readonly UnreplicatedStore _store = new();
 
     [Theory]
     [InlineData(CompactedTail.MaxRevisions + 2000, 0, CompactedTail.MaxRevisions)]
@@ -30,7 +30,7 @@ public sealed class CompactedTailTests
     [Fact]
     public void Automatic_compaction_fills_the_tail_and_snapshots_omit_it()
     {
-        _store.Do<StoreStatus>(new LimitHistory { MaxRevisions = 20 });
+        _store.Execute<StoreStatus>(new LimitHistory { MaxRevisions = 20 });
         for (var i = 0; i < 100; i++)
             _store.Put("a");
         Assert.Equal(Enumerable.Range(2, 100), Read(after: 1).Events.Select(change => (int)change.Kv.ModRevision));
@@ -41,10 +41,10 @@ public sealed class CompactedTailTests
         Assert.Equal(_store.State.Compacted, Read(after: 1).CompactRevision);
     }
 
-    private List<ByteString> Snapshot() => [.. StoreParts.Take(_store.State).Select(part => part.ToByteString())];
+    private List<ByteString> Snapshot() => [.. StoreParts.Split(_store.State).Select(part => part.ToByteString())];
 
-    private void Compact(long revision) => _store.Do<CompactionResponse>(new CompactionRequest { Revision = revision });
+    private void Compact(long revision) => _store.Execute<CompactionResponse>(new CompactionRequest { Revision = revision });
 
     private Changes Read(long after) =>
-        _store.Do<Changes>(new ReadChanges { AfterRevision = after, Spans = { Span("a") }, Established = true });
+        _store.Execute<Changes>(new ReadChanges { AfterRevision = after, Spans = { Span("a") }, Established = true });
 }

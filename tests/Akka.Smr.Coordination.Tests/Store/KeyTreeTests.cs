@@ -2,7 +2,7 @@ using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Tests.Store;
 public sealed class KeyTreeTests
 {
     [Fact]
-    public void It_holds_what_was_put_and_not_removed()
+    public void Tree_matches_a_sorted_dictionary_under_random_operations()
     {
         var random = new Random(1);
         var (tree, expected) = (default(KeyTree), new SortedDictionary<string, KeyValue>(StringComparer.Ordinal));
@@ -39,7 +39,7 @@ public sealed class KeyTreeTests
     }
 
     [Fact]
-    public void A_tree_that_was_kept_does_not_change()
+    public void Earlier_tree_is_unaffected_by_later_changes()
     {
         var before = default(KeyTree).Append([.. Enumerable.Range(0, 1000).Select(i => Entry($"{i:0000}"))]);
         KeyValue[] kept = [.. before.All];
@@ -52,7 +52,7 @@ public sealed class KeyTreeTests
 
     /// <summary>Every change allocates one node per level, so the allocated bytes indicate the depth.</summary>
     [Fact]
-    public void Keys_that_come_in_order_make_no_list_of_it()
+    public void Tree_stays_balanced_when_keys_are_inserted_in_order()
     {
         var (oneByOne, inRuns) = (default(KeyTree), default(KeyTree));
         for (var run = 0; run < 200; run++)

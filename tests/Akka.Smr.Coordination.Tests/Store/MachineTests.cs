@@ -4,7 +4,7 @@ using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.TestKit;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
@@ -12,7 +12,7 @@ namespace Akka.Smr.Coordination.Tests.Store;
 public sealed class MachineTests
 {
     [Fact]
-    public void It_depends_on_nothing_but_its_commands() => DeterminismCheck.Of(Props.Create<CoordinationMachine>(),
+    public void State_machine_is_deterministic() => DeterminismCheck.Of(Props.Create<CoordinationMachine>(),
     [
         new OpenSession { Id = 7, TimeToLiveMs = 5000, LockDelayMs = 1000 },
         new OpenSession { TimeToLiveMs = 5000 },
@@ -31,7 +31,7 @@ public sealed class MachineTests
     ]);
 
     [Fact]
-    public void Keys_of_a_session_go_when_nobody_hears_of_it() => SimulatedCluster.Run<CoordinationMachine>(seeds: 2, cluster =>
+    public void Keys_are_deleted_when_their_session_gets_no_keep_alive() => SimulatedCluster.Run<CoordinationMachine>(seeds: 2, cluster =>
     {
         cluster.Ask<Protos.Sessions>(new OpenSession { Id = 7, TimeToLiveMs = 5000 });
         cluster.Ask<PutResponse>(new PutRequest { Key = Bytes("mine"), Lease = 7 });

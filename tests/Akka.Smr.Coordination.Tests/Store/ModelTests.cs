@@ -14,13 +14,13 @@ public sealed class ModelTests
     private const int Commands = 120;
 
     [Fact]
-    public void It_does_as_the_model()
+    public void Store_matches_the_reference_model_for_random_commands()
     {
         for (var seed = 1; seed <= Seeds; seed++)
         {
             try
             {
-                Play(new Random(seed));
+                Run(new Random(seed));
             }
             catch (Exception failure)
             {
@@ -29,19 +29,19 @@ public sealed class ModelTests
         }
     }
 
-    private static void Play(Random random)
+    private static void Run(Random random)
     {
-        var (store, model, commands) = (new LoneStore(), new NaiveStore(), new RandomCommands(random));
-        store.Do<StoreStatus>(new LimitHistory { MaxRevisions = random.Next(10, 80) });
+        var (store, model, commands) = (new UnreplicatedStore(), new NaiveStore(), new RandomCommands(random));
+        store.Execute<StoreStatus>(new LimitHistory { MaxRevisions = random.Next(10, 80) });
         for (var step = 0; step < Commands; step++)
         {
             var command = commands.Next(model.Revision);
             var expected = model.Do(command, store.Time.Ticks);
-            Assert.Equal(expected, Comparable(store.Do(command)));
+            Assert.Equal(expected, Comparable(store.Execute(command)));
 
             store.Time += TimeSpan.FromMilliseconds(random.Next(400));
             model.EndDue(store.Time.Ticks);
-            store.Do(new EndSessions());
+            store.Execute(new EndSessions());
             if (random.Next(10) == 0)
                 Restore(store);
 
@@ -50,7 +50,7 @@ public sealed class ModelTests
             Assert.True(model.Revision - store.State.History.First + 1 <= store.State.Limits.Revisions);
             model.Compacted = store.State.Compacted;
             var range = commands.Range(model.Revision);
-            Assert.Equal(model.Do(range, 0), Comparable(store.Do(range)));
+            Assert.Equal(model.Do(range, 0), Comparable(store.Execute(range)));
             CheckChanges(random, store, model, commands.Span());
         }
     }
@@ -70,7 +70,7 @@ public sealed class ModelTests
         return copy;
     }
 
-    private static void Restore(LoneStore store)
+    private static void Restore(UnreplicatedStore store)
     {
         var before = Digest(store.State);
         store.Restore();
@@ -88,36 +88,36 @@ public sealed class ModelTests
     /// Reads the changes page by page from a random revision. None may be missing or repeated, and a revision that fits a page must not be
     /// split.
     /// </summary>
-    private static void CheckChanges(Random random, LoneStore store, NaiveStore model, KeySpan span)
+    private static void CheckChanges(Random random, UnreplicatedStore store, NaiveStore model, KeySpan span)
     {
         var after = random.NextInt64(Math.Max(0, model.Revision - 15), model.Revision + 1);
         var request = new ReadChanges { AfterRevision = after, Spans = { span }, MaxBytes = random.Next(1, 200), WithPrevious = random.Next(2) == 0 };
         if (after + 1 < model.Compacted)
         {
-            Assert.Equal((model.Compacted, 0), store.Do<Changes>(request) is var refused ? (refused.CompactRevision, refused.Events.Count) : default);
+            Assert.Equal((model.Compacted, 0), store.Execute<Changes>(request) is var refused ? (refused.CompactRevision, refused.Events.Count) : default);
             return;
         }
 
-        var told = new List<Protos.Event>();
+        var delivered = new List<Protos.Event>();
         while (request.AfterRevision < model.Revision)
         {
-            var page = store.Do<Changes>(request);
+            var page = store.Execute<Changes>(request);
             var isCut = page.Cut > 0;
             Assert.InRange(page.UpToRevision, request.AfterRevision + (isCut ? 0 : 1), model.Revision);
             Assert.All(page.Events, change => Assert.InRange(change.Kv.ModRevision, request.AfterRevision + 1, page.UpToRevision + (isCut ? 1 : 0)));
-            told.AddRange(page.Events);
+            delivered.AddRange(page.Events);
             (request.AfterRevision, request.Skip) = (page.UpToRevision, page.Cut);
         }
 
         var expected = model.Changes.Where(change =>
             change.Kv.ModRevision > after && NaiveRules.IsIn(change.Kv.Key.ToStringUtf8(), span.Key.ToStringUtf8(), span.RangeEnd.ToStringUtf8()));
-        Assert.Equal(expected.Select(change => Told(change, request.WithPrevious && change.Kv.ModRevision > model.Compacted && change.CalculateSize() <= request.MaxBytes)), told);
+        Assert.Equal(expected.Select(change => AsDelivered(change, request.WithPrevious && change.Kv.ModRevision > model.Compacted && change.CalculateSize() <= request.MaxBytes)), delivered);
     }
 
-    private static Protos.Event Told(Protos.Event change, bool withPrevious)
+    private static Protos.Event AsDelivered(Protos.Event change, bool withPrevious)
     {
-        var told = change.Clone();
-        told.PrevKv = withPrevious ? told.PrevKv : null;
-        return told;
+        var delivered = change.Clone();
+        delivered.PrevKv = withPrevious ? delivered.PrevKv : null;
+        return delivered;
     }
 }

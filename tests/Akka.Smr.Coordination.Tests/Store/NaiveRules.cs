@@ -12,13 +12,13 @@ internal static class NaiveRules
     public static bool IsIn(string key, string from, string end) =>
         end.Length == 0 ? key == from : string.CompareOrdinal(key, from) >= 0 && (end == "\0" || string.CompareOrdinal(key, end) < 0);
 
-    public static string? Nonsense(PutRequest put) =>
+    public static string? ValidationError(PutRequest put) =>
         put.IgnoreValue && !put.Value.IsEmpty ? StoreError.ValueProvided : put.IgnoreLease && put.Lease != 0 ? StoreError.LeaseProvided : null;
 
-    public static string? Nonsense(TxnRequest txn) =>
-        AllIn(txn).Where(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestPut).Select(operation => Nonsense(operation.RequestPut))
-            .FirstOrDefault(nonsense => nonsense is not null)
-        ?? (Ways(txn).Any(IsTwice) ? StoreError.DuplicateKey : null);
+    public static string? ValidationError(TxnRequest txn) =>
+        AllIn(txn).Where(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestPut).Select(operation => ValidationError(operation.RequestPut))
+            .FirstOrDefault(error => error is not null)
+        ?? (ExecutionPaths(txn).Any(HasDuplicateKey) ? StoreError.DuplicateKey : null);
 
     public static bool Passes(KeyValue entry, RangeRequest request) =>
         entry.ModRevision >= request.MinModRevision && entry.CreateRevision >= request.MinCreateRevision
@@ -68,21 +68,21 @@ internal static class NaiveRules
         txn.Success.Concat(txn.Failure).SelectMany(operation => operation.RequestCase == RequestOp.RequestOneofCase.RequestTxn ? AllIn(operation.RequestTxn) : [operation]);
 
     /// <summary>Returns every sequence of operations that the transaction could execute, for any outcome of its conditions.</summary>
-    private static IEnumerable<RequestOp[]> Ways(TxnRequest txn) => Ways([.. txn.Success]).Concat(Ways([.. txn.Failure]));
+    private static IEnumerable<RequestOp[]> ExecutionPaths(TxnRequest txn) => ExecutionPaths([.. txn.Success]).Concat(ExecutionPaths([.. txn.Failure]));
 
-    private static IEnumerable<RequestOp[]> Ways(RequestOp[] operations)
+    private static IEnumerable<RequestOp[]> ExecutionPaths(RequestOp[] operations)
     {
         if (operations.Length == 0)
             return [[]];
-        var first = operations[0].RequestCase == RequestOp.RequestOneofCase.RequestTxn ? Ways(operations[0].RequestTxn) : [[operations[0]]];
-        return first.SelectMany(way => Ways(operations[1..]).Select(rest => (RequestOp[])[.. way, .. rest]));
+        var first = operations[0].RequestCase == RequestOp.RequestOneofCase.RequestTxn ? ExecutionPaths(operations[0].RequestTxn) : [[operations[0]]];
+        return first.SelectMany(path => ExecutionPaths(operations[1..]).Select(rest => (RequestOp[])[.. path, .. rest]));
     }
 
-    private static bool IsTwice(RequestOp[] way)
+    private static bool HasDuplicateKey(RequestOp[] path)
     {
-        foreach (var put in way.Select(operation => operation.RequestPut).Where(put => put is not null))
+        foreach (var put in path.Select(operation => operation.RequestPut).Where(put => put is not null))
         {
-            if (way.Count(operation => Touches(operation, put.Key)) > 1)
+            if (path.Count(operation => Touches(operation, put.Key)) > 1)
                 return true;
         }
 

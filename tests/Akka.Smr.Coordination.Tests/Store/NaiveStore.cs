@@ -27,10 +27,10 @@ internal sealed class NaiveStore
         (_changing, _keys) = ([], [.. _past[Revision]]);
         var answer = command switch
         {
-            PutRequest put => PutNonsense(put) ?? PutTrouble(put, ticks) ?? (object)Put(put),
+            PutRequest put => PutValidationError(put) ?? PutError(put, ticks) ?? (object)Put(put),
             DeleteRangeRequest deletion => Delete(deletion),
-            TxnRequest txn => (object?)NaiveRules.Nonsense(txn) ?? Transact(txn, ticks),
-            RangeRequest range => RangeTrouble(range) ?? (object)Range(range),
+            TxnRequest txn => (object?)NaiveRules.ValidationError(txn) ?? Transact(txn, ticks),
+            RangeRequest range => RangeError(range) ?? (object)Range(range),
             CompactionRequest compaction => Compact(compaction.Revision),
             OpenSession open => _sessions.Open(open, ticks) ?? (object)(long[])[open.Id],
             KeepAlive alive => _sessions.KeepAlive(alive, ticks),
@@ -66,14 +66,14 @@ internal sealed class NaiveStore
     private static List<KeyValue> In(IEnumerable<KeyValue> keys, ByteString key, ByteString end) =>
         [.. keys.Where(entry => NaiveRules.IsIn(entry.Key.ToStringUtf8(), key.ToStringUtf8(), end.ToStringUtf8())).OrderBy(entry => entry.Key.ToStringUtf8(), StringComparer.Ordinal)];
 
-    private static string? PutNonsense(PutRequest put) => NaiveRules.Nonsense(put);
+    private static string? PutValidationError(PutRequest put) => NaiveRules.ValidationError(put);
 
-    private string? PutTrouble(PutRequest put, long ticks) =>
+    private string? PutError(PutRequest put, long ticks) =>
         put.Lease != 0 && !_sessions.IsAlive(put.Lease, ticks) ? StoreError.SessionNotFound
             : (put.IgnoreValue || put.IgnoreLease) && _past[Revision].TrueForAll(entry => entry.Key != put.Key) ? StoreError.KeyNotFound
             : null;
 
-    private string? RangeTrouble(RangeRequest range) =>
+    private string? RangeError(RangeRequest range) =>
         range.Revision > Revision ? StoreError.FutureRevision : range.Revision > 0 && range.Revision < Compacted ? StoreError.Compacted : null;
 
     private PutResponse Put(PutRequest put)
@@ -135,15 +135,15 @@ internal sealed class NaiveStore
     private object Transact(TxnRequest txn, long ticks)
     {
         var before = _past[Revision];
-        return Trouble(txn, ticks) ?? (object)Do(txn);
+        return FirstError(txn, ticks) ?? (object)Do(txn);
 
-        string? Trouble(TxnRequest part, long now) => Chosen(part).Select(operation => operation.RequestCase switch
+        string? FirstError(TxnRequest part, long now) => Chosen(part).Select(operation => operation.RequestCase switch
         {
-            RequestOp.RequestOneofCase.RequestPut => PutTrouble(operation.RequestPut, now),
-            RequestOp.RequestOneofCase.RequestRange => RangeTrouble(operation.RequestRange),
-            RequestOp.RequestOneofCase.RequestTxn => Trouble(operation.RequestTxn, now),
+            RequestOp.RequestOneofCase.RequestPut => PutError(operation.RequestPut, now),
+            RequestOp.RequestOneofCase.RequestRange => RangeError(operation.RequestRange),
+            RequestOp.RequestOneofCase.RequestTxn => FirstError(operation.RequestTxn, now),
             _ => null,
-        }).FirstOrDefault(trouble => trouble is not null);
+        }).FirstOrDefault(error => error is not null);
 
         IEnumerable<RequestOp> Chosen(TxnRequest part) => Holds(part) ? part.Success : part.Failure;
 

@@ -26,7 +26,7 @@ internal sealed class RandomCommands(Random random)
     public KeySpan Span()
     {
         var end = random.Next(3) switch { 0 => "\0", 1 => Keys[random.Next(Keys.Length)], _ => "" };
-        return LoneStore.Span(random.Next(8) == 0 ? "\0" : Keys[random.Next(Keys.Length)], end);
+        return UnreplicatedStore.Span(random.Next(8) == 0 ? "\0" : Keys[random.Next(Keys.Length)], end);
     }
 
     public RangeRequest Range(long revision)
@@ -59,8 +59,8 @@ internal sealed class RandomCommands(Random random)
         var ignoreValue = random.Next(8) == 0;
         return new PutRequest
         {
-            Key = LoneStore.Bytes(Keys[random.Next(Keys.Length)]),
-            Value = LoneStore.Bytes(ignoreValue && random.Next(4) != 0 ? "" : $"{random.Next(5)}"),
+            Key = UnreplicatedStore.Bytes(Keys[random.Next(Keys.Length)]),
+            Value = UnreplicatedStore.Bytes(ignoreValue && random.Next(4) != 0 ? "" : $"{random.Next(5)}"),
             Lease = random.Next(3) == 0 ? random.Next(1, 5) : 0,
             PrevKv = random.Next(2) == 0,
             IgnoreValue = ignoreValue,
@@ -103,7 +103,7 @@ internal sealed class RandomCommands(Random random)
         };
         switch (condition.Target)
         {
-            case CompareTarget.Value: condition.Value = LoneStore.Bytes($"{random.Next(5)}"); break;
+            case CompareTarget.Value: condition.Value = UnreplicatedStore.Bytes($"{random.Next(5)}"); break;
             case CompareTarget.Version: condition.Version = random.Next(3); break;
             case CompareTarget.Create: condition.CreateRevision = random.Next(2) * random.NextInt64(revision + 1); break;
             case CompareTarget.Mod: condition.ModRevision = random.Next(2) * random.NextInt64(revision + 1); break;

@@ -5,7 +5,7 @@ using Akka.Smr.Coordination.Store;
 using Akka.Smr.Raft.Tests;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
@@ -14,13 +14,13 @@ public sealed class RequestBudgetTests
 {
     private static readonly ReplyLimits Limits = new() { InlineBytes = 100_000, TotalBytes = 64 << 20 };
 
-    private readonly LoneStore _store = new();
+    private readonly UnreplicatedStore _store = new();
 
     [Fact]
     public void Transaction_with_limits_is_refused_when_its_reply_exceeds_them()
     {
         Fill(keys: 100, bytes: 100_000);
-        var error = _store.Do<StoreError>(Transaction(Limits, Read(), times: 127));
+        var error = _store.Execute<StoreError>(Transaction(Limits, Read(), times: 127));
         Assert.Equal(StoreError.TooExpensive, error.Code);
         Assert.Contains("the limit is 67108864", error.Sentence, StringComparison.Ordinal);
         Assert.Empty(_store.Read("flag"));
@@ -40,7 +40,7 @@ public sealed class RequestBudgetTests
 
         var historic = new RequestOp { RequestRange = new RangeRequest { Key = Bytes("k0"), Revision = 1 } };
         Assert.Equal(StoreError.TooExpensive, _store.Refusal(Transaction(Limits, historic, times: 1500)));
-        _store.Do<TxnResponse>(Transaction(Limits, filtered, times: 400));
+        _store.Execute<TxnResponse>(Transaction(Limits, filtered, times: 400));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class RequestBudgetTests
     public void Transaction_is_refused_when_it_would_compact_the_revision_of_its_omitted_entries()
     {
         Fill(keys: 3, bytes: 50_000);
-        _store.Do<StoreStatus>(new LimitHistory { MaxRevisions = 1 });
+        _store.Execute<StoreStatus>(new LimitHistory { MaxRevisions = 1 });
         Assert.Equal(StoreError.TooExpensive, _store.Refusal(Transaction(Limits, Read(), times: 1)));
     }
 
@@ -71,7 +71,7 @@ public sealed class RequestBudgetTests
     {
         Fill(keys: 100, bytes: 100_000);
         var allocated = GC.GetAllocatedBytesForCurrentThread();
-        var reply = _store.Do<StreamedResponse>(Transaction(limits: null, Read(), times: 127));
+        var reply = _store.Execute<StreamedResponse>(Transaction(limits: null, Read(), times: 127));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - allocated, 0, 10_000_000);
         Assert.InRange(reply.Length, 1_270_000_000, 1_271_000_000);
         Assert.Single(_store.Read("flag"));
@@ -92,9 +92,9 @@ public sealed class RequestBudgetTests
         for (var round = 0; round < 1500; round++)
         {
             foreach (var key in (string[])["a", "b", "d"])
-                _store.Do(new PutRequest { Key = Bytes(key), Value = value });
+                _store.Execute(new PutRequest { Key = Bytes(key), Value = value });
             var (request, before) = (commands.Transaction(_store.State.Revision, depth: 0), _store.State);
-            if (_store.Do(request) is not StreamedResponse reply)
+            if (_store.Execute(request) is not StreamedResponse reply)
                 continue;
             streamed++;
             var whole = new TxnRequest(request) { Limits = new ReplyLimits { InlineBytes = 64 << 20, TotalBytes = 64 << 20 } };
@@ -120,6 +120,6 @@ public sealed class RequestBudgetTests
     {
         var value = ByteString.CopyFrom(new byte[bytes]);
         for (var key = 0; key < keys; key++)
-            _store.Do<PutResponse>(new PutRequest { Key = Bytes($"k{key}"), Value = value });
+            _store.Execute<PutResponse>(new PutRequest { Key = Bytes($"k{key}"), Value = value });
     }
 }

@@ -1,50 +1,50 @@
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 
 /// <summary>Tests the opening, expiry and removal of sessions and their keys.</summary>
 public sealed class SessionTests
 {
-    private readonly LoneStore _store = new();
+    private readonly UnreplicatedStore _store = new();
 
     [Fact]
-    public void A_dead_session_is_not_revived_and_its_keys_wait_for_the_delay()
+    public void Expired_session_cannot_be_renewed_and_keeps_its_keys_for_the_lock_delay()
     {
         Open(7, lockDelayMs: 3000);
         _store.Put("lock", session: 7);
 
-        Pass(seconds: 5);
-        Assert.Empty(_store.Do<Protos.Sessions>(new KeepAlive { Ids = { 7 } }).Sessions_);
+        Advance(seconds: 5);
+        Assert.Empty(_store.Execute<Protos.Sessions>(new KeepAlive { Ids = { 7 } }).Sessions_);
         Assert.Equal(StoreError.SessionNotFound, _store.Refusal(new PutRequest { Key = Bytes("more"), Lease = 7 }));
-        Assert.Equal(0, Assert.Single(_store.Do<Protos.Sessions>(new GetSessions { Ids = { 7 } }).Sessions_).LeftMs);
+        Assert.Equal(0, Assert.Single(_store.Execute<Protos.Sessions>(new GetSessions { Ids = { 7 } }).Sessions_).LeftMs);
         Assert.Equal(["lock="], _store.Read("lock"));
 
-        Pass(seconds: 3);
+        Advance(seconds: 3);
         Assert.Empty(_store.Read("lock"));
-        Assert.Empty(_store.Do<Protos.Sessions>(new GetSessions()).Sessions_);
+        Assert.Empty(_store.Execute<Protos.Sessions>(new GetSessions()).Sessions_);
     }
 
     [Fact]
-    public void All_keys_of_a_session_go_under_one_revision()
+    public void All_keys_of_a_session_are_deleted_in_one_revision()
     {
         Open(7);
         _store.Put("b", session: 7);
         _store.Put("a", session: 7);
         _store.Put("c");
-        _store.Do<Protos.Sessions>(new CloseSession { Id = 7 });
+        _store.Execute<Protos.Sessions>(new CloseSession { Id = 7 });
         Assert.Equal(["5 -a", "5 -b"], _store.Changes(after: 4));
     }
 
     [Fact]
-    public void A_key_that_is_put_without_its_session_stays()
+    public void Key_overwritten_without_its_session_survives_the_session()
     {
         Open(7);
         _store.Put("a", session: 7);
         _store.Put("a", "kept");
-        _store.Do<Protos.Sessions>(new CloseSession { Id = 7 });
+        _store.Execute<Protos.Sessions>(new CloseSession { Id = 7 });
         Assert.Equal(["a=kept"], _store.Read("a"));
     }
 
@@ -52,19 +52,19 @@ public sealed class SessionTests
     public void A_session_without_keys_ends_without_a_revision()
     {
         Open(7);
-        Pass(seconds: 5);
+        Advance(seconds: 5);
         Assert.Equal((1, 0), (_store.State.Revision, _store.State.Sessions.Count));
     }
 
     [Fact]
-    public void Ids_that_the_store_chooses_are_never_given_out_again()
+    public void Generated_session_ids_are_never_reused()
     {
         var ids = new HashSet<long>();
         for (var i = 0; i < 100; i++)
         {
-            var id = Assert.Single(_store.Do<Protos.Sessions>(new OpenSession { TimeToLiveMs = 1000 }).Sessions_).Id;
+            var id = Assert.Single(_store.Execute<Protos.Sessions>(new OpenSession { TimeToLiveMs = 1000 }).Sessions_).Id;
             Assert.True(ids.Add(id));
-            _store.Do<Protos.Sessions>(new CloseSession { Id = id });
+            _store.Execute<Protos.Sessions>(new CloseSession { Id = id });
             _store.Restore();
         }
     }
@@ -79,22 +79,22 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Many_that_end_at_once_are_ended_in_turns()
+    public void Many_expired_sessions_are_removed_in_batches()
     {
         for (var id = 1; id <= 1000; id++)
             Open(id);
         _store.Time += TimeSpan.FromSeconds(5);
-        var turns = 0;
-        for (; _store.State.Sessions.Count > 0; turns++)
-            _store.Do(new EndSessions());
-        Assert.InRange(turns, 2, 10);
+        var batches = 0;
+        for (; _store.State.Sessions.Count > 0; batches++)
+            _store.Execute(new EndSessions());
+        Assert.InRange(batches, 2, 10);
     }
 
-    private void Open(long id, long lockDelayMs = 0) => _store.Do<Protos.Sessions>(new OpenSession { Id = id, TimeToLiveMs = 5000, LockDelayMs = lockDelayMs });
+    private void Open(long id, long lockDelayMs = 0) => _store.Execute<Protos.Sessions>(new OpenSession { Id = id, TimeToLiveMs = 5000, LockDelayMs = lockDelayMs });
 
-    private void Pass(int seconds)
+    private void Advance(int seconds)
     {
         _store.Time += TimeSpan.FromSeconds(seconds);
-        _store.Do(new EndSessions());
+        _store.Execute(new EndSessions());
     }
 }

@@ -7,7 +7,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Coordination.Tests.Store.LoneStore;
+using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 
 namespace Akka.Smr.Coordination.Tests.Store;
 

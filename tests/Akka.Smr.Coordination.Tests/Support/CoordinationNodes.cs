@@ -16,7 +16,7 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
     public const int Members = 3;
 
     /// <summary>The timeout for waits. It is generous, to allow for busy machines.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _config;
     private readonly int[] _ports = FreePorts.Take(Members + 1);
@@ -33,7 +33,7 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
     private CoordinationNodes(string config) => _config = config;
 
     /// <summary>The node without a replica.</summary>
-    public Coordination Outside => this[Members];
+    public Coordination ClientNode => this[Members];
 
     /// <summary>The coordination service of a node: 0 to 2 are the members, and 3 is the client-only node.</summary>
     public Coordination this[int node] => Coordination.Get(_systems[node]);
@@ -54,7 +54,7 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
     /// <summary>Returns the index of the current leader, which may change at any time.</summary>
     public async Task<int> Leader()
     {
-        for (var deadline = Environment.TickCount64 + (long)Patience.TotalMilliseconds; Environment.TickCount64 < deadline;)
+        for (var deadline = Environment.TickCount64 + (long)WaitTimeout.TotalMilliseconds; Environment.TickCount64 < deadline;)
         {
             var running = Enumerable.Range(0, Members).First(node => !_systems[node].WhenTerminated.IsCompleted);
             var status = await Smr.Get(_systems[running]).Status("coordination");
@@ -80,14 +80,14 @@ public sealed class CoordinationNodes : IAsyncLifetime, IAsyncDisposable
     {
         for (var node = 0; node <= Members; node++)
             Restart(node);
-        await Outside.Keys.List("there-is-none");
+        await ClientNode.Keys.List("there-is-none");
     }
 
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
         foreach (var disk in _disks)
-            KeptStorage.Forget(disk);
+            KeptStorage.Delete(disk);
     }
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();

@@ -10,30 +10,30 @@ namespace Akka.Smr.Coordination.Tests.Support;
 internal sealed class SimulatedNodes
 {
     private static readonly string[] Members = ["n1", "n2", "n3"];
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly SimulatedWorld _world;
     private readonly Func<string, Config> _config;
 
     /// <summary>Starts all nodes.</summary>
     /// <param name="world">The world.</param>
-    /// <param name="outside">The names of the nodes without a replica.</param>
-    public SimulatedNodes(SimulatedWorld world, params string[] outside)
-        : this(world, Config.Empty, outside)
+    /// <param name="clientNodes">The names of the nodes without a replica.</param>
+    public SimulatedNodes(SimulatedWorld world, params string[] clientNodes)
+        : this(world, Config.Empty, clientNodes)
     {
     }
 
     /// <summary>Starts all nodes with a configuration that takes precedence.</summary>
-    public SimulatedNodes(SimulatedWorld world, Config config, params string[] outside)
-        : this(world, _ => config, outside)
+    public SimulatedNodes(SimulatedWorld world, Config config, params string[] clientNodes)
+        : this(world, _ => config, clientNodes)
     {
     }
 
     /// <summary>Starts all nodes, each with its own configuration.</summary>
-    public SimulatedNodes(SimulatedWorld world, Func<string, Config> config, params string[] outside)
+    public SimulatedNodes(SimulatedWorld world, Func<string, Config> config, params string[] clientNodes)
     {
         (_world, _config) = (world, config);
-        foreach (var name in Members.Concat(outside))
+        foreach (var name in Members.Concat(clientNodes))
             world.AddNode(name, ConfigurationOf(name));
         foreach (var node in world.Nodes)
             Start(node.Name);
@@ -46,10 +46,10 @@ internal sealed class SimulatedNodes
     public void Start(string node) => Coordination.Get(_world[node].Start());
 
     /// <summary>Runs the simulation until the task completes, and returns its result.</summary>
-    public T Await<T>(Task<T> task) => _world.RunUntil(task, Patience);
+    public T Await<T>(Task<T> task) => _world.RunUntil(task, WaitTimeout);
 
     /// <summary>Runs the simulation until the task completes.</summary>
-    public void Await(Task task) => _world.RunUntil(task, Patience);
+    public void Await(Task task) => _world.RunUntil(task, WaitTimeout);
 
     private Config ConfigurationOf(string name) => _config(name).WithFallback(ConfigurationFactory.ParseString($$"""
         akka.smr {

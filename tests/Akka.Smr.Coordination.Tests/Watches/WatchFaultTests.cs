@@ -13,7 +13,7 @@ public sealed class WatchFaultTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void No_watch_misses_or_repeats(ulong seed) => SimulatedWorld.Run(seed, world =>
+    public void Watches_neither_miss_nor_repeat_changes_under_faults(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var nodes = new SimulatedNodes(world, "outside", "writer");
         var watches = new[] { "outside", "outside", "writer" }.Select(node => new Watcher(nodes[node].Keys)).ToList();
@@ -22,21 +22,21 @@ public sealed class WatchFaultTests
         var written = 0;
         var isWriting = true;
         var writing = Write();
-        var chance = world.RandomOf("faults");
+        var random = world.RandomOf("faults");
         for (var round = 0; round < 8; round++)
         {
-            var member = $"n{chance.Next(3) + 1}";
-            var isCutOff = chance.Next(2) == 0;
+            var member = $"n{random.Next(3) + 1}";
+            var isCutOff = random.Next(2) == 0;
             if (isCutOff)
                 world.Network.Around(member).Partition();
             else
                 world[member].Crash();
-            world.RunFor(TimeSpan.FromMilliseconds(chance.Next(8000)));
+            world.RunFor(TimeSpan.FromMilliseconds(random.Next(8000)));
             if (isCutOff)
                 world.Network.All.Heal();
             else
                 nodes.Start(member);
-            world.RunFor(TimeSpan.FromMilliseconds(chance.Next(3000)));
+            world.RunFor(TimeSpan.FromMilliseconds(random.Next(3000)));
         }
 
         isWriting = false;
@@ -67,7 +67,7 @@ public sealed class WatchFaultTests
     });
 
     [Fact]
-    public void A_member_that_is_cut_off_does_not_silence_its_watches_for_good() => SimulatedWorld.Run(5, world =>
+    public void Watch_on_a_partitioned_member_resumes_after_reconnecting() => SimulatedWorld.Run(5, world =>
     {
         var nodes = new SimulatedNodes(world, "outside");
         var watch = new Watcher(nodes["n1"].Keys);

@@ -9,10 +9,10 @@ public sealed class WatchTests(CoordinationNodes nodes)
 {
     private readonly string _prefix = nodes.NewPrefix();
 
-    private KeyStore Keys => nodes.Outside.Keys;
+    private KeyStore Keys => nodes.ClientNode.Keys;
 
     [Fact]
-    public async Task A_watch_tells_what_comes_after_the_call()
+    public async Task Watch_delivers_changes_made_after_the_call()
     {
         await Keys.Put(_prefix + "a", "before");
         var watch = Take(Keys.Watch(KeyRange.Prefix(_prefix), new WatchOptions { WithPrevious = true }), 4);
@@ -28,7 +28,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task A_watch_tells_what_has_been_since_a_revision()
+    public async Task Watch_replays_changes_from_a_given_revision()
     {
         var first = await Keys.Put(_prefix, "1");
         await Keys.Put(_prefix, "2");
@@ -61,7 +61,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task Who_is_slow_holds_up_nobody_and_misses_nothing()
+    public async Task Slow_watcher_blocks_no_other_and_misses_no_change()
     {
         await using var slow = Keys.Watch(KeyRange.Prefix(_prefix)).GetAsyncEnumerator();
         var first = slow.MoveNextAsync();
@@ -78,7 +78,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
         var revision = slow.Current.Entry.ModRevision;
         while (seen.Count < 400)
         {
-            Assert.True(await slow.MoveNextAsync().AsTask().WaitAsync(CoordinationNodes.Patience));
+            Assert.True(await slow.MoveNextAsync().AsTask().WaitAsync(CoordinationNodes.WaitTimeout));
             Assert.True(slow.Current.Entry.ModRevision > revision);
             revision = slow.Current.Entry.ModRevision;
             Assert.True(seen.Add(slow.Current.Entry.Key));
@@ -86,7 +86,7 @@ public sealed class WatchTests(CoordinationNodes nodes)
     }
 
     [Fact]
-    public async Task More_than_fits_one_answer_comes_all_the_same()
+    public async Task Lists_and_revisions_larger_than_one_reply_are_delivered_in_full()
     {
         // Deleting all keys creates one revision with more changes than fit in one reply.
         var large = new byte[1000];
@@ -117,8 +117,8 @@ public sealed class WatchTests(CoordinationNodes nodes)
     internal static async Task<List<KeyChange>> Take(IAsyncEnumerable<KeyChange> watch, int count)
     {
         var changes = new List<KeyChange>();
-        using var patience = new CancellationTokenSource(CoordinationNodes.Patience);
-        await foreach (var change in watch.WithCancellation(patience.Token))
+        using var timeout = new CancellationTokenSource(CoordinationNodes.WaitTimeout);
+        await foreach (var change in watch.WithCancellation(timeout.Token))
         {
             changes.Add(change);
             if (changes.Count == count)

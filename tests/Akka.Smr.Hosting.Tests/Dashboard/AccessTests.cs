@@ -11,7 +11,7 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
 {
     [Fact]
-    public async Task Nobody_comes_in_before_the_application_has_said_who_may()
+    public async Task Requests_are_forbidden_until_the_application_configures_authorization()
     {
         await using var site = await Site.Start(group.System, static app =>
         {
@@ -55,7 +55,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Fact]
-    public async Task Authorization_is_the_applications()
+    public async Task Authorization_policy_of_the_application_is_enforced()
     {
         await using var site = await Site.Start(
             group.System,
@@ -84,7 +84,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_change_needs_the_token_that_the_page_and_scripts_can_fetch(bool hasAntiforgery)
+    public async Task Admin_request_requires_the_antiforgery_token(bool hasAntiforgery)
     {
         await using var site = await Site.Start(group.System, add: services =>
         {
@@ -103,7 +103,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Fact]
-    public async Task What_can_not_work_is_said_when_it_is_mapped()
+    public async Task MapSmr_throws_for_an_invalid_service_configuration()
     {
         var system = Assert.Throws<InvalidOperationException>(() => WebApplication.CreateSlimBuilder().Build().MapSmr());
         Assert.Contains("AddAkka", system.Message, StringComparison.Ordinal);
@@ -114,7 +114,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Fact]
-    public async Task The_page_may_load_nothing_and_runs_only_its_own_scripts()
+    public async Task Content_security_policy_allows_only_scripts_with_a_per_response_nonce()
     {
         await using var site = await Site.Start(group.System);
         var first = await site.Http.GetAsync("smr");

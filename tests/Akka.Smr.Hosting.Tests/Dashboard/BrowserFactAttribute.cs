@@ -22,13 +22,13 @@ public sealed class BrowserFactAttribute : FactAttribute
         ? named
         : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .SelectMany(static folder => Names.Select(name => Path.Combine(folder, name)))
-            .FirstOrDefault(static file => File.Exists(file) && Answers(file));
+            .FirstOrDefault(static file => File.Exists(file) && IsWorkingBrowser(file));
 
     /// <summary>
     /// Some distributions install a stub that only explains how to get a browser. Windows has no such stub, and the check would open a
     /// window there.
     /// </summary>
-    private static bool Answers(string file)
+    private static bool IsWorkingBrowser(string file)
     {
         if (OperatingSystem.IsWindows())
             return true;

@@ -29,22 +29,22 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await tab.Page.GetByLabel("Address").FillAsync(group.Nodes.AddressOf("n4"));
         await tab.Press("Continue");
         await tab.Shows("Are you sure?");
-        await tab.Hear("Done: n4 is a voter.", () => tab.Press("Add"));
+        await tab.ExpectNotification("Done: n4 is a voter.", () => tab.Press("Add"));
 
         await tab.Press("Manage n4");
         await tab.Page.GetByText("Transfer leadership to it").ClickAsync();
-        await tab.Hear("Done: n4 leads.", () => tab.Press("Transfer"));
+        await tab.ExpectNotification("Done: n4 leads.", () => tab.Press("Transfer"));
         await tab.Shows("n4 leads. All members are up to date.");
 
         await tab.Press("Manage n4");
         await tab.Page.GetByText("Remove from the group").ClickAsync();
         await tab.Shows("It is the leader, so another member will take over.");
         await tab.Press("Remove");
-        await Patience.Until("n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
+        await Polling.Until("n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
     }
 
     [BrowserFact]
-    public async Task The_keyboard_is_enough_and_enter_alone_changes_nothing()
+    public async Task Dashboard_works_by_keyboard_and_Enter_alone_confirms_nothing()
     {
         await using var tab = await Tab.Open();
         await tab.Page.GotoAsync($"{_site.Url}smr");
@@ -56,20 +56,20 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.Shows("Are you sure?");
         await tab.Page.Keyboard.PressAsync("Enter");
-        await Patience.Until("the question is gone", () => tab.Page.Locator("dialog[open]").CountAsync(), count => count == 0);
+        await Polling.Until("the question is gone", () => tab.Page.Locator("dialog[open]").CountAsync(), count => count == 0);
         Assert.Equal(0, changes);
 
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.Shows("Are you sure?");
         await tab.Page.Keyboard.PressAsync("Tab");
-        await tab.Hear("Done: another member leads.", () => tab.Page.Keyboard.PressAsync("Enter"));
+        await tab.ExpectNotification("Done: another member leads.", () => tab.Page.Keyboard.PressAsync("Enter"));
         Assert.Equal(1, changes);
     }
 
     [BrowserFact]
-    public async Task A_member_that_does_not_answer_is_shown_so()
+    public async Task Unresponsive_member_is_shown_as_such()
     {
-        await using var nodes = await Nodes.Found(3);
+        await using var nodes = await Nodes.Bootstrap(3);
         await using var site = await Site.Start(nodes["n1"]);
         await using var tab = await Tab.Open(scheme: ColorScheme.Dark);
         await tab.Page.GotoAsync($"{site.Url}smr");
@@ -83,7 +83,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     }
 
     [BrowserFact]
-    public async Task What_members_say_is_text_and_fits_a_phone()
+    public async Task Member_data_is_escaped_and_fits_a_phone_screen()
     {
         const string nasty = "<img src=x onerror=alert(1)><script>alert(2)</script>";
         var view = await _site.Get("smr/store/members");
@@ -103,31 +103,31 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     }
 
     [BrowserFact]
-    public async Task A_hidden_page_asks_for_nothing()
+    public async Task Hidden_page_stops_polling()
     {
         const string hide = "isHidden => { Object.defineProperty(document, 'hidden', { configurable: true, get: () => isHidden }); document.dispatchEvent(new Event('visibilitychange')); }";
         await using var tab = await Tab.Open();
         await tab.Page.Clock.InstallAsync();
         await tab.Page.GotoAsync($"{_site.Url}smr");
         await tab.Shows("leads.");
-        var looks = 0;
-        tab.Page.Request += (_, request) => looks += request.Url.EndsWith("/groups", StringComparison.Ordinal) ? 1 : 0;
-        await LooksAgain();
+        var polls = 0;
+        tab.Page.Request += (_, request) => polls += request.Url.EndsWith("/groups", StringComparison.Ordinal) ? 1 : 0;
+        await AwaitPoll();
 
         await tab.Page.EvaluateAsync(hide, true);
-        looks = 0;
+        polls = 0;
         await tab.Page.Clock.RunForAsync(60_000);
-        Assert.Equal(0, looks);
+        Assert.Equal(0, polls);
 
         await tab.Page.EvaluateAsync(hide, false);
-        await LooksAgain();
+        await AwaitPoll();
 
-        Task LooksAgain() => Patience.Until(
+        Task AwaitPoll() => Polling.Until(
             "it asks",
             async () =>
             {
                 await tab.Page.Clock.RunForAsync(1000);
-                return looks;
+                return polls;
             },
             seen => seen > 0);
     }

@@ -9,7 +9,7 @@ public class DurationWindowTests
     private readonly Clock _clock = new();
 
     [Fact]
-    public void Quantiles_are_a_tenth_off_at_the_most()
+    public void Quantiles_are_accurate_to_10_percent()
     {
         var window = new DurationWindow(_clock);
         Assert.Null(window.Read());
@@ -22,7 +22,7 @@ public class DurationWindowTests
     }
 
     [Fact]
-    public void What_is_older_than_a_minute_is_forgotten()
+    public void Samples_older_than_a_minute_are_dropped()
     {
         var window = new DurationWindow(_clock);
         window.Add(0.001);
@@ -36,7 +36,7 @@ public class DurationWindowTests
     }
 
     [Fact]
-    public void A_replica_that_begins_anew_has_not_done_in_a_second_what_it_learns_then()
+    public void Commit_rate_ignores_the_index_jump_after_a_replica_restart()
     {
         var traffic = new GroupStatistics(_clock);
         foreach (var index in new[] { 100, 150, 0, 5000, 5010 })

@@ -10,7 +10,7 @@ public sealed class GroupOfOne : IAsyncLifetime
 
     public ActorSystem System => _nodes["n1"];
 
-    public async Task InitializeAsync() => _nodes = await Nodes.Found(1);
+    public async Task InitializeAsync() => _nodes = await Nodes.Bootstrap(1);
 
     public async Task DisposeAsync() => await _nodes.DisposeAsync();
 }

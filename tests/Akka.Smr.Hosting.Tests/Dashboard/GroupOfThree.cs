@@ -6,7 +6,7 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 public sealed class GroupOfThree : IAsyncLifetime
 {
     // Long timeouts for busy machines: a leader may be silent for a second, and a joining node may be slow to report its identity.
-    private const string Patient = """
+    private const string LongTimeouts = """
         smr.group { request-timeout = 60 s, raft { election-timeout-min = 3 s, election-timeout-max = 4 s, leadership-transfer-timeout = 30 s } }
         """;
 
@@ -15,7 +15,7 @@ public sealed class GroupOfThree : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (BrowserFactAttribute.Browser is not null)
-            Nodes = await Nodes.Found(3, spare: 1, Patient);
+            Nodes = await Nodes.Bootstrap(3, spare: 1, LongTimeouts);
     }
 
     public async Task DisposeAsync()

@@ -16,7 +16,7 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     public async Task DisposeAsync() => await _site.DisposeAsync();
 
     [Fact]
-    public async Task All_that_a_replica_says_can_be_read()
+    public async Task Group_list_status_log_and_digest_are_readable()
     {
         var summary = (await _site.Get("smr/groups"))["groups"]!.AsArray().Single()!;
         Assert.Equal(("store", "Leader", "n1", true), ((string?)summary["name"], (string?)summary["role"], (string?)summary["leader"], (bool)summary["healthy"]!));
@@ -32,7 +32,7 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     public async Task A_snapshot_is_taken_on_the_member_that_is_named()
     {
         await Done("snapshot?on=n1", "");
-        await Patience.Until("its size is told", () => _site.Get("smr/store/status"), status => (long)status["snapshot_bytes"]! > 0);
+        await Polling.Until("its size is told", () => _site.Get("smr/store/status"), status => (long)status["snapshot_bytes"]! > 0);
         Assert.Equal(0, (long?)(await _site.Get("smr/store/status"))["missing_events"]);
         var events = (await _site.Get("smr/store/members"))["events"]!.AsArray();
         Assert.Contains(events, happened => ((string)happened!["text"]!).StartsWith("A snapshot covers the log up to", StringComparison.Ordinal));
@@ -70,22 +70,22 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     [InlineData("members", """{"prioritize":{"name":"n1"}}""", "priority is missing")]
     [InlineData("lease", """{"duration_ms":-1}""", "duration_ms must be between 0 and 86400000")]
     [InlineData("sessions", """{"window_commands":2147483648}""", "window_commands must be between")]
-    public async Task Nonsense_is_refused_with_what_is_wrong(string path, string body, string expected) =>
+    public async Task Malformed_request_returns_400_with_the_reason(string path, string body, string expected) =>
         Assert.Contains(expected, await Refused(path, body, HttpStatusCode.BadRequest), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("""{"promote":"n8"}""", "No member is called n8: choose one of n1.")]
     [InlineData("""{"promote":{"name":8}}""", "No member is called 8")]
     [InlineData("""{"prioritize":{"name":"n1","priority":4}}""", "0 to 3")]
-    public async Task What_the_group_refuses_is_a_conflict(string body, string expected) =>
+    public async Task Change_rejected_by_the_group_returns_409(string body, string expected) =>
         Assert.Contains(expected, await Refused("members", body, HttpStatusCode.Conflict), StringComparison.Ordinal);
 
     [Fact]
-    public async Task Who_has_nobody_to_hand_leadership_over_to_is_told_to_add_somebody() =>
+    public async Task Leadership_transfer_without_another_member_suggests_adding_one() =>
         Assert.Contains("add one first", await Refused("transfer", "{}", HttpStatusCode.ServiceUnavailable), StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_group_that_is_not_here_is_not_found()
+    public async Task Unknown_group_returns_404()
     {
         var answer = await _site.Http.GetAsync("smr/nobody/status");
         Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);

@@ -18,15 +18,15 @@ public sealed class LiveMajorityTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _nodes = await Nodes.Found(3, settings: "smr.group.raft { election-timeout-min = 2 s, election-timeout-max = 3 s }");
+        _nodes = await Nodes.Bootstrap(3, settings: "smr.group.raft { election-timeout-min = 2 s, election-timeout-max = 3 s }");
         _site = await Site.Start(_nodes["n1"]);
         await _nodes.Stop("n3");
 
         // A new leader has had no response from n3, however recently it stopped.
         var term = (await Client.Status()).Term;
-        await Patience.Until("n1 leads", () => Client.TransferLeadership("n1"), result => result.IsDone);
-        await Patience.Until("n2 leads", () => Client.TransferLeadership("n2"), result => result.IsDone);
-        await Patience.Until("n1 follows n2", () => Client.Status(), status => status.Leader == "n2" && status.Term > term);
+        await Polling.Until("n1 leads", () => Client.TransferLeadership("n1"), result => result.IsDone);
+        await Polling.Until("n2 leads", () => Client.TransferLeadership("n2"), result => result.IsDone);
+        await Polling.Until("n1 follows n2", () => Client.Status(), status => status.Leader == "n2" && status.Term > term);
     }
 
     public async Task DisposeAsync()
@@ -38,17 +38,17 @@ public sealed class LiveMajorityTests : IAsyncLifetime
     [Fact]
     public async Task Removal_is_refused_unless_it_is_forced()
     {
-        var refused = await Patience.Until(
+        var refused = await Polling.Until(
             "it is refused", () => Client.RemoveMember("n1"), result => result.Rejection == SmrRejection.InvalidChange);
         Assert.Contains("Voters that do not respond: n3.", refused.Detail, StringComparison.Ordinal);
 
-        var answer = await Patience.Until(
+        var answer = await Polling.Until(
             "it is refused", () => _site.Change("smr/store", "members", """{"remove":"n1"}"""),
             answer => answer.StatusCode == HttpStatusCode.Conflict);
         Assert.Equal("no_live_majority", (string?)(await answer.Content.ReadFromJsonAsync<JsonObject>())!["error"]);
         var malformed = await _site.Change("smr/store", "members", """{"remove":"n1","force":"yes"}""");
         Assert.Contains("force must be true or false", await malformed.Content.ReadAsStringAsync(), StringComparison.Ordinal);
-        await Patience.Until("a command is done", () => Client.Execute<Text>(new Text("after")), result => result.IsDone);
+        await Polling.Until("a command is done", () => Client.Execute<Text>(new Text("after")), result => result.IsDone);
 
         await _site.Change("smr/store", "members", """{"remove":"n1","force":true}""");
         await UntilRemovalHasStarted();
@@ -72,6 +72,6 @@ public sealed class LiveMajorityTests : IAsyncLifetime
         await UntilRemovalHasStarted();
     }
 
-    private async Task UntilRemovalHasStarted() => await Patience.Until(
+    private async Task UntilRemovalHasStarted() => await Polling.Until(
         "the removal has started", () => Smr.Get(_nodes["n2"]).Client("store").Status(), status => status.IntendedMembers.Count == 2);
 }

@@ -11,12 +11,12 @@ public sealed class MembersTests : IAsyncLifetime
 {
     private Nodes _nodes = null!;
 
-    public async Task InitializeAsync() => _nodes = await Nodes.Found(2, spare: 2);
+    public async Task InitializeAsync() => _nodes = await Nodes.Bootstrap(2, spare: 2);
 
     public async Task DisposeAsync() => await _nodes.DisposeAsync();
 
     [Fact]
-    public async Task A_node_without_a_replica_shows_the_members_the_change_under_way_and_who_is_silent()
+    public async Task Proxy_only_node_shows_members_pending_changes_and_unresponsive_members()
     {
         await using var site = await Site.Start(_nodes.Start("n3", hasReplica: false));
         var view = await Until(site, "both answer", view => Members(view).Count(member => (bool)member["answers"]!) == 2);
@@ -26,7 +26,7 @@ public sealed class MembersTests : IAsyncLifetime
 
         // A stopped learner cannot catch up, so its promotion stays pending.
         _nodes.Start("n4");
-        await Patience.Until(
+        await Polling.Until(
             "n4 is added", () => site.Change("smr/store", "members", $$$"""{"add":{"name":"n4","address":"{{{_nodes.AddressOf("n4")}}}"}}"""), answer => answer.IsSuccessStatusCode);
         await _nodes.Stop("n4");
         var promotion = site.Change("smr/store", "members", """{"promote":"n4"}""");
@@ -48,6 +48,6 @@ public sealed class MembersTests : IAsyncLifetime
 
     private static JsonObject[] Members(JsonObject view) => [.. view["members"]!.AsArray().Select(member => member!.AsObject())];
 
-    private static Task<JsonObject> Until(Site site, string expected, Predicate<JsonObject> isSo) =>
-        Patience.Until(expected, () => site.Get("smr/store/members"), isSo);
+    private static Task<JsonObject> Until(Site site, string expected, Predicate<JsonObject> condition) =>
+        Polling.Until(expected, () => site.Get("smr/store/members"), condition);
 }

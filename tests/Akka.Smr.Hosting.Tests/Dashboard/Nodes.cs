@@ -8,15 +8,15 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 internal sealed class Nodes : IAsyncDisposable
 {
     private readonly int[] _ports;
-    private readonly int _founders;
+    private readonly int _initialMembers;
     private readonly string _settings;
     private readonly Dictionary<string, ActorSystem> _running = new(StringComparer.Ordinal);
 
-    private Nodes(int founders, int spare, string settings)
+    private Nodes(int initialMembers, int spare, string settings)
     {
-        (_founders, _settings) = (founders, settings);
-        _ports = FreePorts.Take(founders + spare);
-        for (var node = 1; node <= founders; node++)
+        (_initialMembers, _settings) = (initialMembers, settings);
+        _ports = FreePorts.Take(initialMembers + spare);
+        for (var node = 1; node <= initialMembers; node++)
             Start($"n{node}");
     }
 
@@ -26,10 +26,10 @@ internal sealed class Nodes : IAsyncDisposable
     /// Starts the initial members and waits until a command succeeds. Optionally reserves addresses for spare nodes and applies additional
     /// settings.
     /// </summary>
-    public static async Task<Nodes> Found(int founders, int spare = 0, string settings = "")
+    public static async Task<Nodes> Bootstrap(int initialMembers, int spare = 0, string settings = "")
     {
-        var nodes = new Nodes(founders, spare, settings);
-        await Patience.Until("a command is done", () => Smr.Get(nodes["n1"]).Client("store").Execute<Text>(new Text("hello")), result => result.IsDone);
+        var nodes = new Nodes(initialMembers, spare, settings);
+        await Polling.Until("a command is done", () => Smr.Get(nodes["n1"]).Client("store").Execute<Text>(new Text("hello")), result => result.IsDone);
         return nodes;
     }
 
@@ -39,7 +39,7 @@ internal sealed class Nodes : IAsyncDisposable
     /// <summary>Starts a node, by default with a replica. The replica of a spare node waits to be added.</summary>
     public ActorSystem Start(string name, bool hasReplica = true)
     {
-        var members = Enumerable.Range(1, _founders).Select(node => $"\"n{node}=akka.tcp://store@{AddressOf($"n{node}")}\"");
+        var members = Enumerable.Range(1, _initialMembers).Select(node => $"\"n{node}=akka.tcp://store@{AddressOf($"n{node}")}\"");
         var system = ActorSystem.Create("store", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = ERROR
@@ -49,7 +49,7 @@ internal sealed class Nodes : IAsyncDisposable
               persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
               smr.node-name = {{name}}
               smr.group.allow-volatile-journal = on
-              smr.groups.store { members = [{{string.Join(", ", members)}}], bootstrap = {{(name[^1] - '0' <= _founders ? "new" : "join")}} }
+              smr.groups.store { members = [{{string.Join(", ", members)}}], bootstrap = {{(name[^1] - '0' <= _initialMembers ? "new" : "join")}} }
               {{_settings}}
             }
             """).WithFallback(SmrDefaults.Config));

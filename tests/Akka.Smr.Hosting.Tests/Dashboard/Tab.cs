@@ -6,11 +6,11 @@ namespace Akka.Smr.Hosting.Tests.Dashboard;
 /// <summary>A page in its own browser. Console errors and warnings fail the test when the tab is disposed.</summary>
 internal sealed class Tab : IAsyncDisposable
 {
-    private const int PatienceMilliseconds = 120_000;
+    private const int TimeoutMilliseconds = 120_000;
 
     private readonly IPlaywright _playwright;
     private readonly IBrowser _browser;
-    private readonly List<string> _complaints = [];
+    private readonly List<string> _errors = [];
     private string? _tolerated;
 
     private Tab(IPlaywright playwright, IBrowser browser, IPage page)
@@ -20,9 +20,9 @@ internal sealed class Tab : IAsyncDisposable
         {
             if (message.Type is "error" or "warning"
                 && (_tolerated is null || !message.Text.StartsWith(_tolerated, StringComparison.Ordinal)))
-                _complaints.Add(message.Text);
+                _errors.Add(message.Text);
         };
-        page.PageError += (_, error) => _complaints.Add(error);
+        page.PageError += (_, error) => _errors.Add(error);
     }
 
     public IPage Page { get; }
@@ -30,14 +30,14 @@ internal sealed class Tab : IAsyncDisposable
     public static async Task<Tab> Open(int width = 1280, ColorScheme scheme = ColorScheme.Light)
     {
         var playwright = await Playwright.CreateAsync();
-        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = BrowserFactAttribute.Browser, Args = ["--no-sandbox", "--disable-dev-shm-usage"], Timeout = PatienceMilliseconds });
+        var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = BrowserFactAttribute.Browser, Args = ["--no-sandbox", "--disable-dev-shm-usage"], Timeout = TimeoutMilliseconds });
         var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = scheme });
-        page.SetDefaultTimeout(PatienceMilliseconds);
+        page.SetDefaultTimeout(TimeoutMilliseconds);
         return new Tab(playwright, browser, page);
     }
 
     /// <summary>Ignores console messages that start with this text.</summary>
-    public void Tolerate(string complaint) => _tolerated = complaint;
+    public void Tolerate(string prefix) => _tolerated = prefix;
 
     /// <summary>Waits until the page shows the text.</summary>
     public async Task Shows(string text) => await Page.GetByText(text).First.WaitForAsync();
@@ -48,17 +48,17 @@ internal sealed class Tab : IAsyncDisposable
     /// <summary>
     /// Runs an action and waits for its notification. Notifications disappear automatically, so the wait starts before the action.
     /// </summary>
-    public async Task Hear(string news, Func<Task> after)
+    public async Task ExpectNotification(string notification, Func<Task> action)
     {
-        var told = Shows(news);
-        await after();
-        await told;
+        var shown = Shows(notification);
+        await action();
+        await shown;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _browser.DisposeAsync();
         _playwright.Dispose();
-        Assert.Empty(_complaints);
+        Assert.Empty(_errors);
     }
 }

@@ -14,7 +14,7 @@ public sealed class LeaseTests
     private const string Namespace = "namespace Akka.Smr.Hosting.Tests.Leases;\n\n";
 
     [Fact]
-    public async Task Nodes_have_leases_from_each_other_and_a_node_that_is_no_member_from_them()
+    public async Task Non_member_node_acquires_a_lease_from_the_hosted_group()
     {
         await using var hosts = new TestHosts(3);
         for (var node = 0; node < 3; node++)
@@ -23,11 +23,11 @@ public sealed class LeaseTests
         var outsider = await hosts.Start(3, akka => akka.WithLeases(hosts.Members, hosts.FolderOf(3)));
         Assert.Equal(SmrLease.ConfigPath, new SplitBrainResolverSettings(outsider.System().Settings.Config).LeaseMajoritySettings.LeaseImplementation);
         var lease = LeaseProvider.Get(outsider.System()).GetLease("any", SmrLease.ConfigPath, "outsider");
-        Assert.True(await lease.Acquire().WaitAsync(Patience.Long));
+        Assert.True(await lease.Acquire().WaitAsync(Polling.DefaultTimeout));
     }
 
     [Fact]
-    public async Task Options_go_over_the_defaults()
+    public async Task Options_override_the_defaults()
     {
         var port = FreePorts.Take(1)[0];
         using var host = TestHosts.Build(port, akka => akka.WithSmrLease(options =>

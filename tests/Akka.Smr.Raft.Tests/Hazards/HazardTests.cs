@@ -6,7 +6,7 @@ namespace Akka.Smr.Raft.Tests.Hazards;
 public sealed class HazardTests
 {
     [Fact]
-    public void Every_hazard_is_answered_by_a_test()
+    public void Every_hazard_is_covered_by_a_test()
     {
         var tests = HazardMap.Read();
         var unanswered = HazardCatalogue.All.Where(hazard => !tests.ContainsKey(hazard.Number)).Select(hazard => hazard.Number);
@@ -18,7 +18,7 @@ public sealed class HazardTests
         Assert.Empty(HazardMap.Read().Keys.Except(HazardCatalogue.All.Select(hazard => hazard.Number)));
 
     [Fact]
-    public void The_list_under_version_control_is_what_the_tests_say()
+    public void Committed_hazard_list_matches_the_test_attributes()
     {
         if (ScenarioFolder.IsRewriting)
             File.WriteAllText(HazardMap.File, HazardMap.Render());
@@ -26,7 +26,7 @@ public sealed class HazardTests
     }
 
     [Fact]
-    public void The_map_reads_an_attribute_as_the_runner_does()
+    public void Hazard_map_finds_every_attribute_that_reflection_finds()
     {
         // Reads this assembly's traits by reflection, to verify the source parsing.
         var own = typeof(HazardTests).Assembly.GetTypes()

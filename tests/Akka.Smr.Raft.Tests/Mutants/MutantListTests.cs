@@ -11,7 +11,7 @@ namespace Akka.Smr.Raft.Tests.Mutants;
 /// </summary>
 public sealed partial class MutantListTests
 {
-    private const int FewestMutants = 40;
+    private const int MinMutants = 40;
 
     public static TheoryData<string> Names => new(All.Select(mutant => mutant.Name));
 
@@ -44,10 +44,10 @@ public sealed partial class MutantListTests
     }
 
     [Fact]
-    public void There_are_enough_mutants() => Assert.InRange(All.Count, FewestMutants, int.MaxValue);
+    public void There_are_enough_mutants() => Assert.InRange(All.Count, MinMutants, int.MaxValue);
 
     [Fact]
-    public void Every_mutant_stands_in_the_table_of_kills()
+    public void Every_mutant_is_listed_in_the_kill_table()
     {
         var table = File.ReadAllText(Path.Combine(Root, "tests", "mutants", KillTable.FileName));
         Assert.All(All, mutant => Assert.Contains($"| {mutant.Name} |", table, StringComparison.Ordinal));
@@ -57,7 +57,7 @@ public sealed partial class MutantListTests
     [InlineData("a text", 0)]
     [InlineData("a line of text", 1)]
     [InlineData("line line", 2)]
-    public void A_text_that_is_missing_or_ambiguous_makes_no_mutant(string source, int occurrences)
+    public void Mutant_with_missing_or_ambiguous_text_cannot_be_applied(string source, int occurrences)
     {
         var mutant = new Mutant("name", "rule", "file", "line", "other", []);
 
@@ -72,7 +72,7 @@ public sealed partial class MutantListTests
     [InlineData("[one]\nrule: r\nfile: f\ntext: t\ntext: u\nwith: w\nkiller: rules")]
     [InlineData("[one]\nrule: r\nfile: f\ntext: t\nwith: w\nkiller: nobody")]
     [InlineData("rule: r")]
-    public void A_list_that_says_too_little_is_refused(string text) =>
+    public void Incomplete_or_malformed_mutant_list_is_rejected(string text) =>
         Assert.Throws<InvalidDataException>(() => MutantList.Read(text.Split('\n')));
 
     /// <summary>Reads <c>Class.Method</c> of a project's public methods from its sources, and the names of its transcripts.</summary>

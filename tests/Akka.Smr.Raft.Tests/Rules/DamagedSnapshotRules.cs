@@ -15,115 +15,115 @@ public sealed class DamagedSnapshotRules
     private static readonly RaftOptions Small = new() { SnapshotAfterEntries = 4, TrailingEntries = 0 };
 
     [Fact]
-    public void Another_one_is_taken_at_once_though_there_is_nothing_new_to_save_and_the_follower_gets_that()
+    public void Corrupt_snapshot_is_replaced_immediately_without_new_entries_and_sent_to_the_follower()
     {
         var group = Sending(out var damaged);
 
-        Find(group, damaged);
+        ReportCorruption(group, damaged);
 
-        var next = Assert.Single(group[1].Asked(EffectKind.TakeSnapshot)).Snapshot;
+        var next = Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot)).Snapshot;
         Assert.Equal((damaged.Id, damaged.Configuration), (next.Id, next.Configuration));
         group.Run(TimeSpan.FromSeconds(1));
-        Assert.Empty(group[1].Asked(EffectKind.SendSnapshot));
+        Assert.Empty(group[1].EffectsOf(EffectKind.SendSnapshot));
 
         SnapshotRules.FinishSnapshot(group[1]);
         group.Run(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(next.Id, Assert.Single(group[1].Asked(EffectKind.SendSnapshot)).Snapshot.Id);
+        Assert.Equal(next.Id, Assert.Single(group[1].EffectsOf(EffectKind.SendSnapshot)).Snapshot.Id);
     }
 
     [Fact]
-    public void Nothing_needs_to_be_committed_for_it_so_that_the_follower_may_be_the_one_that_the_quorum_lacks()
+    public void Corrupt_snapshot_is_replaced_without_a_commit_when_the_quorum_needs_the_receiving_follower()
     {
         var group = Sending(out var damaged);
         group[2].Crash();
-        Find(group, damaged);
+        ReportCorruption(group, damaged);
         SnapshotRules.FinishSnapshot(group[1]);
-        group.RunUntil(() => group[1].Asked(EffectKind.SendSnapshot).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.SendSnapshot).Any());
 
-        group[3].Step(Input.SnapshotStaged(group[1].Asked(EffectKind.SendSnapshot).Last().Snapshot.Transfer));
+        group[3].Step(Input.SnapshotStaged(group[1].EffectsOf(EffectKind.SendSnapshot).Last().Snapshot.Transfer));
         group.Propose(group[1], "y");
 
         group.RunUntil(() => group[1].Commands.Last() == "y");
     }
 
     [Fact]
-    public void One_that_is_being_taken_will_do()
+    public void Snapshot_in_progress_replaces_the_corrupt_one()
     {
         var group = Sending(out var damaged);
         group.Propose(group[1], "y");
         group.Settle();
         group[1].Step(Input.SnapshotWanted());
-        Assert.Single(group[1].Asked(EffectKind.TakeSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot));
 
-        Find(group, damaged);
+        ReportCorruption(group, damaged);
         SnapshotRules.FinishSnapshot(group[1]);
         group.Run(TimeSpan.FromSeconds(1));
         group.Propose(group[1], "z");
         group.Settle();
 
-        Assert.Single(group[1].Asked(EffectKind.TakeSnapshot));
-        Assert.Single(group[1].Asked(EffectKind.SendSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.SendSnapshot));
     }
 
     [Fact]
-    public void A_leader_that_can_take_no_other_hands_over_to_a_member_that_needs_none()
+    public void Leader_that_cannot_replace_its_snapshot_transfers_leadership_to_an_up_to_date_member()
     {
         var group = Sending(out var damaged);
-        Find(group, damaged);
-        group.Forget();
+        ReportCorruption(group, damaged);
+        group.ClearRecorded();
 
         group[1].Step(Input.SnapshotNotTaken());
         group.RunUntil(() => group.Leader == group[2]);
 
         // The former leader still needs a snapshot of its own to restart from.
-        group.RunUntil(() => group[1].Asked(EffectKind.TakeSnapshot).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.TakeSnapshot).Any());
     }
 
     [Fact]
-    public void It_leads_on_while_everybody_else_needs_a_snapshot_too_and_tries_again()
+    public void Leader_that_cannot_replace_its_snapshot_keeps_leading_when_no_member_is_up_to_date()
     {
         var group = Sending(out var damaged);
         group[2].Crash();
         group.Run(2 * group.Options.ElectionTimeoutMin);
-        Find(group, damaged);
-        group[1].Forget();
+        ReportCorruption(group, damaged);
+        group[1].ClearRecorded();
 
         group[1].Step(Input.SnapshotNotTaken());
         group.Propose(group[1], "y");
 
-        Assert.Single(group[1].Asked(EffectKind.Admitted));
+        Assert.Single(group[1].EffectsOf(EffectKind.Admitted));
     }
 
     [Fact]
-    public void What_is_said_of_an_older_one_means_nothing()
+    public void Corruption_report_for_another_snapshot_is_ignored()
     {
         var group = Sending(out var damaged);
 
         group[1].Step(Input.SnapshotDamaged(damaged.Transfer with { Digest = 1 }));
 
-        Assert.Empty(group[1].Asked(EffectKind.TakeSnapshot));
-        Assert.False(group[1].State.IsSnapshotDamaged);
+        Assert.Empty(group[1].EffectsOf(EffectKind.TakeSnapshot));
+        Assert.False(group[1].State.IsSnapshotCorrupt);
     }
 
     /// <summary>Returns a group of three: member 1 leads, member 2 is up to date, and member 3 is being sent the snapshot.</summary>
     private static TestGroup Sending(out SnapshotMeta sent)
     {
-        var group = TestGroup.Led(3, Small);
+        var group = TestGroup.WithLeader(3, Small);
         group[3].Crash();
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         group.Settle();
         SnapshotRules.FinishSnapshot(group[1]);
         group[3].Restart();
-        group.RunUntil(() => group[1].Asked(EffectKind.SendSnapshot).Any());
-        sent = group[1].Asked(EffectKind.SendSnapshot).Single().Snapshot;
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.SendSnapshot).Any());
+        sent = group[1].EffectsOf(EffectKind.SendSnapshot).Single().Snapshot;
         Assert.Equal(group[1].Replica.LastEntry, sent.Id);
-        group.Forget();
+        group.ClearRecorded();
         return group;
     }
 
-    private static void Find(TestGroup group, SnapshotMeta damaged)
+    private static void ReportCorruption(TestGroup group, SnapshotMeta damaged)
     {
         group[1].Step(Input.SnapshotDamaged(damaged.Transfer));
         group[1].Step(Input.SnapshotSendEnded(new MemberId(3), damaged.Transfer, false));

@@ -29,7 +29,7 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(10)]
-    public void Timeouts_are_drawn_from_seed_member_term_and_attempt_alone()
+    public void Election_timeout_depends_only_on_seed_member_term_and_attempt()
     {
         var options = new RaftOptions { Seed = 7 };
         var turn = new CampaignOrder(1, 3, 0);
@@ -51,7 +51,7 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(10)]
-    public void Members_that_time_out_in_one_term_have_turns_and_keep_apart()
+    public void Election_timeouts_of_one_term_are_staggered_across_members()
     {
         var options = new RaftOptions();
         var part = (options.ElectionTimeoutMax - options.ElectionTimeoutMin) / 5;
@@ -76,22 +76,22 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(10)]
-    public void A_turn_is_drawn_anew_in_each_term()
+    public void Campaign_order_is_redrawn_in_each_term()
     {
         var group = TestGroup.Of(5);
         for (var term = 1; term <= 10; term++)
         {
-            group.Say(group[5], group[1], term, new Heartbeat(1, 0, LogIndex.Zero, 0));
-            Assert.Equal(CampaignOrder.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Turn);
+            group.Inject(group[5], group[1], term, new Heartbeat(1, 0, LogIndex.Zero, 0));
+            Assert.Equal(CampaignOrder.Draw(group.Id, group[1].Replica.Configuration, group[1].Identity, new Term(term)), group[1].State.Order);
         }
     }
 
     [Fact]
-    public void Of_members_of_different_priority_the_highest_has_the_first_turn()
+    public void Member_with_the_highest_priority_is_first_in_the_campaign_order()
     {
         var configuration = Configuration.Create(Enumerable.Range(1, 4).Select(number => new Member(TestGroup.Named(number), MemberRole.Voter, Priority: (byte)(number - 1))));
         for (var term = 1; term <= 10; term++)
-            Assert.Equal([3, 2, 1, 0], Enumerable.Range(1, 4).Select(number => TurnOf(configuration, number, new Term(term)).Place));
+            Assert.Equal([3, 2, 1, 0], Enumerable.Range(1, 4).Select(number => TurnOf(configuration, number, new Term(term)).Position));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class ElectionRules
 
         Assert.Equal(RoleKind.PreCandidate, group[1].Replica.Role);
         Assert.Equal(Term.Zero, group[1].Replica.Term);
-        Assert.All(group[1].Said, envelope => Assert.Equal(new Term(1), envelope.Term));
+        Assert.All(group[1].Sent, envelope => Assert.Equal(new Term(1), envelope.Term));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class ElectionRules
         var group = TestGroup.Of(3);
         VoteRules.StartCampaign(group, 1);
 
-        group.Say(group[2], group[1], 9, new PreVoteResponse(true));
+        group.Inject(group[2], group[1], 9, new PreVoteResponse(true));
 
         Assert.Equal(RoleKind.PreCandidate, group[1].Replica.Role);
     }
@@ -150,15 +150,15 @@ public sealed class ElectionRules
     [Fact]
     [Hazard(4)]
     [Hazard(6)]
-    public void Who_hears_its_leader_grants_no_pre_vote()
+    public void Member_in_contact_with_its_leader_grants_no_pre_vote()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[3], group[2], 2, new PreVote(new EntryId(new LogIndex(9), new Term(1))));
-        group.Say(group[3], group[1], 2, new PreVote(new EntryId(new LogIndex(9), new Term(1))));
+        group.Inject(group[3], group[2], 2, new PreVote(new EntryId(new LogIndex(9), new Term(1))));
+        group.Inject(group[3], group[1], 2, new PreVote(new EntryId(new LogIndex(9), new Term(1))));
 
-        Assert.False(Assert.Single(group[2].SaidTo<PreVoteResponse>(group[3])).Granted);
-        Assert.False(Assert.Single(group[1].SaidTo<PreVoteResponse>(group[3])).Granted);
+        Assert.False(Assert.Single(group[2].SentTo<PreVoteResponse>(group[3])).Granted);
+        Assert.False(Assert.Single(group[1].SentTo<PreVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class ElectionRules
     [Hazard(7)]
     public void An_isolated_member_comes_back_without_a_higher_term()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Isolate(group[3]);
         group.Run(TimeSpan.FromSeconds(20));
         group.Heal();
@@ -178,10 +178,10 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(12)]
-    public void After_a_long_pause_a_follower_reads_its_mail_before_it_campaigns()
+    public void Follower_does_not_campaign_on_the_first_timer_after_a_long_pause()
     {
-        var group = TestGroup.Led(3);
-        group.Pass(TimeSpan.FromSeconds(30));
+        var group = TestGroup.WithLeader(3);
+        group.Advance(TimeSpan.FromSeconds(30));
 
         group[2].FireTimer();
 
@@ -220,14 +220,14 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(8)]
-    public void A_leader_whose_disk_has_stalled_gives_up_and_invites_another()
+    public void Leader_with_a_stalled_disk_steps_down_and_sends_TimeoutNow()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
         group[1].Step(Input.StorageStalled());
 
         Assert.Equal(RoleKind.Follower, group[1].Replica.Role);
-        Assert.Single(group[1].Said, envelope => envelope.Body is TimeoutNow);
+        Assert.Single(group[1].Sent, envelope => envelope.Body is TimeoutNow);
         group.Settle();
         Assert.NotEqual(group[1], group.Leader);
         Assert.NotNull(group.Leader);
@@ -235,7 +235,7 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(12)]
-    public void A_leader_that_has_slept_takes_nothing_even_if_its_mail_comes_before_its_timer()
+    public void Leader_paused_past_the_election_timeout_refuses_requests_that_arrive_before_its_timer()
     {
         Refuses(group => group.Propose(group[1], "x"), EffectKind.Refused);
         Refuses(group => group.Read(group[1]), EffectKind.ReadFailed);
@@ -244,15 +244,15 @@ public sealed class ElectionRules
 
         static void Refuses(Func<TestGroup, long> ask, EffectKind answer)
         {
-            var group = TestGroup.Led(3);
+            var group = TestGroup.WithLeader(3);
             group.Run(group.Options.HeartbeatInterval * 2);
-            group.Forget();
+            group.ClearRecorded();
             var last = group[1].Replica.LastEntry;
-            group.Pass(group.Options.ElectionTimeoutMin);
+            group.Advance(group.Options.ElectionTimeoutMin);
 
             ask(group);
 
-            Assert.Equal(RefusalReason.NotLeader, Assert.Single(group[1].Asked(answer)).Reason);
+            Assert.Equal(RefusalReason.NotLeader, Assert.Single(group[1].EffectsOf(answer)).Reason);
             Assert.Equal(RoleKind.Follower, group[1].Replica.Role);
             Assert.Equal(last, group[1].Replica.LastEntry);
         }
@@ -260,9 +260,9 @@ public sealed class ElectionRules
 
     [Fact]
     [Hazard(7)]
-    public void A_leader_that_hears_no_quorum_steps_down()
+    public void Leader_without_quorum_contact_steps_down()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Cut(group[2], group[1]);
         group.Cut(group[3], group[1]);
 
@@ -272,38 +272,38 @@ public sealed class ElectionRules
     }
 
     [Fact]
-    public void A_hint_that_the_leader_is_gone_ends_ones_own_stickiness_until_it_speaks_again()
+    public void Leader_lost_hint_disables_stickiness_until_the_next_heartbeat()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var question = new PreVote(new EntryId(new LogIndex(9), new Term(1)));
 
         group[2].Step(Input.PeerHint(new MemberId(1), PeerHintKind.Lost));
-        group.Say(group[3], group[2], 2, question);
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Inject(group[3], group[2], 2, question);
+        group.Advance(group.Options.HeartbeatInterval);
         group.FireDueTimers();
         group.Settle();
-        group.Say(group[3], group[2], 2, question);
+        group.Inject(group[3], group[2], 2, question);
 
-        Assert.Equal([true, false], group[2].SaidTo<PreVoteResponse>(group[3]).Select(answer => answer.Granted));
+        Assert.Equal([true, false], group[2].SentTo<PreVoteResponse>(group[3]).Select(answer => answer.Granted));
     }
 
     [Fact]
-    public void A_hint_about_anybody_else_changes_nothing()
+    public void Hint_other_than_leader_lost_is_ignored()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var deadline = group[2].Replica.Deadline;
 
         group[2].Step(Input.PeerHint(new MemberId(3), PeerHintKind.Lost));
         group[2].Step(Input.PeerHint(new MemberId(1), PeerHintKind.Unreachable));
 
         Assert.Equal(deadline, group[2].Replica.Deadline);
-        Assert.True(group[2].Replica.CurrentRole!.Sticks);
+        Assert.True(group[2].Replica.CurrentRole!.IsSticky);
     }
 
     [Fact]
-    public void After_a_hint_a_new_leader_is_there_long_before_an_election_timeout()
+    public void Leader_lost_hint_elects_a_new_leader_well_before_the_election_timeout()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[1].Crash();
         group[2].Step(Input.PeerHint(new MemberId(1), PeerHintKind.Lost));
         group[3].Step(Input.PeerHint(new MemberId(1), PeerHintKind.Lost));
@@ -314,9 +314,9 @@ public sealed class ElectionRules
     }
 
     [Fact]
-    public void Members_that_have_all_restarted_have_a_leader_long_before_an_election_timeout()
+    public void Full_group_restart_elects_a_leader_well_before_the_election_timeout()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Members.ForEach(member => member.Crash());
         group.Members.ForEach(member => member.Restart(isWithOthers: true));
 
@@ -328,7 +328,7 @@ public sealed class ElectionRules
     [Fact]
     public void A_member_that_restarts_alone_does_not_disturb_its_leader()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Cut(group[1], group[2]);
         group[2].Crash();
         group[2].Restart(isWithOthers: true);

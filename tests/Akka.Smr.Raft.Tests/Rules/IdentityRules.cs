@@ -21,12 +21,12 @@ public sealed class IdentityRules
 
         Assert.Equal(Term.Zero, group[2].Replica.Term);
         Assert.Equal(2, group[2].Replica.DroppedMessages);
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].Sent);
     }
 
     [Fact]
     [Hazard(32)]
-    public void A_message_to_another_disk_is_dropped()
+    public void Message_for_another_storage_id_is_dropped()
     {
         var group = TestGroup.Of(3);
 
@@ -38,7 +38,7 @@ public sealed class IdentityRules
 
     [Fact]
     [Hazard(33)]
-    public void A_disk_of_another_group_stops_the_replica()
+    public void Storage_of_another_group_halts_the_replica()
     {
         var group = TestGroup.Of(1);
         var other = new GroupId(new Guid(9, 9, 9, 9, 9, 9, 9, 9, 9, 9, 9), 1);
@@ -51,7 +51,7 @@ public sealed class IdentityRules
 
     [Fact]
     [Hazard(34)]
-    public void A_founding_waits_for_everybody_and_never_changes_afterwards()
+    public void Bootstrap_waits_for_all_members_and_is_immutable_afterwards()
     {
         var founding = new Founding([new MemberId(2), new MemberId(1)]);
 
@@ -67,7 +67,7 @@ public sealed class IdentityRules
     }
 
     [Fact]
-    public void A_founding_keeps_witnesses_below_the_quorum()
+    public void Bootstrap_keeps_witnesses_below_the_quorum()
     {
         var founding = new Founding([new MemberId(1), new MemberId(2), new MemberId(3)]);
 

@@ -9,27 +9,27 @@ public sealed class LateAnswerRules
 {
     [Fact]
     [Hazard(25)]
-    public void An_answer_to_a_question_that_was_given_up_answers_no_later_one()
+    public void Late_response_to_a_timed_out_read_does_not_complete_a_later_read()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Read(group[2]);
         group.Deliver(envelope => envelope.Body is ReadIndexRequest);
         group.Deliver(envelope => envelope.Body is Heartbeat);
         group.Deliver(envelope => envelope.Body is HeartbeatResponse);
         var late = Assert.Single(group.Lose(envelope => envelope.Body is ReadIndexResponse { Confirmed: true }));
         group.Run(group.Options.ReadTimeout + group.Options.HeartbeatInterval);
-        Assert.Single(group[2].Asked(EffectKind.ReadFailed));
+        Assert.Single(group[2].EffectsOf(EffectKind.ReadFailed));
 
         // The late response does not include what is committed in the meantime.
         group.Propose(group[1], "new");
         group.Settle();
-        group.Forget();
+        group.ClearRecorded();
         group.Read(group[2]);
         group.Receive(late);
-        Assert.Empty(group[2].Asked(EffectKind.ReadReady));
+        Assert.Empty(group[2].EffectsOf(EffectKind.ReadReady));
 
         group.Settle();
-        Assert.Equal(group[1].Replica.CommitIndex, Assert.Single(group[2].Asked(EffectKind.ReadReady)).Index);
+        Assert.Equal(group[1].Replica.CommitIndex, Assert.Single(group[2].EffectsOf(EffectKind.ReadReady)).Index);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class LateAnswerRules
         group.Lose(_ => true);
 
         // The requested term has started without this member.
-        group.Say(group[3], group[1], late.Term.Value, new AppendResponse(1, false, default, default));
+        group.Inject(group[3], group[1], late.Term.Value, new AppendResponse(1, false, default, default));
         Ask(group);
         group.Receive(late);
 
@@ -53,7 +53,7 @@ public sealed class LateAnswerRules
 
     private static void Ask(TestGroup group)
     {
-        group.Pass((group[1].Replica.Deadline ?? group.Now.Monotonic) - group.Now.Monotonic);
+        group.Advance((group[1].Replica.Deadline ?? group.Now.Monotonic) - group.Now.Monotonic);
         group[1].FireTimer();
         Assert.Equal(RoleKind.PreCandidate, group[1].Replica.Role);
     }

@@ -14,48 +14,48 @@ public sealed class LateSnapshotRules
 
     [Fact]
     [Hazard(35)]
-    public void A_snapshot_below_what_is_compacted_is_only_acknowledged()
+    public void Snapshot_below_the_compacted_prefix_is_only_acknowledged()
     {
-        var group = TestGroup.Led(3, Small);
-        var old = group.Founding with { Id = new EntryId(new LogIndex(2), new Term(1)), Creator = group[1].Identity.Storage, Length = 1, Digest = 1 };
+        var group = TestGroup.WithLeader(3, Small);
+        var old = group.BootstrapSnapshot with { Id = new EntryId(new LogIndex(2), new Term(1)), Creator = group[1].Identity.Storage, Length = 1, Digest = 1 };
         for (var i = 0; i < 5; i++)
             group.Propose(group[1], "x");
         group.Settle();
-        var asked = Assert.Single(group[2].Asked(EffectKind.TakeSnapshot)).Snapshot;
+        var asked = Assert.Single(group[2].EffectsOf(EffectKind.TakeSnapshot)).Snapshot;
         group[2].Step(Input.SnapshotTaken(asked with { Length = 1, Digest = 1 }));
         Assert.True(group[2].State.Log.Base.Index > old.Id.Index);
-        group.Forget();
+        group.ClearRecorded();
 
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, old));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, old));
 
-        Assert.True(Assert.Single(group[2].SaidTo<InstallSnapshotResponse>(group[1])).Installed);
-        Assert.Empty(group[2].Asked(EffectKind.StageSnapshot));
+        Assert.True(Assert.Single(group[2].SentTo<InstallSnapshotResponse>(group[1])).Installed);
+        Assert.Empty(group[2].EffectsOf(EffectKind.StageSnapshot));
     }
 
     [Fact]
     [Hazard(39)]
-    public void The_snapshot_of_a_restart_is_let_go_of_by_no_later_one()
+    public void Later_snapshot_does_not_compact_before_the_restart_snapshot_is_installed()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         Fill(group);
         group[1].Crash();
         group[1].AppliesAtOnce = false;
         group[1].Restart();
-        var first = group[1].Asked(EffectKind.InstallSnapshot).Last().Snapshot.Id.Index;
+        var first = group[1].EffectsOf(EffectKind.InstallSnapshot).Last().Snapshot.Id.Index;
         group.Elect(1);
         Fill(group);
-        Assert.Empty(group[1].Asked(EffectKind.Compact));
+        Assert.Empty(group[1].EffectsOf(EffectKind.Compact));
 
         group[1].Step(Input.Applied(first));
 
-        Assert.True(Assert.Single(group[1].Asked(EffectKind.Compact)).Index > first);
+        Assert.True(Assert.Single(group[1].EffectsOf(EffectKind.Compact)).Index > first);
     }
 
     [Fact]
     [Hazard(36)]
-    public void A_snapshot_that_was_lost_is_sent_again_or_the_newer_one_in_its_place()
+    public void Lost_snapshot_is_resent_or_replaced_by_a_newer_one()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         Fill(group);
         group.AddBlank(TestGroup.Named(2));
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Learner));
@@ -72,7 +72,7 @@ public sealed class LateSnapshotRules
         group.Run(group.Options.ElectionTimeoutMin + (2 * group.Options.HeartbeatInterval));
         Assert.Equal([older, older, group[1].State.Snapshot!.Transfer], Sent().Select(meta => meta.Transfer));
 
-        IEnumerable<SnapshotMeta> Sent() => group[1].Asked(EffectKind.SendSnapshot).Select(effect => effect.Snapshot);
+        IEnumerable<SnapshotMeta> Sent() => group[1].EffectsOf(EffectKind.SendSnapshot).Select(effect => effect.Snapshot);
     }
 
     /// <summary>Appends enough entries to trigger a snapshot, and completes the snapshot.</summary>

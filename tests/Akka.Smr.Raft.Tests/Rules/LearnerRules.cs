@@ -14,7 +14,7 @@ public sealed class LearnerRules
     [Hazard(30)]
     public void The_intent_to_promote_survives_a_change_of_leader()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var learner = group.AddBlank(TestGroup.Named(4));
         group.Isolate(learner);
         group.Change(group[1], Voters(1, 2, 3, 4));
@@ -30,7 +30,7 @@ public sealed class LearnerRules
 
     [Fact]
     [Hazard(30)]
-    public void A_learner_counts_nowhere()
+    public void Learner_does_not_count_for_any_quorum()
     {
         var group = new TestGroup(Configuration.Create(
             [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner)]));
@@ -43,14 +43,14 @@ public sealed class LearnerRules
         group.Settle();
 
         Assert.Empty(group[1].Commands);
-        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
+        Assert.Empty(group[1].EffectsOf(EffectKind.ReadReady));
         group.Run(2 * group.Options.ElectionTimeoutMin);
         Assert.NotEqual(RoleKind.Leader, group[1].Replica.Role);
     }
 
     [Fact]
     [Hazard(30)]
-    public void A_learner_that_is_level_with_the_log_has_caught_up_however_long_it_took()
+    public void Learner_at_the_end_of_the_log_is_caught_up_regardless_of_round_duration()
     {
         var limit = TimeSpan.FromSeconds(1);
         var begun = new CatchUp(new LogIndex(5), TimeSpan.Zero);
@@ -64,20 +64,20 @@ public sealed class LearnerRules
     [Fact]
     public void Several_promotions_are_one_change()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         foreach (var id in new[] { 2, 3, 4 })
             group.AddBlank(TestGroup.Named(id));
         group.Change(group[1], Voters(1, 2, 3, 4));
 
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
 
-        Assert.Equal(3, group[1].Asked(EffectKind.ConfigurationInForce).Count());
+        Assert.Equal(3, group[1].EffectsOf(EffectKind.ConfigurationInForce).Count());
     }
 
     [Fact]
-    public void A_change_that_waits_for_its_learners_can_be_called_off()
+    public void Change_waiting_for_learners_can_be_cancelled()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var first = group.Change(group[1], Voters(1, 2, 3, 9));
         group.Settle();
 
@@ -86,14 +86,14 @@ public sealed class LearnerRules
 
         Assert.Equal(
             [(first, ChangeOutcome.Abandoned), (second, ChangeOutcome.Succeeded)],
-            group[1].Asked(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
+            group[1].EffectsOf(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
         Assert.Equal("1:voter 2:voter 3:voter", group[1].Replica.Configuration!.ToString());
     }
 
     [Fact]
-    public void A_change_that_waits_for_its_learners_gives_way_to_one_that_wants_others()
+    public void Change_waiting_for_learners_is_superseded_by_a_change_with_other_members()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var learner = group.AddBlank(TestGroup.Named(4));
         group.Change(group[1], Voters(1, 2, 9));
         group.Settle();
@@ -102,14 +102,14 @@ public sealed class LearnerRules
         Assert.Equal("1:voter 2:voter 3:voter 4:learner changing", group[1].Replica.Configuration!.ToString());
         group.RunUntil(() => learner.State.Own is { IsVoter: true } && group[1].Replica.Configuration is { IsJoint: false });
 
-        Assert.Equal([ChangeOutcome.Abandoned, ChangeOutcome.Succeeded], group[1].Asked(EffectKind.ChangeDone).Select(done => done.Outcome));
+        Assert.Equal([ChangeOutcome.Abandoned, ChangeOutcome.Succeeded], group[1].EffectsOf(EffectKind.ChangeDone).Select(done => done.Outcome));
         Assert.Equal("1:voter 2:voter 4:voter", group[1].Replica.Configuration!.ToString());
     }
 
     [Fact]
-    public void What_is_asked_for_beside_a_change_that_waits_for_its_learners_is_done_with_it()
+    public void Compatible_request_is_merged_into_a_change_that_waits_for_learners()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var learner = group.AddBlank(TestGroup.Named(4));
         group.Isolate(learner);
         var added = group.Change(group[1], Voters(1, 2, 3, 4));
@@ -119,19 +119,19 @@ public sealed class LearnerRules
 
         group[1].Step(Input.ChangeRequested(leased, group[1].Replica.Configuration!.Intended with { Lease = terms }));
         group.Settle();
-        Assert.Empty(group[1].Asked(EffectKind.ChangeDone));
+        Assert.Empty(group[1].EffectsOf(EffectKind.ChangeDone));
         group.Heal();
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
 
         Assert.Equal(
             [(added, ChangeOutcome.Succeeded), (leased, ChangeOutcome.Succeeded)],
-            group[1].Asked(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
+            group[1].EffectsOf(EffectKind.ChangeDone).Select(done => (done.Waiter, done.Outcome)));
         Assert.Equal("1:voter 2:voter 3:voter 4:voter", group[1].Replica.Configuration!.ToString());
         Assert.Equal(terms, group[1].Replica.Configuration!.Lease);
     }
 
     [Fact]
-    public void Who_wanted_what_the_next_change_undoes_is_told_so()
+    public void Pending_change_is_included_in_the_next_only_if_the_next_does_not_undo_it()
     {
         var current = Configuration.Create([.. Voters(1, 2, 3), new Member(TestGroup.Named(4), MemberRole.Learner)]);
         var waiting = new MembershipIntent(Voters(1, 2, 4));
@@ -145,9 +145,9 @@ public sealed class LearnerRules
 
     [Fact]
     [Hazard(30)]
-    public void A_learner_that_kept_up_once_must_keep_up_still_when_it_is_promoted()
+    public void Learner_must_still_be_caught_up_when_it_is_promoted()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         var learner = group.AddBlank(TestGroup.Named(2));
         group.Change(group[1], Voters(1)[0], new Member(TestGroup.Named(2), MemberRole.Learner));
         group.Run(TimeSpan.FromMilliseconds(300));
@@ -166,12 +166,12 @@ public sealed class LearnerRules
     [Fact]
     public void A_change_of_learners_alone_needs_no_joint_configuration()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.AddBlank(TestGroup.Named(4));
         group.Change(group[1], [.. Voters(1, 2, 3), new Member(TestGroup.Named(4), MemberRole.Learner)]);
         group.Settle();
 
-        Assert.Single(group[1].Asked(EffectKind.ConfigurationInForce));
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Outcome);
+        Assert.Single(group[1].EffectsOf(EffectKind.ConfigurationInForce));
+        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Outcome);
     }
 }

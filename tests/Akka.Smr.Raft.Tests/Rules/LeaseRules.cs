@@ -12,44 +12,44 @@ public sealed class LeaseRules
     private static readonly LeaseTerms Terms = new(TimeSpan.FromMilliseconds(800), TimeSpan.FromMilliseconds(100));
 
     [Fact]
-    public void Without_terms_a_lease_read_is_an_ordinary_one()
+    public void Lease_read_falls_back_to_read_index_without_lease_parameters()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
         group.Read(group[1], ReadMode.Lease);
 
-        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
+        Assert.Empty(group[1].EffectsOf(EffectKind.ReadReady));
         group.Settle();
-        Assert.Single(group[1].Asked(EffectKind.ReadReady));
+        Assert.Single(group[1].EffectsOf(EffectKind.ReadReady));
     }
 
     [Fact]
-    public void Under_a_lease_a_read_needs_no_round()
+    public void Lease_read_needs_no_heartbeat_round()
     {
         var group = Leased();
 
         group.Read(group[1], ReadMode.Lease);
 
-        Assert.Single(group[1].Asked(EffectKind.ReadReady));
-        Assert.Empty(group[1].Said);
+        Assert.Single(group[1].EffectsOf(EffectKind.ReadReady));
+        Assert.Empty(group[1].Sent);
     }
 
     [Fact]
     [Hazard(26)]
-    public void A_lease_runs_from_the_sending_of_the_round_less_the_drift()
+    public void Lease_lasts_from_the_sending_of_the_round_minus_the_drift()
     {
         var group = Leased();
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Advance(group.Options.HeartbeatInterval);
         var sent = group.Now.Monotonic;
         group.FireDueTimers();
-        group.Pass(TimeSpan.FromMilliseconds(300));
+        group.Advance(TimeSpan.FromMilliseconds(300));
         group.Settle();
         Assert.True(Leader(group).HoldsLease);
 
-        group.Pass(sent + Terms.Duration - Terms.MaxDrift - group.Now.Monotonic - TimeSpan.FromTicks(1));
+        group.Advance(sent + Terms.Duration - Terms.MaxDrift - group.Now.Monotonic - TimeSpan.FromTicks(1));
         group[1].Step(Input.StorageResumed());
         Assert.True(Leader(group).HoldsLease);
-        group.Pass(TimeSpan.FromTicks(1));
+        group.Advance(TimeSpan.FromTicks(1));
         group[1].Step(Input.StorageResumed());
 
         Assert.False(Leader(group).HoldsLease);
@@ -57,7 +57,7 @@ public sealed class LeaseRules
 
     [Fact]
     [Hazard(26)]
-    public void After_an_invitation_to_an_election_there_is_no_lease_for_the_rest_of_the_term()
+    public void Leader_holds_no_lease_for_the_rest_of_the_term_after_TimeoutNow()
     {
         var group = Leased();
         group.Cut(group[1], group[2]);
@@ -79,17 +79,17 @@ public sealed class LeaseRules
         group[2].Restart();
         var last = new EntryId(new LogIndex(9), new Term(1));
 
-        group.Say(group[3], group[2], 5, new RequestVote(last, false));
-        Assert.Empty(group[2].Said);
-        group.Pass(group.Options.ElectionTimeoutMin);
-        group.Say(group[3], group[2], 5, new RequestVote(last, false));
+        group.Inject(group[3], group[2], 5, new RequestVote(last, false));
+        Assert.Empty(group[2].Sent);
+        group.Advance(group.Options.ElectionTimeoutMin);
+        group.Inject(group[3], group[2], 5, new RequestVote(last, false));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
     [Hazard(26)]
-    public void Members_that_have_all_restarted_wait_for_the_lease_that_they_may_have_promised()
+    public void Restarted_members_wait_for_a_lease_they_may_have_promised()
     {
         var group = Leased();
         group.Members.ForEach(member => member.Crash());
@@ -102,39 +102,39 @@ public sealed class LeaseRules
     }
 
     [Fact]
-    public void Hints_count_for_nothing_under_a_lease()
+    public void Leader_lost_hint_is_ignored_under_a_lease()
     {
         var group = Leased();
 
         group[2].Step(Input.PeerHint(new MemberId(1), PeerHintKind.Lost));
 
-        Assert.True(group[2].Replica.CurrentRole!.Sticks);
+        Assert.True(group[2].Replica.CurrentRole!.IsSticky);
     }
 
     [Fact]
-    public void A_follower_that_does_not_know_the_terms_promises_nothing()
+    public void Follower_without_the_lease_parameters_promises_no_lease()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Cut(group[1], group[3]);
-        Agree(group, Terms);
+        ChangeLease(group, Terms);
         group.Settle();
         group.Heal();
         group.Cut(group[2], group[1]);
-        group.Forget();
-        group.Pass(group.Options.HeartbeatInterval);
+        group.ClearRecorded();
+        group.Advance(group.Options.HeartbeatInterval);
         group.FireDueTimers();
         group.DeliverFirst(envelope => envelope.To == group[3].Identity && envelope.Body is Heartbeat);
 
-        Assert.Equal(0, Assert.Single(group[3].SaidTo<HeartbeatResponse>(group[1])).LeasePromiseTicks);
+        Assert.Equal(0, Assert.Single(group[3].SentTo<HeartbeatResponse>(group[1])).LeasePromiseTicks);
     }
 
     [Fact]
     [Hazard(26)]
-    public void A_follower_promises_nothing_by_terms_that_are_not_durable()
+    public void Follower_promises_no_lease_until_the_lease_parameters_are_durable()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[3].WritesAtOnce = false;
-        Agree(group, Terms);
+        ChangeLease(group, Terms);
         group.Settle();
         Assert.Equal(Terms, group[3].State.Lease);
         Assert.Equal(0, Promise());
@@ -144,23 +144,23 @@ public sealed class LeaseRules
 
         long Promise()
         {
-            group.Forget();
-            group.Pass(group.Options.HeartbeatInterval);
+            group.ClearRecorded();
+            group.Advance(group.Options.HeartbeatInterval);
             group.FireDueTimers();
             group.Settle();
-            return group[3].SaidTo<HeartbeatResponse>(group[1]).Last().LeasePromiseTicks;
+            return group[3].SentTo<HeartbeatResponse>(group[1]).Last().LeasePromiseTicks;
         }
     }
 
     [Fact]
     [Hazard(26)]
-    public void What_was_promised_under_other_terms_counts_for_nothing()
+    public void Promise_made_under_other_lease_parameters_is_ignored()
     {
         var group = Leased();
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Advance(group.Options.HeartbeatInterval);
         group.FireDueTimers();
         group.Deliver(envelope => envelope.Body is Heartbeat);
-        Agree(group, Terms with { Duration = Terms.Duration / 2 });
+        ChangeLease(group, Terms with { Duration = Terms.Duration / 2 });
 
         group.Deliver(envelope => envelope.Body is HeartbeatResponse);
         Assert.False(Leader(group).HoldsLease);
@@ -187,25 +187,25 @@ public sealed class LeaseRules
         var group = new TestGroup(Configuration.Create(TestGroup.Voters(3).Members.ToArray(), lease));
         group.StartAll();
         group.Elect(1);
-        group.Forget();
+        group.ClearRecorded();
         var last = new EntryId(new LogIndex(9), new Term(1));
 
-        group.Pass(lease.Duration - TimeSpan.FromTicks(1));
-        group.Say(group[3], group[2], 5, new RequestVote(last, false));
-        Assert.Empty(group[2].Said);
+        group.Advance(lease.Duration - TimeSpan.FromTicks(1));
+        group.Inject(group[3], group[2], 5, new RequestVote(last, false));
+        Assert.Empty(group[2].Sent);
         group[2].Crash();
         group[2].Restart();
-        group.Pass(lease.Duration - TimeSpan.FromTicks(1));
-        group.Say(group[3], group[2], 5, new RequestVote(last, false));
-        Assert.Empty(group[2].Said);
+        group.Advance(lease.Duration - TimeSpan.FromTicks(1));
+        group.Inject(group[3], group[2], 5, new RequestVote(last, false));
+        Assert.Empty(group[2].Sent);
 
-        group.Pass(TimeSpan.FromTicks(1));
-        group.Say(group[3], group[2], 5, new RequestVote(last, false));
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        group.Advance(TimeSpan.FromTicks(1));
+        group.Inject(group[3], group[2], 5, new RequestVote(last, false));
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
-    public void A_group_may_be_founded_under_a_lease()
+    public void Group_can_be_bootstrapped_with_a_lease()
     {
         var founding = new Founding([new MemberId(1)], Terms);
 
@@ -219,17 +219,17 @@ public sealed class LeaseRules
     [InlineData(100, 100)]
     [InlineData(100, -1)]
     [InlineData(60_001, 0)]
-    public void Terms_that_nobody_could_keep_are_refused(int durationMs, int driftMs)
+    public void Invalid_lease_parameters_are_refused(int durationMs, int driftMs)
     {
         var group = Leased();
 
-        Agree(group, new LeaseTerms(TimeSpan.FromMilliseconds(durationMs), TimeSpan.FromMilliseconds(driftMs)));
+        ChangeLease(group, new LeaseTerms(TimeSpan.FromMilliseconds(durationMs), TimeSpan.FromMilliseconds(driftMs)));
 
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Reason);
         Assert.Equal(Terms, group[1].State.Lease);
     }
 
-    private static void Agree(TestGroup group, LeaseTerms terms) =>
+    private static void ChangeLease(TestGroup group, LeaseTerms terms) =>
         group[1].Step(Input.ChangeRequested(9, new MembershipIntent(group[1].Replica.Configuration!.Members.ToArray(), terms)));
 
     private static Roles.Leader Leader(TestGroup group) => (Roles.Leader)group[1].Replica.CurrentRole!;
@@ -239,10 +239,10 @@ public sealed class LeaseRules
         var group = new TestGroup(Configuration.Create(TestGroup.Voters(3).Members.ToArray(), Terms));
         group.StartAll();
         group.Elect(1);
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Advance(group.Options.HeartbeatInterval);
         group.FireDueTimers();
         group.Settle();
-        group.Forget();
+        group.ClearRecorded();
         return group;
     }
 }

@@ -39,7 +39,7 @@ public sealed class LiveMajorityRules
     [Fact]
     public void Follower_that_responds_but_does_not_acknowledge_entries_is_not_live()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[3].WritesAtOnce = false;
         group.Propose(group[1], "a");
         group.Run(2 * group.Options.ElectionTimeoutMin);
@@ -71,7 +71,7 @@ public sealed class LiveMajorityRules
     [Fact]
     public void Replacement_waits_if_the_majority_is_lost_while_the_new_voter_catches_up()
     {
-        var group = TestGroup.Led(5);
+        var group = TestGroup.WithLeader(5);
         var added = group.AddBlank(TestGroup.Named(6));
         added.Crash();
         group.Change(group[1], Voters(4, 5, 6));
@@ -104,7 +104,7 @@ public sealed class LiveMajorityRules
     [Fact]
     public void Leader_that_wakes_up_counts_only_voters_that_respond_afterwards()
     {
-        var group = TestGroup.Led(3, new RaftOptions { SleepAfter = TimeSpan.FromSeconds(3) });
+        var group = TestGroup.WithLeader(3, new RaftOptions { SleepAfter = TimeSpan.FromSeconds(3) });
         group.RunUntil(() => group.Members.TrueForAll(member => member.Replica.IsAsleep));
         group[3].Crash();
         group.Run(TimeSpan.FromSeconds(10));
@@ -118,7 +118,7 @@ public sealed class LiveMajorityRules
     /// <summary>A group led by member 1, whose last members have been unreachable for longer than an election timeout.</summary>
     private static TestGroup WithMembersDown(int voters, int down)
     {
-        var group = TestGroup.Led(voters);
+        var group = TestGroup.WithLeader(voters);
         foreach (var member in group.Members.TakeLast(down))
             group.Isolate(member);
         group.Run(2 * group.Options.ElectionTimeoutMin);
@@ -127,19 +127,19 @@ public sealed class LiveMajorityRules
 
     private static RefusalReason Refusal(TestGroup group, Member[] members)
     {
-        group.Forget();
+        group.ClearRecorded();
         var last = group[1].Replica.LastEntry;
         group.Change(group[1], members);
         Assert.Equal(last, group[1].Replica.LastEntry);
-        return Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Reason;
+        return Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Reason;
     }
 
     private static void AssertSucceeds(TestGroup group, Member[] members)
     {
-        group.Forget();
+        group.ClearRecorded();
         group.Change(group[1], members);
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Outcome);
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
+        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Outcome);
     }
 
     private static Member[] Voters(params long[] ids) => [.. ids.Select(id => new Member(TestGroup.Named(id), MemberRole.Voter))];

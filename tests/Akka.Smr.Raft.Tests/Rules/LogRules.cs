@@ -11,40 +11,40 @@ public sealed class LogRules
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void It_does_what_a_list_does_and_slices_and_clones_never_change(int seed)
+    public void Log_behaves_like_a_list_and_its_slices_and_clones_never_change(int seed)
     {
-        var chance = new Random(seed);
+        var random = new Random(seed);
         var log = new RaftLog(EntryId.Zero);
         var list = new List<Entry>();
         var kept = new List<(ReadOnlyMemory<Entry> Slice, Entry[] Copy)>();
         var term = 1L;
         for (var step = 0; step < 3000; step++)
         {
-            switch (chance.Next(8))
+            switch (random.Next(8))
             {
                 case < 4:
-                    for (var count = chance.Next(40); count > 0; count--)
+                    for (var count = random.Next(40); count > 0; count--)
                     {
-                        term += chance.Next(30) == 0 ? 1 : 0;
-                        var entry = new Entry(new EntryId(log.Last.Index.Next, new Term(term)), EntryKind.Command, step, 0, new byte[chance.Next(5)]);
+                        term += random.Next(30) == 0 ? 1 : 0;
+                        var entry = new Entry(new EntryId(log.Last.Index.Next, new Term(term)), EntryKind.Command, step, 0, new byte[random.Next(5)]);
                         log.Append(entry);
                         list.Add(entry);
                     }
 
                     break;
                 case 4 when log.Count > 0:
-                    var from = new LogIndex(log.Base.Index.Value + 1 + chance.NextInt64(log.Count));
+                    var from = new LogIndex(log.Base.Index.Value + 1 + random.NextInt64(log.Count));
                     log.TruncateFrom(from);
                     list.RemoveAll(entry => entry.Index >= from);
                     term++;
                     break;
-                case 5 when log.Count > 0 && chance.Next(5) == 0:
-                    var upTo = new LogIndex(log.Base.Index.Value + 1 + chance.NextInt64(log.Count));
+                case 5 when log.Count > 0 && random.Next(5) == 0:
+                    var upTo = new LogIndex(log.Base.Index.Value + 1 + random.NextInt64(log.Count));
                     log.CompactTo(upTo);
                     list.RemoveAll(entry => entry.Index <= upTo);
                     break;
                 case 6 when log.Count > 0:
-                    var slice = log.Slice(new LogIndex(log.Base.Index.Value + 1 + chance.NextInt64(log.Count)), log.Last.Index, chance.Next(1, 2000), long.MaxValue);
+                    var slice = log.Slice(new LogIndex(log.Base.Index.Value + 1 + random.NextInt64(log.Count)), log.Last.Index, random.Next(1, 2000), long.MaxValue);
                     kept.Add((slice, slice.ToArray()));
                     break;
                 case 7:
@@ -59,7 +59,7 @@ public sealed class LogRules
             Assert.Equal(list.Sum(entry => (long)entry.Size), log.Bytes);
             if (list.Count > 0)
             {
-                var probe = list[chance.Next(list.Count)];
+                var probe = list[random.Next(list.Count)];
                 Assert.Same(probe, log[probe.Index]);
                 Assert.Equal(list.Last(entry => entry.Term <= probe.Term).Id, log.LastWithTermAtMost(probe.Term, log.Last.Index));
             }
@@ -69,7 +69,7 @@ public sealed class LogRules
     }
 
     [Fact]
-    public void What_was_let_go_of_takes_no_memory()
+    public void Compacted_entries_are_garbage_collected()
     {
         var log = new RaftLog(EntryId.Zero);
         var entries = Fill(log, 100);
@@ -97,7 +97,7 @@ public sealed class LogRules
 
     [Fact]
     [Hazard("44a")]
-    public void An_entry_is_read_as_it_was_written_and_damage_is_noticed()
+    public void Entry_round_trips_and_corruption_is_detected()
     {
         var entry = new Entry(new EntryId(new LogIndex(7), new Term(3)), EntryKind.Command, 11, 12, new byte[] { 1, 2, 3, 4, 5 });
         var bytes = new byte[EntryCodec.SizeOf(entry) + 3];

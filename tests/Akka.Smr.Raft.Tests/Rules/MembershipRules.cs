@@ -12,13 +12,13 @@ public sealed class MembershipRules
     [Fact]
     public void A_change_goes_from_learning_through_joint_to_the_new_configuration()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.AddBlank(TestGroup.Named(4));
         var waiter = group.Change(group[1], Voters(2, 3, 4, 1));
 
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
 
-        var steps = group[1].Asked(EffectKind.ConfigurationInForce).Select(effect => effect.Configuration.ToString()).ToArray();
+        var steps = group[1].EffectsOf(EffectKind.ConfigurationInForce).Select(effect => effect.Configuration.ToString()).ToArray();
         Assert.Equal(
             [
                 "1:voter 2:voter 3:voter 4:learner changing",
@@ -26,14 +26,14 @@ public sealed class MembershipRules
                 "1:voter 2:voter 3:voter 4:voter",
             ],
             steps);
-        Assert.Equal(waiter, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Waiter);
+        Assert.Equal(waiter, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Waiter);
     }
 
     [Fact]
     [Hazard(28)]
-    public void A_configuration_is_in_force_from_the_moment_it_is_appended()
+    public void Configuration_is_active_as_soon_as_it_is_appended()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Change(group[1], Voters(1, 2));
 
         Assert.Equal("1:both 2:both 3:old changing", group[1].Replica.Configuration!.ToString());
@@ -46,7 +46,7 @@ public sealed class MembershipRules
     [Hazard(31)]
     public void A_configuration_that_is_truncated_is_rolled_back()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var before = group[1].Replica.Configuration!.ToString();
         group.Isolate(group[1]);
         group.Change(group[1], Voters(1, 2));
@@ -56,14 +56,14 @@ public sealed class MembershipRules
         group.Run(TimeSpan.FromSeconds(1));
 
         Assert.Equal(before, group[1].Replica.Configuration!.ToString());
-        Assert.Equal(before, group[1].Asked(EffectKind.ConfigurationInForce).Last().Configuration.ToString());
+        Assert.Equal(before, group[1].EffectsOf(EffectKind.ConfigurationInForce).Last().Configuration.ToString());
     }
 
     [Fact]
     [Hazard(28)]
-    public void After_a_restart_the_last_configuration_of_the_log_is_in_force_committed_or_not()
+    public void Last_configuration_in_the_log_is_active_after_a_restart_even_if_uncommitted()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Isolate(group[1]);
         group.Change(group[1], Voters(1, 2));
 
@@ -101,7 +101,7 @@ public sealed class MembershipRules
     [Hazard("29a")]
     public void Joint_is_left_only_once_its_entry_is_committed()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Change(group[1], Voters(1, 2));
         var joint = group[1].State.Configurations.LatestIndex;
         group[1].Step(Input.StorageResumed());
@@ -116,9 +116,9 @@ public sealed class MembershipRules
 
     [Fact]
     [Hazard(29)]
-    public void What_the_new_configuration_has_on_its_disks_is_committed_in_the_step_that_leaves_joint()
+    public void Entries_durable_on_the_new_quorum_are_committed_in_the_step_that_leaves_joint()
     {
-        var group = TestGroup.Led(2);
+        var group = TestGroup.WithLeader(2);
         group.Change(group[1], Voters(1));
         var joint = group[1].State.Configurations.LatestIndex;
         group.DeliverFirst(envelope => envelope.To == group[2].Identity && envelope.Body is AppendEntries);
@@ -139,7 +139,7 @@ public sealed class MembershipRules
     [Hazard(29)]
     public void A_new_leader_leaves_an_inherited_joint_configuration_after_its_no_op()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Change(group[1], Voters(1, 2));
         group.Deliver(envelope => envelope.Body is AppendEntries);
         group[1].Crash();
@@ -158,7 +158,7 @@ public sealed class MembershipRules
     [Fact]
     public void A_demoted_voter_becomes_a_learner_on_leaving_joint()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner));
         Assert.Equal("1:both 2:both 3:old changing", group[1].Replica.Configuration!.ToString());
 
@@ -170,7 +170,7 @@ public sealed class MembershipRules
     [Fact]
     public void A_leader_that_removes_itself_does_not_count_itself_and_passes_leadership_on()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Change(group[1], Voters(2, 3));
         group.Deliver(envelope => envelope.Body is AppendEntries);
         group.Cut(group[1], group[3]);
@@ -182,15 +182,15 @@ public sealed class MembershipRules
         group.Run(TimeSpan.FromMilliseconds(500));
 
         Assert.Equal(RoleKind.Follower, group[1].Replica.Role);
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Outcome);
+        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Outcome);
         Assert.Contains(group.Leader!.Identity.Member.Value, new[] { 2L, 3L });
         Assert.Equal(new Term(2), group.Leader!.Replica.Term);
     }
 
     [Fact]
-    public void A_voter_that_an_uncommitted_configuration_leaves_out_still_stands_for_election()
+    public void Voter_removed_by_an_uncommitted_configuration_still_campaigns()
     {
-        var group = TestGroup.Led(2);
+        var group = TestGroup.WithLeader(2);
         group.Change(group[1], Voters(2));
         group.Deliver(envelope => envelope.Body is AppendEntries);
         group.Deliver(envelope => envelope.Body is AppendResponse);
@@ -211,7 +211,7 @@ public sealed class MembershipRules
     {
         var group = TestGroup.Of(3);
         VoteRules.BecomeCandidate(group, 1);
-        group.Say(group[2], group[1], 1, new RequestVoteResponse(true));
+        group.Inject(group[2], group[1], 1, new RequestVoteResponse(true));
         group.Change(group[1], Voters(1, 2));
         group.Settle();
         group.Change(group[1], Voters(1, 2));
@@ -219,13 +219,13 @@ public sealed class MembershipRules
 
         Assert.Equal(
             [RefusalReason.TermNotCommitted, RefusalReason.ChangeInProgress],
-            group[1].Asked(EffectKind.ChangeDone).Select(done => done.Reason));
+            group[1].EffectsOf(EffectKind.ChangeDone).Select(done => done.Reason));
     }
 
     [Fact]
     public void A_member_removed_and_added_again_begins_a_new_session()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var before = ReplicationRules.Follower(group, 3).Session;
         group.Change(group[1], Voters(1, 2));
         group.Run(TimeSpan.FromMilliseconds(300));
@@ -237,9 +237,9 @@ public sealed class MembershipRules
 
     [Fact]
     [Hazard(32)]
-    public void A_wiped_member_is_a_stranger_until_it_is_added_under_its_new_disk()
+    public void Wiped_member_is_unknown_until_it_is_added_with_its_new_storage_id()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[3].Crash();
         var wiped = group.AddBlank(TestGroup.Named(3, 999));
         group.Propose(group[1], "a");
@@ -253,19 +253,19 @@ public sealed class MembershipRules
     }
 
     [Fact]
-    public void A_membership_without_voters_or_with_too_many_or_with_doubles_is_refused()
+    public void Membership_with_no_voters_too_many_voters_or_duplicates_is_refused()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         group.Change(group[1]);
         group.Change(group[1], Voters(1, 2, 3, 4, 5, 6, 7, 8));
         group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(1, 7), MemberRole.Voter));
 
-        Assert.All(group[1].Asked(EffectKind.ChangeDone), done => Assert.Equal(RefusalReason.Invalid, done.Reason));
-        Assert.Equal(3, group[1].Asked(EffectKind.ChangeDone).Count());
+        Assert.All(group[1].EffectsOf(EffectKind.ChangeDone), done => Assert.Equal(RefusalReason.Invalid, done.Reason));
+        Assert.Equal(3, group[1].EffectsOf(EffectKind.ChangeDone).Count());
     }
 
     [Fact]
-    public void A_configuration_is_read_as_it_was_written()
+    public void Configuration_round_trips_and_truncated_input_is_rejected()
     {
         var intent = new MembershipIntent([new Member(TestGroup.Named(5), MemberRole.Learner, MemberKind.Witness, 2, "somewhere")], new LeaseTerms(TimeSpan.FromSeconds(1), TimeSpan.Zero));
         var configuration = Configuration.Create([new Member(TestGroup.Named(1), MemberRole.Voter, Address: "here"), new Member(TestGroup.Named(2), MemberRole.OutgoingVoter)], intent.Lease, intent);

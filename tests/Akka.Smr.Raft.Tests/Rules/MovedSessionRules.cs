@@ -17,14 +17,14 @@ public sealed class MovedSessionRules
     private long _index;
 
     [Fact]
-    public void What_was_run_is_not_run_again()
+    public void Executed_command_is_not_executed_again_after_the_session_moves()
     {
         Run(_from, "stays", 1);
         for (var sequence = 1; sequence <= 4; sequence++)
             Run(_from, "goes", sequence, lowWater: sequence / 4);
 
         _to.Import(Export(), 0);
-        _from.Drop(Goes);
+        _from.Drop(IsMoved);
 
         Assert.Equal((1, 1, 0), (_from.Count, _to.Count, _from.ReplyBytes));
         Assert.Equal(SessionVerdict.Replay, _to.Recall(Command("goes", 3), out var reply));
@@ -35,7 +35,7 @@ public sealed class MovedSessionRules
     }
 
     [Fact]
-    public void It_takes_nobodys_id_and_expires_by_the_time_of_its_new_group()
+    public void Imported_session_takes_no_existing_id_and_expires_by_the_time_of_its_new_group()
     {
         Run(_from, "goes", 1);
         _to.Open(new LogIndex(1), 1000);
@@ -53,7 +53,7 @@ public sealed class MovedSessionRules
     }
 
     [Fact]
-    public void An_older_copy_takes_nothing_away()
+    public void Importing_an_older_copy_loses_no_replies()
     {
         Run(_from, "goes", 1);
         _to.Import(Export(), 0);
@@ -65,7 +65,7 @@ public sealed class MovedSessionRules
     }
 
     [Fact]
-    public void Names_that_have_ended_go_along_once()
+    public void Expired_names_are_exported_only_once()
     {
         End(_from, "a");
         var mark = _to.Import(Export(), 0);
@@ -78,7 +78,7 @@ public sealed class MovedSessionRules
     }
 
     [Fact]
-    public void Where_there_is_no_room_for_all_ended_names_the_latest_of_both_stay()
+    public void Newest_expired_names_of_both_tables_are_kept_when_they_exceed_the_limit()
     {
         End(_from, "a", "b", "c", "d");
         End(_to, "w", "x", "y", "z");
@@ -89,7 +89,7 @@ public sealed class MovedSessionRules
     }
 
     [Fact]
-    public void What_is_no_export_changes_nothing()
+    public void Malformed_export_is_rejected_and_changes_nothing()
     {
         Run(_from, "goes", 1);
 
@@ -97,14 +97,14 @@ public sealed class MovedSessionRules
         Assert.Equal(0, _to.Count);
     }
 
-    private static bool Goes(ReadOnlySpan<byte> name) => name.StartsWith("goes"u8);
+    private static bool IsMoved(ReadOnlySpan<byte> name) => name.StartsWith("goes"u8);
 
     private static SessionCommand Command(string name, long sequence, long lowWater = 0) => new(0, Encoding.UTF8.GetBytes(name), sequence, lowWater, default);
 
     private ReadOnlySpan<byte> Export(UInt128 mark = default)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        _from.Export(Goes, mark, bytes);
+        _from.Export(IsMoved, mark, bytes);
         return bytes.WrittenSpan;
     }
 

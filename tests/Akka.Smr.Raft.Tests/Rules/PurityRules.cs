@@ -9,9 +9,9 @@ namespace Akka.Smr.Raft.Tests.Rules;
 public sealed class PurityRules
 {
     [Fact]
-    public void A_clone_goes_on_exactly_as_the_original_would()
+    public void Clone_produces_the_same_effects_as_the_original()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Propose(group[1], "a");
         group.Read(group[1]);
         foreach (var member in group.Members)
@@ -27,9 +27,9 @@ public sealed class PurityRules
     }
 
     [Fact]
-    public void A_clone_shares_nothing_that_changes()
+    public void Clone_shares_no_mutable_state()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         var clone = group[1].Replica.Clone();
 
         group.Propose(group[1], "a");
@@ -39,23 +39,23 @@ public sealed class PurityRules
     }
 
     [Fact]
-    public void Every_input_and_every_effect_has_a_printed_form()
+    public void Inputs_and_effects_have_a_readable_ToString()
     {
         Assert.Equal("Persisted(3)", Input.Persisted(3).ToString());
         Assert.Equal("SetTimer(00:00:01)", Effect.SetTimer(TimeSpan.FromSeconds(1)).ToString());
     }
 
     [Fact]
-    public void A_broken_invariant_stops_the_replica_and_says_which()
+    public void Broken_invariant_halts_the_replica_with_details()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
 
         group[1].Step(Input.Applied(new LogIndex(99)));
 
-        var halt = Assert.Single(group[1].Asked(EffectKind.Halt));
+        var halt = Assert.Single(group[1].EffectsOf(EffectKind.Halt));
         Assert.Equal(HaltReason.InvariantBroken, halt.HaltReason);
         Assert.Contains("99", halt.Detail, StringComparison.Ordinal);
-        Assert.Empty(group[1].Asked(EffectKind.Persist));
+        Assert.Empty(group[1].EffectsOf(EffectKind.Persist));
     }
 
     [Fact]
@@ -77,11 +77,11 @@ public sealed class PurityRules
                 Assert.Equal(role, group[1].Replica.Role);
                 var body = (Message)System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(kind);
                 if (body is InstallSnapshot)
-                    body = new InstallSnapshot(1, group.Founding);
+                    body = new InstallSnapshot(1, group.BootstrapSnapshot);
 
                 // A leader never receives messages from another leader of its own term. Everything else is handled.
                 var term = role == RoleKind.Leader && body is AppendEntries or Heartbeat or InstallSnapshot ? 9 : group[1].Replica.Term.Value;
-                group.Say(group[2], group[1], term, body);
+                group.Inject(group[2], group[1], term, body);
 
                 Assert.NotEqual(RoleKind.Halted, group[1].Replica.Role);
             }

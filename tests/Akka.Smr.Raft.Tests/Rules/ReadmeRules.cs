@@ -8,7 +8,7 @@ namespace Akka.Smr.Raft.Tests.Rules;
 public sealed partial class ReadmeRules
 {
     [Fact]
-    public void Every_file_that_is_named_carries_the_tag_of_its_section()
+    public void Every_file_linked_in_the_readme_mentions_its_thesis_section()
     {
         var rows = Row().Matches(Page());
 
@@ -21,7 +21,7 @@ public sealed partial class ReadmeRules
     }
 
     [Fact]
-    public void Every_section_that_a_file_names_is_one_that_the_readme_leads_to()
+    public void Every_thesis_section_mentioned_in_a_file_is_listed_in_the_readme()
     {
         var sections = Row().Matches(Page()).Select(row => row.Groups["section"].Value).ToHashSet();
 

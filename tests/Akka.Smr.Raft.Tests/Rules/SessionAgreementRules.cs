@@ -23,9 +23,9 @@ public sealed class SessionAgreementRules
 
     [Fact]
     [Hazard(40)]
-    public void Who_is_brought_up_by_the_log_alone_reads_the_limits_of_the_founding_before_the_first_command()
+    public void Member_that_joins_by_log_replay_reads_the_bootstrap_limits_before_the_first_command()
     {
-        var group = Founded();
+        var group = Bootstrapped();
         group.Propose(group[1], "x");
         group.Settle();
         var added = group.AddBlank(TestGroup.Named(2));
@@ -33,37 +33,37 @@ public sealed class SessionAgreementRules
 
         group.RunUntil(() => added.Commands.SequenceEqual(["x"]));
 
-        Assert.Empty(added.Asked(EffectKind.InstallSnapshot));
+        Assert.Empty(added.EffectsOf(EffectKind.InstallSnapshot));
         Assert.Equal((EntryKind.Configuration, new LogIndex(1)), (added.AppliedEntries[0].Kind, added.AppliedEntries[0].Index));
         Assert.Equal(Agreed, ConfigurationCodec.TryDecode(added.AppliedEntries[0].Payload.Span)!.Sessions);
     }
 
     [Fact]
-    public void They_are_said_once_in_a_log_and_a_later_leader_begins_with_a_no_op()
+    public void Session_limits_are_logged_once_and_a_later_leader_starts_with_a_no_op()
     {
-        var group = Founded(voters: 3);
+        var group = Bootstrapped(voters: 3);
         group.Elect(2);
 
         Assert.Equal([EntryKind.Configuration, EntryKind.Noop], group[2].AppliedEntries.Select(entry => entry.Kind));
     }
 
     [Fact]
-    public void They_stay_in_force_through_every_change_that_does_not_name_others()
+    public void Session_limits_survive_changes_that_specify_no_other_limits()
     {
-        var group = Founded();
+        var group = Bootstrapped();
         group.AddBlank(TestGroup.Named(2));
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Voter));
-        group.RunUntil(() => group[1].Asked(EffectKind.ChangeDone).Any());
+        group.RunUntil(() => group[1].EffectsOf(EffectKind.ChangeDone).Any());
 
-        Assert.All(group[1].Asked(EffectKind.ConfigurationInForce), effect => Assert.Equal(Agreed, effect.Configuration.Sessions));
+        Assert.All(group[1].EffectsOf(EffectKind.ConfigurationInForce), effect => Assert.Equal(Agreed, effect.Configuration.Sessions));
         Assert.Equal(Agreed, group[2].Replica.Configuration!.Sessions);
     }
 
     [Fact]
     [Hazard(60)]
-    public void A_group_that_has_agreed_on_none_does_so_once_every_member_reads_them()
+    public void Group_without_session_limits_adopts_them_once_every_member_supports_them()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         Answer(group, 3, supports: 2);
         Assert.Equal(RefusalReason.Invalid, Change(group, Agreed).Reason);
         Assert.Null(group[1].Replica.Configuration!.Sessions);
@@ -75,9 +75,9 @@ public sealed class SessionAgreementRules
     }
 
     [Fact]
-    public void Limits_that_nobody_could_keep_are_refused_and_so_are_shorter_names()
+    public void Invalid_session_limits_and_a_lower_name_limit_are_refused()
     {
-        var group = Founded();
+        var group = Bootstrapped();
 
         Assert.Equal(RefusalReason.Invalid, Change(group, Agreed with { WindowCommands = 0 }).Reason);
         Assert.Equal(RefusalReason.Invalid, Change(group, Agreed with { MaxNameBytes = 14 }).Reason);
@@ -87,7 +87,7 @@ public sealed class SessionAgreementRules
 
     [Fact]
     [Hazard(60)]
-    public void A_configuration_with_limits_is_of_a_version_that_older_readers_refuse_and_all_others_stay_as_they_were()
+    public void Only_configurations_with_session_limits_use_a_version_that_older_readers_reject()
     {
         var members = TestGroup.Voters(2).Members.ToArray();
         var older = Written(Configuration.Create(members));
@@ -103,7 +103,7 @@ public sealed class SessionAgreementRules
 
     [Fact]
     [Hazard(40)]
-    public void A_table_forgets_at_once_what_other_limits_have_no_room_for_and_is_then_like_one_that_was_saved_under_them()
+    public void Table_evicts_immediately_under_lower_limits_and_survives_a_reload_unchanged()
     {
         var options = new SessionOptions { MaxExpiredNames = 5, ExpireAfter = TimeSpan.FromTicks(100) };
         var table = new SessionTable(options);
@@ -124,7 +124,7 @@ public sealed class SessionAgreementRules
         Assert.Equal(Saved(table), Saved(SessionTable.Load(Saved(table), narrow)));
     }
 
-    private static TestGroup Founded(int voters = 1)
+    private static TestGroup Bootstrapped(int voters = 1)
     {
         var group = new TestGroup(Configuration.Create(TestGroup.Voters(voters).Members.ToArray(), sessions: Agreed));
         group.StartAll();
@@ -134,21 +134,21 @@ public sealed class SessionAgreementRules
 
     private static Effect Change(TestGroup group, SessionOptions sessions)
     {
-        group.Forget();
+        group.ClearRecorded();
         group[1].Step(Input.ChangeRequested(1, new MembershipIntent(group[1].Replica.Configuration!.Members.ToArray()) { Sessions = sessions }));
         group.Settle();
-        return Assert.Single(group[1].Asked(EffectKind.ChangeDone));
+        return Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone));
     }
 
     /// <summary>Makes a member respond to the leader's next heartbeat round as if it supported another version.</summary>
     private static void Answer(TestGroup group, long id, int supports)
     {
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Advance(group.Options.HeartbeatInterval);
         group[1].FireTimer();
-        var beat = (Heartbeat)group[1].Said.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
+        var beat = (Heartbeat)group[1].Sent.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
         group.Lose(envelope => envelope.To == group[id].Identity && envelope.Body is Heartbeat);
         group.Settle();
-        group.Say(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
+        group.Inject(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
         group.Settle();
     }
 

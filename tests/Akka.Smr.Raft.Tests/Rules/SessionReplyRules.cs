@@ -13,7 +13,7 @@ namespace Akka.Smr.Raft.Tests.Rules;
 [Hazard(40)]
 public sealed class SessionReplyRules
 {
-    private const int Beside = RecordedReply.BytesBeside;
+    private const int Overhead = RecordedReply.OverheadBytes;
 
     // Room for two replies of ten bytes.
     private static readonly SessionOptions Options = new()
@@ -21,11 +21,11 @@ public sealed class SessionReplyRules
         MaxSessions = 3,
         WindowCommands = 8,
         ExpireAfter = TimeSpan.FromTicks(100),
-        MaxReplyBytes = 2 * (Beside + 10),
+        MaxReplyBytes = 2 * (Overhead + 10),
     };
 
     [Fact]
-    public void A_command_whose_reply_was_forgotten_is_not_run_again()
+    public void Command_whose_reply_was_evicted_is_not_executed_again()
     {
         var table = Opened(Options, 1);
         Run(table, 1, 1, 10);
@@ -35,78 +35,78 @@ public sealed class SessionReplyRules
 
         Assert.Equal(
             [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Execute, SessionVerdict.Replay, SessionVerdict.Replay, SessionVerdict.Execute],
-            Enumerable.Range(1, 6).Select(sequence => Judge(table, 1, sequence)));
+            Enumerable.Range(1, 6).Select(sequence => Evaluate(table, 1, sequence)));
 
         // The same holds in the middle of a session, and for replies that are as large as the limit or larger.
         Run(table, 1, 3, 10);
         Run(table, 1, 6, Options.MaxReplyBytes);
-        Run(table, 1, 7, Options.MaxReplyBytes - Beside);
+        Run(table, 1, 7, Options.MaxReplyBytes - Overhead);
         Assert.Equal(Options.MaxReplyBytes, table.ReplyBytes);
         Assert.Equal(
             [SessionVerdict.Forgotten, SessionVerdict.FailureForgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Forgotten, SessionVerdict.Replay],
-            Enumerable.Range(1, 7).Select(sequence => Judge(table, 1, sequence)));
+            Enumerable.Range(1, 7).Select(sequence => Evaluate(table, 1, sequence)));
 
         // Eviction does not affect the window.
-        Assert.Equal(SessionVerdict.OutsideWindow, Judge(table, 1, 9));
-        Assert.Equal(SessionVerdict.Execute, Judge(table, 1, 9, lowWater: 2));
-        Assert.Equal([SessionVerdict.Stale, SessionVerdict.Stale, SessionVerdict.Forgotten], Enumerable.Range(1, 3).Select(sequence => Judge(table, 1, sequence)));
+        Assert.Equal(SessionVerdict.OutsideWindow, Evaluate(table, 1, 9));
+        Assert.Equal(SessionVerdict.Execute, Evaluate(table, 1, 9, lowWater: 2));
+        Assert.Equal([SessionVerdict.Stale, SessionVerdict.Stale, SessionVerdict.Forgotten], Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
     }
 
     [Fact]
-    public void What_was_recorded_longest_ago_is_forgotten_first_whoever_has_spoken_last()
+    public void Oldest_recorded_reply_is_evicted_first_regardless_of_session_activity()
     {
         var table = Opened(Options, 1, 2, 3);
         Run(table, 2, 1, 10);
         Run(table, 1, 1, 10);
 
         // A retry does not protect any reply from eviction.
-        Assert.Equal(SessionVerdict.Replay, Judge(table, 2, 1));
+        Assert.Equal(SessionVerdict.Replay, Evaluate(table, 2, 1));
         Run(table, 3, 1, 10);
 
         Assert.Equal(
-            [SessionVerdict.Replay, SessionVerdict.Forgotten, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(session => Judge(table, session, 1)));
+            [SessionVerdict.Replay, SessionVerdict.Forgotten, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(session => Evaluate(table, session, 1)));
     }
 
     [Fact]
-    public void A_reply_above_the_bound_is_never_remembered_and_pushes_out_no_other()
+    public void Reply_above_the_limit_is_not_cached_and_evicts_no_other()
     {
         var table = Opened(Options, 1);
         Run(table, 1, 1, 10);
-        Run(table, 1, 2, Options.MaxReplyBytes - Beside + 1);
-        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Forgotten], [Judge(table, 1, 1), Judge(table, 1, 2)]);
+        Run(table, 1, 2, Options.MaxReplyBytes - Overhead + 1);
+        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Forgotten], [Evaluate(table, 1, 1), Evaluate(table, 1, 2)]);
 
-        Run(table, 1, 3, Options.MaxReplyBytes - Beside);
-        Assert.Equal([SessionVerdict.Forgotten, SessionVerdict.Replay], [Judge(table, 1, 1), Judge(table, 1, 3)]);
+        Run(table, 1, 3, Options.MaxReplyBytes - Overhead);
+        Assert.Equal([SessionVerdict.Forgotten, SessionVerdict.Replay], [Evaluate(table, 1, 1), Evaluate(table, 1, 3)]);
     }
 
     [Fact]
-    public void What_a_client_has_and_what_has_ended_makes_room()
+    public void Acknowledged_replies_and_ended_sessions_free_space()
     {
         var table = Opened(Options, 1, 2, 3);
         Run(table, 1, 1, 10);
         Run(table, 1, 2, 10, lowWater: 1);
         Run(table, 2, 1, 10);
-        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Judge(table, 1, 2), Judge(table, 2, 1)]);
+        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Evaluate(table, 1, 2), Evaluate(table, 2, 1)]);
 
         Assert.True(table.Close(1));
-        Assert.Equal(Beside + 10, table.ReplyBytes);
+        Assert.Equal(Overhead + 10, table.ReplyBytes);
         Run(table, 3, 1, 10);
-        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Judge(table, 2, 1), Judge(table, 3, 1)]);
+        Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Evaluate(table, 2, 1), Evaluate(table, 3, 1)]);
 
         table.ExpireAt(100);
         Assert.Equal((0, 0), (table.Count, table.ReplyBytes));
     }
 
     [Fact]
-    public void The_order_of_forgetting_survives_a_snapshot()
+    public void Eviction_order_survives_a_snapshot()
     {
-        var table = Opened(Options with { MaxReplyBytes = 3 * (Beside + 10) }, 1, 2);
+        var table = Opened(Options with { MaxReplyBytes = 3 * (Overhead + 10) }, 1, 2);
         Run(table, 2, 1, 10);
         Run(table, 2, 3, 10, hasFailed: true);
         Run(table, 1, 1, 10);
         Run(table, 2, 2, 10);
         var saved = Save(table);
-        var restored = SessionTable.Load(saved, Options with { MaxReplyBytes = 3 * (Beside + 10) });
+        var restored = SessionTable.Load(saved, Options with { MaxReplyBytes = 3 * (Overhead + 10) });
         Assert.Equal(saved, Save(restored));
         for (var length = 0; length < saved.Length; length++)
             Assert.Throws<InvalidDataException>(() => SessionTable.Load(saved.AsSpan(0, length), Options));
@@ -115,16 +115,16 @@ public sealed class SessionReplyRules
         {
             Run(one, 1, 2, 10);
             Assert.Equal(
-                [SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.FailureForgotten], Enumerable.Range(1, 3).Select(sequence => Judge(one, 2, sequence)));
-            Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Judge(one, 1, 1), Judge(one, 1, 2)]);
+                [SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.FailureForgotten], Enumerable.Range(1, 3).Select(sequence => Evaluate(one, 2, sequence)));
+            Assert.Equal([SessionVerdict.Replay, SessionVerdict.Replay], [Evaluate(one, 1, 1), Evaluate(one, 1, 2)]);
         }
 
         Assert.Equal(Save(table), Save(restored));
 
         // A table loaded with a lower limit respects that limit immediately.
-        var smaller = SessionTable.Load(saved, Options with { MaxReplyBytes = Beside + 10 });
-        Assert.Equal(Beside + 10, smaller.ReplyBytes);
-        Assert.Equal([SessionVerdict.Replay, SessionVerdict.FailureForgotten], [Judge(smaller, 2, 2), Judge(smaller, 2, 3)]);
+        var smaller = SessionTable.Load(saved, Options with { MaxReplyBytes = Overhead + 10 });
+        Assert.Equal(Overhead + 10, smaller.ReplyBytes);
+        Assert.Equal([SessionVerdict.Replay, SessionVerdict.FailureForgotten], [Evaluate(smaller, 2, 2), Evaluate(smaller, 2, 3)]);
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class SessionReplyRules
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Under_any_traffic_it_does_what_a_plain_model_says_and_keeps_to_its_bound(int seed)
+    public void Table_matches_a_simple_model_and_respects_its_limit_under_random_traffic(int seed)
     {
         var random = new Random(seed);
         var options = Options with { MaxReplyBytes = 10_000 };
@@ -160,7 +160,7 @@ public sealed class SessionReplyRules
                 var command = model.AnyCommand(session, random);
                 var verdict = table.Judge(command, new LogIndex(index), index, out var reply);
                 Assert.Equal(verdict, twin.Judge(command, new LogIndex(index), index, out _));
-                Assert.Equal((model.Judge(command, index, out var expected), expected), (verdict, Convert.ToHexString(reply.Span)));
+                Assert.Equal((model.Evaluate(command, index, out var expected), expected), (verdict, Convert.ToHexString(reply.Span)));
                 met.Add(verdict);
                 if (verdict == SessionVerdict.Execute)
                     RecordAny(command);
@@ -191,7 +191,7 @@ public sealed class SessionReplyRules
     }
 
     [Fact]
-    public void A_failure_counts_the_same_whatever_its_words_are_here()
+    public void Failure_has_the_same_cost_regardless_of_its_message_length()
     {
         var (here, there) = (Opened(Options with { MaxReplyBytes = 10_000 }, 1), Opened(Options with { MaxReplyBytes = 10_000 }, 1));
         foreach (var (table, words) in new[] { (here, 0), (there, 3000) })
@@ -199,7 +199,7 @@ public sealed class SessionReplyRules
             Run(table, 1, 1, 1800);
             Run(table, 1, 2, words, hasFailed: true);
             Run(table, 1, 3, words, hasFailed: true);
-            Assert.Equal([SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(sequence => Judge(table, 1, sequence)));
+            Assert.Equal([SessionVerdict.Forgotten, SessionVerdict.Replay, SessionVerdict.Replay], Enumerable.Range(1, 3).Select(sequence => Evaluate(table, 1, sequence)));
             Assert.Equal(2 * 4096, table.ReplyBytes);
         }
     }
@@ -224,7 +224,7 @@ public sealed class SessionReplyRules
     [InlineData(1, true)]
     [InlineData(1 << 30, true)]
     [InlineData((1 << 30) + 1, false)]
-    public void The_bound_has_bounds(int bytes, bool isRight)
+    public void MaxReplyBytes_is_validated(int bytes, bool isRight)
     {
         var options = Options with { MaxReplyBytes = bytes };
         if (isRight)
@@ -234,7 +234,7 @@ public sealed class SessionReplyRules
     }
 
     [Fact]
-    public void What_no_table_has_written_is_not_read()
+    public void Inconsistent_saved_table_is_rejected()
     {
         const string header = "03" + "0100000000000000" + "0500000000000000" + "0000000000000000" + "0200000000000000" + "0000000000000000";
         const string rest = "0000000000000000";
@@ -262,11 +262,11 @@ public sealed class SessionReplyRules
 
     private static void Run(SessionTable table, long session, long sequence, int bytes, bool hasFailed = false, long lowWater = 0)
     {
-        Assert.Equal(SessionVerdict.Execute, Judge(table, session, sequence, lowWater));
+        Assert.Equal(SessionVerdict.Execute, Evaluate(table, session, sequence, lowWater));
         table.Record(new SessionCommand(session, default, sequence, lowWater, default), new byte[bytes], hasFailed);
     }
 
-    private static SessionVerdict Judge(SessionTable table, long session, long sequence, long lowWater = 0) =>
+    private static SessionVerdict Evaluate(SessionTable table, long session, long sequence, long lowWater = 0) =>
         table.Judge(new SessionCommand(session, default, sequence, lowWater, default), new LogIndex(10), 0, out _);
 
     private static byte[] Save(SessionTable table)

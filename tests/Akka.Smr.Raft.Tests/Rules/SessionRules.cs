@@ -12,7 +12,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void A_command_that_comes_twice_runs_once()
+    public void Duplicate_command_runs_once()
     {
         var table = new SessionTable(Options);
         Assert.Equal(SessionVerdict.Execute, table.Open(new LogIndex(5), 0));
@@ -26,7 +26,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(65)]
-    public void What_became_of_a_command_can_be_recalled_without_running_it()
+    public void Command_outcome_can_be_looked_up_without_running_the_command()
     {
         var table = new SessionTable(Options);
         Assert.Equal(SessionVerdict.Expired, table.Recall(Command(5, 1), out _));
@@ -51,7 +51,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void A_name_opens_with_its_first_command_only()
+    public void Named_session_opens_only_with_its_first_command()
     {
         var table = new SessionTable(Options);
         Assert.Equal(SessionVerdict.Expired, table.Judge(Named("n", 2), new LogIndex(3), 0, out _));
@@ -65,7 +65,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void The_name_of_a_session_that_has_expired_opens_no_other()
+    public void Name_of_an_expired_session_cannot_be_reused()
     {
         var table = new SessionTable(Options);
         Run(table, Named("n", 1), 4, at: 0);
@@ -79,7 +79,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void The_name_of_a_session_that_was_closed_opens_no_other()
+    public void Name_of_a_closed_session_cannot_be_reused()
     {
         var table = new SessionTable(Options);
         Run(table, Named("n", 1), 4, at: 0);
@@ -90,7 +90,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void An_expired_name_is_told_so_when_the_table_is_full_too()
+    public void Expired_name_is_reported_as_expired_even_when_the_table_is_full()
     {
         var table = new SessionTable(Options);
         Run(table, Named("n", 1), 4, at: 0);
@@ -103,7 +103,7 @@ public sealed class SessionRules
     }
 
     [Fact]
-    public void Only_so_many_names_are_remembered_and_the_oldest_is_forgotten_first()
+    public void Expired_names_are_bounded_and_the_oldest_is_evicted_first()
     {
         var table = new SessionTable(Options with { MaxExpiredNames = 2 });
         foreach (var (name, index) in new[] { ("a", 1), ("b", 2), ("c", 3) })
@@ -133,7 +133,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(40)]
-    public void A_reply_is_kept_until_its_client_says_that_it_has_it()
+    public void Reply_is_kept_until_the_client_acknowledges_it()
     {
         var table = new SessionTable(Options);
         table.Open(new LogIndex(1), 0);
@@ -237,7 +237,7 @@ public sealed class SessionRules
     }
 
     [Fact]
-    public void The_written_form_never_changes()
+    public void Serialized_table_format_is_stable()
     {
         var table = new SessionTable(Options with { MaxReplyBytes = 200 });
         Run(table, Named("n", 1), 2, at: 3);
@@ -256,7 +256,7 @@ public sealed class SessionRules
 
     [Fact]
     [Hazard(58)]
-    public void A_command_that_makes_no_sense_is_invalid()
+    public void Malformed_command_is_invalid()
     {
         var table = new SessionTable(Options);
         table.Open(new LogIndex(1), 0);
@@ -268,7 +268,7 @@ public sealed class SessionRules
     }
 
     [Fact]
-    public void A_command_is_read_as_it_was_written()
+    public void Session_command_round_trips()
     {
         var command = Named("name", 7) with { LowWater = 5, Body = new byte[] { 1, 2 } };
 

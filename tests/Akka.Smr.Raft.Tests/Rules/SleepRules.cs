@@ -13,30 +13,30 @@ public sealed class SleepRules
     private static RaftOptions Sleepy { get; } = new() { SleepAfter = TimeSpan.FromSeconds(3) };
 
     [Fact]
-    public void A_group_that_nobody_asks_anything_says_nothing_and_keeps_its_leader()
+    public void Idle_group_sends_no_messages_and_keeps_its_leader()
     {
         var group = Asleep(3);
         var term = group[1].Replica.Term;
         group.Run(Long);
 
-        Assert.All(group.Members, member => Assert.Empty(member.Said));
+        Assert.All(group.Members, member => Assert.Empty(member.Sent));
         Assert.All(group.Members, member => Assert.Equal((group[1].Identity, term), (member.Replica.Leader, member.Replica.Term)));
         Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
     }
 
     [Fact]
-    public void It_does_not_sleep_unless_it_is_told_to()
+    public void Group_does_not_quiesce_unless_configured_to()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Run(Long);
 
         Assert.DoesNotContain(group.Members, member => member.Replica.IsAsleep);
     }
 
     [Fact]
-    public void It_does_not_sleep_while_it_is_asked()
+    public void Group_does_not_quiesce_while_it_receives_requests()
     {
-        var group = TestGroup.Led(3, Sleepy);
+        var group = TestGroup.WithLeader(3, Sleepy);
         for (var i = 0; i < 20; i++)
         {
             group.Run(Sleepy.SleepAfter / 2);
@@ -47,7 +47,7 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void A_command_wakes_everybody_and_is_done_at_once()
+    public void Command_wakes_all_members_and_completes_immediately()
     {
         var group = Asleep(3);
         group.Run(Long);
@@ -62,11 +62,11 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void An_answer_that_comes_during_the_sleep_does_not_keep_a_leader_without_a_quorum_in_office()
+    public void Response_received_while_quiesced_does_not_keep_a_leader_without_a_quorum_in_office()
     {
         var group = Asleep(3);
         group.Run(Long);
-        group.Say(group[2], group[1], group[1].Replica.Term.Value, new AppendResponse(1, true, group[1].Replica.CommitIndex, default));
+        group.Inject(group[2], group[1], group[1].Replica.Term.Value, new AppendResponse(1, true, group[1].Replica.CommitIndex, default));
         Assert.True(group[1].Replica.IsAsleep);
         group.Isolate(group[1]);
 
@@ -84,12 +84,12 @@ public sealed class SleepRules
         group.Read(group[2]);
         group.Settle();
 
-        Assert.Single(group[2].Asked(EffectKind.ReadReady));
+        Assert.Single(group[2].EffectsOf(EffectKind.ReadReady));
         Assert.False(group[1].Replica.IsAsleep);
     }
 
     [Fact]
-    public void A_leader_that_slept_answers_no_read_before_a_quorum_has_spoken()
+    public void Quiesced_leader_serves_no_read_before_a_quorum_responds()
     {
         var group = Asleep(3);
         group.Run(Long);
@@ -101,12 +101,12 @@ public sealed class SleepRules
         group.Read(group[1]);
         group.Run(Sleepy.ElectionTimeoutMax);
 
-        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
+        Assert.Empty(group[1].EffectsOf(EffectKind.ReadReady));
         Assert.NotEqual(RoleKind.Leader, group[1].Replica.Role);
     }
 
     [Fact]
-    public void A_lease_does_not_outlast_the_sleep()
+    public void Lease_expires_during_quiescence()
     {
         var lease = new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.FromMilliseconds(100));
         var group = new TestGroup(Configuration.Create(TestGroup.Voters(3).Members.ToArray(), lease), Sleepy);
@@ -117,19 +117,19 @@ public sealed class SleepRules
 
         group.Read(group[1], ReadMode.Lease);
 
-        Assert.Empty(group[1].Asked(EffectKind.ReadReady));
+        Assert.Empty(group[1].EffectsOf(EffectKind.ReadReady));
         group.Settle();
-        Assert.Single(group[1].Asked(EffectKind.ReadReady));
+        Assert.Single(group[1].EffectsOf(EffectKind.ReadReady));
     }
 
     [Fact]
-    public void Who_has_not_heard_that_all_sleep_wakes_them_and_changes_no_leader()
+    public void Follower_that_missed_the_quiesce_heartbeat_wakes_the_group_without_a_leader_change()
     {
-        var group = TestGroup.Led(3, Sleepy);
+        var group = TestGroup.WithLeader(3, Sleepy);
         var term = group[1].Replica.Term;
         for (var i = 0; i < 1000 && !group[1].Replica.IsAsleep; i++)
         {
-            group.Pass(TimeSpan.FromMilliseconds(10));
+            group.Advance(TimeSpan.FromMilliseconds(10));
             group.FireDueTimers();
             group.Lose(envelope => envelope.To == group[3].Identity && envelope.Body is Heartbeat { Sleep: true });
             group.Settle();
@@ -138,27 +138,27 @@ public sealed class SleepRules
         Assert.True(group[2].Replica.IsAsleep);
         group.Run(2 * Sleepy.ElectionTimeoutMax);
 
-        Assert.Contains(group[3].Said, envelope => envelope.Body is PreVote);
+        Assert.Contains(group[3].Sent, envelope => envelope.Body is PreVote);
         Assert.All(group.Members, member => Assert.Equal((group[1].Identity, term), (member.Replica.Leader, member.Replica.Term)));
     }
 
     [Fact]
-    public void Who_is_woken_by_somebody_that_stands_gives_the_leader_the_time_to_speak_first()
+    public void Follower_woken_by_a_pre_vote_waits_an_election_timeout_before_granting_it()
     {
         var group = Asleep(3);
         var next = group[1].Replica.Term.Value + 1;
         group.Run(Long);
-        group.Say(group[3], group[2], next, new PreVote(group[3].Replica.LastEntry));
-        Assert.False(Assert.Single(group[2].SaidTo<PreVoteResponse>(group[3])).Granted);
+        group.Inject(group[3], group[2], next, new PreVote(group[3].Replica.LastEntry));
+        Assert.False(Assert.Single(group[2].SentTo<PreVoteResponse>(group[3])).Granted);
 
-        group.Pass(Sleepy.ElectionTimeoutMin);
-        group.Forget();
-        group.Say(group[3], group[2], next, new PreVote(group[3].Replica.LastEntry));
-        Assert.True(Assert.Single(group[2].SaidTo<PreVoteResponse>(group[3])).Granted);
+        group.Advance(Sleepy.ElectionTimeoutMin);
+        group.ClearRecorded();
+        group.Inject(group[3], group[2], next, new PreVote(group[3].Replica.LastEntry));
+        Assert.True(Assert.Single(group[2].SentTo<PreVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
-    public void When_the_leader_is_said_to_be_gone_another_one_follows_at_once()
+    public void Leader_lost_hint_in_a_quiesced_group_triggers_a_prompt_election()
     {
         var group = Asleep(3);
         group.Run(Long);
@@ -171,7 +171,7 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void When_the_leader_is_gone_and_nobody_has_said_so_whoever_asks_a_follower_finds_out()
+    public void Request_to_a_quiesced_follower_detects_an_unreported_leader_failure()
     {
         var group = Asleep(3);
         group[1].Crash();
@@ -180,13 +180,13 @@ public sealed class SleepRules
 
         group.Propose(group[2], "a");
 
-        Assert.Single(group[2].Asked(EffectKind.Refused));
+        Assert.Single(group[2].EffectsOf(EffectKind.Refused));
         group.Run(3 * Sleepy.ElectionTimeoutMax);
         Assert.NotNull(group.Leader);
     }
 
     [Fact]
-    public void Under_a_lease_a_lost_leader_is_replaced_when_it_has_ended()
+    public void Lost_leader_is_replaced_after_its_lease_expires()
     {
         var lease = new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.FromMilliseconds(100));
         var group = new TestGroup(Configuration.Create(TestGroup.Voters(3).Members.ToArray(), lease), Sleepy);
@@ -202,7 +202,7 @@ public sealed class SleepRules
 
     [Fact]
     [Hazard(70)]
-    public void Time_goes_on_in_a_group_that_sleeps_whoever_leads_it_then()
+    public void Cluster_time_advances_in_a_quiesced_group_across_a_leader_change()
     {
         var group = Asleep(3);
         var before = group[1].Replica.ClusterTimeAt(group.Now);
@@ -215,13 +215,13 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void Nobody_sleeps_before_everybody_has_everything()
+    public void Group_does_not_quiesce_before_all_members_are_up_to_date()
     {
-        var group = TestGroup.Led(3, Sleepy);
+        var group = TestGroup.WithLeader(3, Sleepy);
         group[3].WritesAtOnce = false;
         group.Propose(group[1], "a");
         group.Run(3 * Sleepy.SleepAfter);
-        Assert.DoesNotContain(group[1].Said, envelope => envelope.Body is Heartbeat { Sleep: true });
+        Assert.DoesNotContain(group[1].Sent, envelope => envelope.Body is Heartbeat { Sleep: true });
 
         group[3].WritesAtOnce = true;
         group[3].FinishWrite();
@@ -231,9 +231,9 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void A_voter_that_is_down_is_not_waited_for_and_wakes_all_when_it_is_back()
+    public void Group_quiesces_without_a_voter_that_is_down_and_wakes_when_it_returns()
     {
-        var group = TestGroup.Led(3, Sleepy);
+        var group = TestGroup.WithLeader(3, Sleepy);
         group[3].Crash();
         group.Propose(group[1], "a");
         group.Run(3 * Sleepy.SleepAfter);
@@ -253,16 +253,16 @@ public sealed class SleepRules
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_voter_that_is_behind_and_hears_only_the_last_word_before_the_sleep_catches_up(bool hasSlept)
+    public void Lagging_voter_that_receives_only_the_quiesce_heartbeat_catches_up(bool hasSlept)
     {
-        var group = hasSlept ? Asleep(3) : TestGroup.Led(3, Sleepy);
+        var group = hasSlept ? Asleep(3) : TestGroup.WithLeader(3, Sleepy);
         group.Isolate(group[3]);
         group.Propose(group[1], "a");
         group.RunUntil(() => group[1].Replica.IsAsleep);
         Assert.Empty(group[3].Commands);
 
         group.Heal();
-        group.Receive(group[1].Said.Last(envelope => envelope.To == group[3].Identity));
+        group.Receive(group[1].Sent.Last(envelope => envelope.To == group[3].Identity));
         group.Run(2 * Sleepy.ElectionTimeoutMax);
 
         Assert.Equal(["a"], group[3].Commands);
@@ -270,7 +270,7 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void A_learner_never_asks_for_votes_and_so_it_is_waited_for()
+    public void Group_does_not_quiesce_while_a_learner_is_down()
     {
         var founders = TestGroup.Voters(3).Members.ToArray();
         var group = new TestGroup(Configuration.Create([.. founders, new Member(TestGroup.Named(4), MemberRole.Learner)]), Sleepy);
@@ -293,12 +293,12 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void A_member_that_must_not_sleep_keeps_all_awake()
+    public void Member_that_may_not_quiesce_keeps_the_group_awake()
     {
-        var group = TestGroup.Led(2, Sleepy);
+        var group = TestGroup.WithLeader(2, Sleepy);
         for (var i = 0; i < 1000; i++)
         {
-            group.Pass(TimeSpan.FromMilliseconds(10));
+            group.Advance(TimeSpan.FromMilliseconds(10));
             group.FireDueTimers();
             group.Deliver(envelope => envelope.To == group[2].Identity);
             foreach (var answer in group.Lose(envelope => envelope.Body is HeartbeatResponse))
@@ -310,7 +310,7 @@ public sealed class SleepRules
     }
 
     [Fact]
-    public void A_group_with_a_witness_sleeps_too()
+    public void Group_with_a_witness_quiesces()
     {
         var founders = TestGroup.Voters(2).Members.ToArray();
         var group = new TestGroup(Configuration.Create([.. founders, new Member(TestGroup.Named(3), MemberRole.Voter, MemberKind.Witness)]), Sleepy);
@@ -324,7 +324,7 @@ public sealed class SleepRules
 
     private static TestGroup Asleep(int voters)
     {
-        var group = TestGroup.Led(voters, Sleepy);
+        var group = TestGroup.WithLeader(voters, Sleepy);
         FallAsleep(group);
         return group;
     }
@@ -332,6 +332,6 @@ public sealed class SleepRules
     private static void FallAsleep(TestGroup group)
     {
         group.RunUntil(() => group.Members.TrueForAll(member => member.Replica.IsAsleep));
-        group.Forget();
+        group.ClearRecorded();
     }
 }

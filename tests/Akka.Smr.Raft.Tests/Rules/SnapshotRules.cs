@@ -13,13 +13,13 @@ public sealed class SnapshotRules
     private static readonly RaftOptions Small = new() { SnapshotAfterEntries = 4, TrailingEntries = 0 };
 
     [Fact]
-    public void A_snapshot_is_asked_for_when_the_log_has_grown_enough()
+    public void Snapshot_is_requested_when_the_log_reaches_the_threshold()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 5; i++)
             group.Propose(group[1], "x");
 
-        var asked = Assert.Single(group[1].Asked(EffectKind.TakeSnapshot)).Snapshot;
+        var asked = Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot)).Snapshot;
 
         Assert.Equal(new LogIndex(4), asked.Id.Index);
         Assert.Equal(group[1].Replica.Configuration, asked.Configuration);
@@ -27,67 +27,67 @@ public sealed class SnapshotRules
     }
 
     [Fact]
-    public void A_snapshot_that_is_wanted_waits_for_no_threshold()
+    public void Explicitly_requested_snapshot_ignores_the_thresholds()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         group.Propose(group[1], "x");
 
         group[1].Step(Input.SnapshotWanted());
 
-        Assert.Equal(group[1].Replica.AppliedIndex, Assert.Single(group[1].Asked(EffectKind.TakeSnapshot)).Snapshot.Id.Index);
+        Assert.Equal(group[1].Replica.AppliedIndex, Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot)).Snapshot.Id.Index);
     }
 
     [Fact]
-    public void A_snapshot_that_would_save_nothing_new_is_not_taken_and_not_owed()
+    public void Snapshot_request_without_new_entries_is_dropped_and_not_deferred()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         group.Propose(group[1], "x");
         group[1].Step(Input.SnapshotWanted());
         group[1].Step(Input.SnapshotWanted());
         FinishSnapshot(group[1]);
         group[1].Step(Input.SnapshotWanted());
-        group[1].Forget();
+        group[1].ClearRecorded();
 
         group.Propose(group[1], "y");
 
-        Assert.Empty(group[1].Asked(EffectKind.TakeSnapshot));
+        Assert.Empty(group[1].EffectsOf(EffectKind.TakeSnapshot));
     }
 
     [Fact]
     [Hazard(39)]
     public void Nothing_is_compacted_before_a_record_that_points_to_the_snapshot_is_durable()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         group[1].WritesAtOnce = false;
         FinishSnapshot(group[1]);
         Assert.Equal(LogIndex.Zero, group[1].State.Log.Base.Index);
-        Assert.Empty(group[1].Asked(EffectKind.Compact));
+        Assert.Empty(group[1].EffectsOf(EffectKind.Compact));
 
         group[1].FinishWrite();
 
         Assert.Equal(new LogIndex(4), group[1].State.Log.Base.Index);
-        Assert.Single(group[1].Asked(EffectKind.Compact));
+        Assert.Single(group[1].EffectsOf(EffectKind.Compact));
         Assert.NotNull(group[1].Disk[^1].HardState);
     }
 
     [Fact]
     [Hazard(39)]
-    public void What_was_applied_behind_a_snapshot_is_not_let_go_of_with_it()
+    public void Entries_applied_after_a_snapshot_are_not_compacted_with_it()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 7; i++)
             group.Propose(group[1], "x");
         FinishSnapshot(group[1]);
 
-        Assert.Equal(new LogIndex(4), Assert.Single(group[1].Asked(EffectKind.Compact)).Index);
+        Assert.Equal(new LogIndex(4), Assert.Single(group[1].EffectsOf(EffectKind.Compact)).Index);
     }
 
     [Fact]
-    public void Some_entries_stay_for_followers_that_are_a_little_behind()
+    public void Trailing_entries_are_kept_for_slightly_lagging_followers()
     {
-        var group = TestGroup.Led(1, Small with { TrailingEntries = 3 });
+        var group = TestGroup.WithLeader(1, Small with { TrailingEntries = 3 });
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
 
@@ -97,9 +97,9 @@ public sealed class SnapshotRules
     }
 
     [Fact]
-    public void What_stays_for_followers_is_bounded_in_bytes_as_well()
+    public void Trailing_entries_are_also_bounded_in_bytes()
     {
-        var group = TestGroup.Led(1, Small with { TrailingEntries = 3, TrailingBytes = 600 });
+        var group = TestGroup.WithLeader(1, Small with { TrailingEntries = 3, TrailingBytes = 600 });
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], new string('x', 200));
 
@@ -109,18 +109,18 @@ public sealed class SnapshotRules
     }
 
     [Fact]
-    public void Snapshots_that_go_on_failing_are_asked_for_more_and_more_seldom()
+    public void Failing_snapshots_are_retried_with_backoff()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         var asked = new List<int>();
         for (var seconds = 0; seconds < 60; seconds++)
         {
-            if (group[1].Asked(EffectKind.TakeSnapshot).Any())
+            if (group[1].EffectsOf(EffectKind.TakeSnapshot).Any())
             {
                 asked.Add(seconds);
-                group.Forget();
+                group.ClearRecorded();
                 group[1].Step(Input.SnapshotNotTaken());
             }
 
@@ -131,30 +131,30 @@ public sealed class SnapshotRules
         Assert.Equal([0, 1, 5, 13, 29], asked);
         group.Run(TimeSpan.FromSeconds(10));
         FinishSnapshot(group[1]);
-        group.Forget();
+        group.ClearRecorded();
         for (var i = 0; i < 4; i++)
             group.Propose(group[1], "z");
-        Assert.Single(group[1].Asked(EffectKind.TakeSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot));
     }
 
     [Fact]
-    public void A_snapshot_that_could_not_be_taken_is_asked_for_again_when_there_is_more_to_save()
+    public void Failed_snapshot_is_retried_after_the_next_entry()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         group[1].Step(Input.SnapshotNotTaken());
-        Assert.Single(group[1].Asked(EffectKind.TakeSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot));
 
         group.Propose(group[1], "y");
 
-        Assert.Equal(2, group[1].Asked(EffectKind.TakeSnapshot).Count());
+        Assert.Equal(2, group[1].EffectsOf(EffectKind.TakeSnapshot).Count());
     }
 
     [Fact]
-    public void Who_has_joined_by_the_log_alone_takes_snapshots_as_well()
+    public void Member_that_joined_by_log_replay_takes_snapshots()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         var joined = group.AddBlank(TestGroup.Named(2));
         group.Propose(group[1], "x");
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Learner));
@@ -173,7 +173,7 @@ public sealed class SnapshotRules
     [Hazard(29)]
     public void The_configuration_in_a_snapshot_is_the_one_as_of_its_index()
     {
-        var group = TestGroup.Led(2, Small);
+        var group = TestGroup.WithLeader(2, Small);
         var before = group[1].Replica.Configuration;
         group[1].AppliesAtOnce = false;
         for (var i = 0; i < 3; i++)
@@ -183,27 +183,27 @@ public sealed class SnapshotRules
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter));
         Assert.True(group[1].Replica.Configuration!.IsJoint);
 
-        Assert.Same(before, Assert.Single(group[1].Asked(EffectKind.TakeSnapshot)).Snapshot.Configuration);
+        Assert.Same(before, Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot)).Snapshot.Configuration);
     }
 
     [Fact]
     [Hazard(37)]
-    public void A_leader_that_has_compacted_everything_brings_up_an_empty_follower()
+    public void Leader_with_a_fully_compacted_log_catches_up_an_empty_follower()
     {
-        var group = TestGroup.Led(1, Small);
+        var group = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         FinishSnapshot(group[1]);
         var blank = group.AddBlank(TestGroup.Named(2));
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Voter));
         group.Run(TimeSpan.FromMilliseconds(300));
-        var sent = Assert.Single(group[1].Asked(EffectKind.SendSnapshot)).Snapshot;
-        Assert.Equal(sent, Assert.Single(blank.Asked(EffectKind.StageSnapshot)).Snapshot);
+        var sent = Assert.Single(group[1].EffectsOf(EffectKind.SendSnapshot)).Snapshot;
+        Assert.Equal(sent, Assert.Single(blank.EffectsOf(EffectKind.StageSnapshot)).Snapshot);
 
         blank.Step(Input.SnapshotStaged(sent.Transfer));
         group.RunUntil(() => blank.State.Own is { IsVoter: true } && !blank.Replica.Configuration!.IsJoint);
 
-        Assert.Single(blank.Asked(EffectKind.InstallSnapshot));
+        Assert.Single(blank.EffectsOf(EffectKind.InstallSnapshot));
         Assert.Equal(group[1].Replica.LastEntry, blank.Replica.LastEntry);
     }
 
@@ -211,15 +211,15 @@ public sealed class SnapshotRules
     [Hazard(35)]
     public void A_snapshot_at_or_below_the_commit_index_is_only_acknowledged()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Propose(group[1], "a");
         group.Settle();
-        group.Forget();
+        group.ClearRecorded();
 
-        group.Say(group[1], group[2], 1, new InstallSnapshot(9, Offer(group, 2, 1)));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(9, Offer(group, 2, 1)));
 
-        Assert.True(Assert.Single(group[2].SaidTo<InstallSnapshotResponse>(group[1])).Installed);
-        Assert.Empty(group[2].Asked(EffectKind.StageSnapshot));
+        Assert.True(Assert.Single(group[2].SentTo<InstallSnapshotResponse>(group[1])).Installed);
+        Assert.Empty(group[2].EffectsOf(EffectKind.StageSnapshot));
     }
 
     [Fact]
@@ -230,14 +230,14 @@ public sealed class SnapshotRules
         StorageRules.Append(group, group[1], 1, EntryId.Zero, (1, 1), (2, 1), (3, 1));
         var configuration = Configuration.Create([new Member(TestGroup.Named(8), MemberRole.Voter)]);
         var entry = new Entry(StorageRules.Id(4, 1), EntryKind.Configuration, 4, 0, ConfigurationCodec.Encode(configuration));
-        group.Say(group[1], group[2], 1, new AppendEntries(1, StorageRules.Id(3, 1), LogIndex.Zero, new[] { entry }));
+        group.Inject(group[1], group[2], 1, new AppendEntries(1, StorageRules.Id(3, 1), LogIndex.Zero, new[] { entry }));
 
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, Offer(group, 2, 1)));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, Offer(group, 2, 1)));
 
         Assert.Equal(StorageRules.Id(4, 1), group[2].Replica.LastEntry);
         Assert.Equal(new LogIndex(2), group[2].Replica.CommitIndex);
         Assert.Equal(configuration.ToString(), group[2].Replica.Configuration!.ToString());
-        Assert.Empty(group[2].Asked(EffectKind.StageSnapshot));
+        Assert.Empty(group[2].EffectsOf(EffectKind.StageSnapshot));
     }
 
     [Fact]
@@ -247,66 +247,66 @@ public sealed class SnapshotRules
         var group = TestGroup.Of(3);
         StorageRules.Append(group, group[1], 1, EntryId.Zero, (1, 1), (2, 1), (3, 1), (4, 1));
         var meta = Offer(group, 3, 2);
-        group.Say(group[3], group[2], 2, new InstallSnapshot(1, meta));
+        group.Inject(group[3], group[2], 2, new InstallSnapshot(1, meta));
         group[2].WritesAtOnce = false;
-        group[2].Forget();
+        group[2].ClearRecorded();
 
         group[2].Step(Input.SnapshotStaged(meta.Transfer));
-        Assert.Empty(group[2].Asked(EffectKind.InstallSnapshot));
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].EffectsOf(EffectKind.InstallSnapshot));
+        Assert.Empty(group[2].Sent);
         group[2].FinishWrite();
 
         Assert.Equal(meta.Id, group[2].Replica.LastEntry);
-        Assert.Single(group[2].Asked(EffectKind.InstallSnapshot));
-        Assert.Equal(new LogIndex(3), Assert.Single(group[2].SaidTo<AppendResponse>(group[3])).Index);
+        Assert.Single(group[2].EffectsOf(EffectKind.InstallSnapshot));
+        Assert.Equal(new LogIndex(3), Assert.Single(group[2].SentTo<AppendResponse>(group[3])).Index);
         Assert.Empty(group[2].ReadDisk().Entries);
     }
 
     [Fact]
     [Hazard(39)]
-    public void A_snapshot_that_the_state_machine_has_yet_to_take_is_let_go_of_by_no_later_one()
+    public void Later_snapshot_does_not_compact_before_the_state_machine_installs_the_earlier_one()
     {
         var group = TestGroup.Of(3);
         group[2].AppliesAtOnce = false;
         foreach (var meta in new[] { Offer(group, 3, 2), Offer(group, 5, 2) })
         {
-            group.Say(group[3], group[2], 2, new InstallSnapshot(1, meta));
+            group.Inject(group[3], group[2], 2, new InstallSnapshot(1, meta));
             group[2].Step(Input.SnapshotStaged(meta.Transfer));
         }
 
-        Assert.Equal(2, group[2].Asked(EffectKind.InstallSnapshot).Count());
+        Assert.Equal(2, group[2].EffectsOf(EffectKind.InstallSnapshot).Count());
         group[2].Step(Input.Applied(new LogIndex(3)));
-        Assert.Empty(group[2].Asked(EffectKind.Compact));
+        Assert.Empty(group[2].EffectsOf(EffectKind.Compact));
 
         group[2].Step(Input.Applied(new LogIndex(5)));
 
-        Assert.Equal(new LogIndex(5), Assert.Single(group[2].Asked(EffectKind.Compact)).Index);
+        Assert.Equal(new LogIndex(5), Assert.Single(group[2].EffectsOf(EffectKind.Compact)).Index);
     }
 
     [Fact]
     [Hazard(36)]
-    public void The_same_bytes_may_come_from_another_leader()
+    public void Snapshot_transfer_can_continue_from_another_leader()
     {
         var group = TestGroup.Of(3);
         var meta = Offer(group, 5, 1);
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, meta));
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, meta));
-        group.Say(group[3], group[2], 2, new InstallSnapshot(1, meta));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, meta));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, meta));
+        group.Inject(group[3], group[2], 2, new InstallSnapshot(1, meta));
 
-        Assert.Equal([group[1].Identity, group[3].Identity], group[2].Asked(EffectKind.StageSnapshot).Select(staged => staged.To));
+        Assert.Equal([group[1].Identity, group[3].Identity], group[2].EffectsOf(EffectKind.StageSnapshot).Select(staged => staged.To));
         group[2].Step(Input.SnapshotStaged(meta.Transfer));
         Assert.Equal(meta.Id, group[2].Replica.LastEntry);
     }
 
     [Fact]
     [Hazard(36)]
-    public void A_newer_snapshot_takes_the_place_of_the_one_on_its_way()
+    public void Newer_snapshot_replaces_the_one_in_transfer()
     {
         var group = TestGroup.Of(3);
         var older = Offer(group, 5, 1);
         var newer = Offer(group, 7, 1);
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, older));
-        group.Say(group[1], group[2], 1, new InstallSnapshot(1, newer));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, older));
+        group.Inject(group[1], group[2], 1, new InstallSnapshot(1, newer));
 
         group[2].Step(Input.SnapshotStaged(older.Transfer));
         Assert.Equal(EntryId.Zero, group[2].Replica.LastEntry);
@@ -317,29 +317,29 @@ public sealed class SnapshotRules
 
     [Fact]
     [Hazard(36)]
-    public void The_log_behind_a_transfer_is_kept_until_it_ends()
+    public void Log_after_a_snapshot_in_transfer_is_kept_until_the_transfer_ends()
     {
-        var single = TestGroup.Led(1, Small);
+        var single = TestGroup.WithLeader(1, Small);
         for (var i = 0; i < 3; i++)
             single.Propose(single[1], "x");
         FinishSnapshot(single[1]);
         single.AddBlank(TestGroup.Named(2));
         single.Change(single[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Learner));
         single.Run(TimeSpan.FromMilliseconds(300));
-        Assert.Single(single[1].Asked(EffectKind.SendSnapshot));
+        Assert.Single(single[1].EffectsOf(EffectKind.SendSnapshot));
         for (var i = 0; i < 9; i++)
             single.Propose(single[1], "y");
         FinishSnapshot(single[1]);
         Assert.Equal(new LogIndex(4), single[1].State.Log.Base.Index);
 
-        single[1].Step(Input.SnapshotSendEnded(new MemberId(2), single[1].Asked(EffectKind.SendSnapshot).First().Snapshot.Transfer, false));
+        single[1].Step(Input.SnapshotSendEnded(new MemberId(2), single[1].EffectsOf(EffectKind.SendSnapshot).First().Snapshot.Transfer, false));
         Assert.Null(single[1].State.PinnedAt);
     }
 
     [Fact]
-    public void A_transfer_without_a_word_from_its_follower_is_given_up()
+    public void Transfer_is_cancelled_when_the_follower_does_not_respond()
     {
-        var group = TestGroup.Led(1, Small with { SnapshotTransferTimeout = TimeSpan.FromSeconds(3) });
+        var group = TestGroup.WithLeader(1, Small with { SnapshotTransferTimeout = TimeSpan.FromSeconds(3) });
         for (var i = 0; i < 3; i++)
             group.Propose(group[1], "x");
         FinishSnapshot(group[1]);
@@ -350,17 +350,17 @@ public sealed class SnapshotRules
 
         group.Run(TimeSpan.FromSeconds(4));
 
-        Assert.Single(group[1].Asked(EffectKind.CancelSnapshot));
+        Assert.Single(group[1].EffectsOf(EffectKind.CancelSnapshot));
         Assert.Null(group[1].State.PinnedAt);
     }
 
     /// <summary>Reports the most recently requested snapshot as durable.</summary>
     internal static void FinishSnapshot(TestMember member)
     {
-        var meta = member.Asked(EffectKind.TakeSnapshot).Last().Snapshot;
+        var meta = member.EffectsOf(EffectKind.TakeSnapshot).Last().Snapshot;
         member.Step(Input.SnapshotTaken(meta with { Length = 10, Digest = 1234 }));
     }
 
     private static SnapshotMeta Offer(TestGroup group, long index, long term) =>
-        group.Founding with { Id = StorageRules.Id(index, term), Creator = new StorageId(55), Length = 7, Digest = 99, ClusterTimeTicks = index };
+        group.BootstrapSnapshot with { Id = StorageRules.Id(index, term), Creator = new StorageId(55), Length = 7, Digest = 99, ClusterTimeTicks = index };
 }

@@ -15,7 +15,7 @@ public sealed class SnapshotTransferRules
     [InlineData(2)]
     [InlineData(3)]
     [Hazard(36)]
-    public void A_transfer_ends_whatever_the_wire_does(int seed)
+    public void Transfer_completes_despite_lost_duplicated_and_reordered_chunks(int seed)
     {
         var meta = Describe(1);
         var receiver = new SnapshotTransfer();
@@ -24,10 +24,10 @@ public sealed class SnapshotTransferRules
         var sender = new SnapshotSending(meta.Transfer, 64, 4, TimeSpan.FromSeconds(1), now);
         var wire = new List<(long Offset, int Length)>();
         var written = new byte[1000];
-        var chance = (uint)(seed + 1) * 2654435761;
+        var random = (uint)(seed + 1) * 2654435761;
         for (var step = 0; step < 20_000 && !sender.IsDone; step++)
         {
-            chance = (chance * 1664525) + 1013904223;
+            random = (random * 1664525) + 1013904223;
             while (sender.TryNext(out var offset, out var length))
                 wire.Add((offset, length));
             if (wire.Count == 0)
@@ -37,11 +37,11 @@ public sealed class SnapshotTransferRules
                 continue;
             }
 
-            var place = (int)((chance >> 8) % wire.Count);
+            var place = (int)((random >> 8) % wire.Count);
             var chunk = wire[place];
-            if ((chance >> 20) % 4 != 0)
+            if ((random >> 20) % 4 != 0)
                 wire.RemoveAt(place);
-            if ((chance >> 24) % 5 == 0)
+            if ((random >> 24) % 5 == 0)
                 continue;
             var verdict = receiver.Take(meta.Transfer, chunk.Offset, Bytes.AsSpan((int)chunk.Offset, chunk.Length));
             if (verdict is ChunkVerdict.Write or ChunkVerdict.Complete)
@@ -55,7 +55,7 @@ public sealed class SnapshotTransferRules
 
     [Fact]
     [Hazard(36)]
-    public void What_has_come_counts_for_the_same_bytes_only()
+    public void Transfer_resumes_only_for_the_same_snapshot()
     {
         var receiver = new SnapshotTransfer();
         Assert.False(receiver.Expect(Describe(1)));
@@ -69,7 +69,7 @@ public sealed class SnapshotTransferRules
     }
 
     [Fact]
-    public void A_wrong_digest_starts_it_over()
+    public void Wrong_digest_restarts_the_transfer()
     {
         var meta = Describe(1) with { Digest = 1 };
         var receiver = new SnapshotTransfer();
@@ -82,7 +82,7 @@ public sealed class SnapshotTransferRules
 
     [Fact]
     [Hazard(58)]
-    public void A_chunk_that_does_not_fit_is_foreign()
+    public void Chunk_outside_the_snapshot_is_rejected_as_foreign()
     {
         var receiver = new SnapshotTransfer();
         receiver.Expect(Describe(1));
@@ -93,7 +93,7 @@ public sealed class SnapshotTransferRules
     }
 
     [Fact]
-    public void The_digest_does_not_depend_on_how_the_bytes_are_cut()
+    public void Digest_does_not_depend_on_chunk_boundaries()
     {
         for (var size = 1; size < 40; size++)
         {

@@ -10,9 +10,9 @@ namespace Akka.Smr.Raft.Tests.Rules;
 public sealed class StorageRules
 {
     [Fact]
-    public void One_record_is_in_flight_and_what_comes_meanwhile_joins_the_next()
+    public void One_record_is_in_flight_and_later_entries_are_batched_into_the_next()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         group[1].WritesAtOnce = false;
 
         group.Propose(group[1], "a");
@@ -27,14 +27,14 @@ public sealed class StorageRules
     [Fact]
     public void A_vote_joins_the_record_of_the_entries_before_it()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[2].WritesAtOnce = false;
         group.Propose(group[1], "a");
         group.Deliver(envelope => envelope.To == group[2].Identity);
         group.Propose(group[1], "b");
         group.Deliver(envelope => envelope.To == group[2].Identity);
-        group.Pass(group.Options.ElectionTimeoutMin);
-        group.Say(group[3], group[2], 5, new RequestVote(new EntryId(new LogIndex(9), new Term(4)), false));
+        group.Advance(group.Options.ElectionTimeoutMin);
+        group.Inject(group[3], group[2], 5, new RequestVote(new EntryId(new LogIndex(9), new Term(4)), false));
 
         group[2].FinishWrite();
 
@@ -44,24 +44,24 @@ public sealed class StorageRules
 
     [Fact]
     [Hazard("44a")]
-    public void A_log_that_ends_before_what_its_leader_remembers_of_it_is_damaged()
+    public void Log_shorter_than_the_acknowledged_index_halts_the_replica_as_corrupt()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Propose(group[1], "a");
         group.Deliver(_ => true);
-        var session = group[1].SaidTo<AppendEntries>(group[2]).Last().Session;
+        var session = group[1].SentTo<AppendEntries>(group[2]).Last().Session;
         var end = group[2].Replica.LastEntry.Index;
 
-        group.Say(group[1], group[2], 1, new Heartbeat(session, 7, end, 0));
+        group.Inject(group[1], group[2], 1, new Heartbeat(session, 7, end, 0));
         Assert.NotEqual(RoleKind.Halted, group[2].Replica.Role);
-        group.Say(group[1], group[2], 1, new Heartbeat(session, 8, end.Next, 0));
+        group.Inject(group[1], group[2], 1, new Heartbeat(session, 8, end.Next, 0));
 
-        Assert.Equal(HaltReason.Damaged, Assert.Single(group[2].Asked(EffectKind.Halt)).HaltReason);
+        Assert.Equal(HaltReason.Damaged, Assert.Single(group[2].EffectsOf(EffectKind.Halt)).HaltReason);
     }
 
     [Fact]
     [Hazard(15)]
-    public void A_finished_write_does_not_vouch_for_what_has_taken_its_place()
+    public void Completed_write_does_not_make_the_replacement_of_a_truncated_entry_durable()
     {
         // The same index is written, truncated and written again while its first write is in flight.
         var group = TestGroup.Of(3);
@@ -71,20 +71,20 @@ public sealed class StorageRules
         group[2].FinishWrite();
         Append(group, group[1], 1, Id(3, 1), (4, 1), (5, 1));
         Append(group, group[3], 2, Id(3, 1), (4, 2), (5, 2));
-        group[2].Forget();
+        group[2].ClearRecorded();
 
         // The old leader's entries 4 and 5 are durable now. The new leader's are not.
         group[2].FinishWrite();
-        Assert.DoesNotContain(group[2].SaidTo<AppendResponse>(group[3]), answer => answer.Index > new LogIndex(3));
+        Assert.DoesNotContain(group[2].SentTo<AppendResponse>(group[3]), answer => answer.Index > new LogIndex(3));
 
         group[2].FinishAllWrites();
-        Assert.Equal(new LogIndex(5), group[2].SaidTo<AppendResponse>(group[3]).Last().Index);
+        Assert.Equal(new LogIndex(5), group[2].SentTo<AppendResponse>(group[3]).Last().Index);
         Assert.Equal(Id(5, 2), group[2].ReadDisk().Entries[^1].Id);
     }
 
     [Fact]
     [Hazard(15)]
-    public void A_truncation_of_durable_entries_takes_their_durability_back()
+    public void Truncation_lowers_the_durable_index()
     {
         var group = TestGroup.Of(3);
         Append(group, group[1], 1, EntryId.Zero, (1, 1), (2, 1), (3, 1));
@@ -100,23 +100,23 @@ public sealed class StorageRules
     [Fact]
     [Hazard(43)]
     [Hazard(21)]
-    public void A_failed_write_ends_the_replica_and_is_not_tried_again()
+    public void Failed_write_halts_the_replica_and_is_not_retried()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         group[1].WritesAtOnce = false;
         var waiter = group.Propose(group[1], "a");
-        group[1].Forget();
+        group[1].ClearRecorded();
 
         group[1].Step(Input.StorageFailed(group[1].Writing!.Number));
         group.Propose(group[1], "b");
         group[1].Step(Input.TimerFired());
-        group[1].SayPersisted(group[1].Writing!.Number);
+        group[1].ReportPersisted(group[1].Writing!.Number);
 
         Assert.Equal(RoleKind.Halted, group[1].Replica.Role);
-        Assert.Equal(HaltReason.StorageFailed, Assert.Single(group[1].Asked(EffectKind.Halt)).HaltReason);
-        Assert.Equal(waiter, Assert.Single(group[1].Asked(EffectKind.Lost)).Waiter);
-        Assert.Equal(RefusalReason.Halted, Assert.Single(group[1].Asked(EffectKind.Refused)).Reason);
-        Assert.Empty(group[1].Asked(EffectKind.Persist));
+        Assert.Equal(HaltReason.StorageFailed, Assert.Single(group[1].EffectsOf(EffectKind.Halt)).HaltReason);
+        Assert.Equal(waiter, Assert.Single(group[1].EffectsOf(EffectKind.Lost)).Waiter);
+        Assert.Equal(RefusalReason.Halted, Assert.Single(group[1].EffectsOf(EffectKind.Refused)).Reason);
+        Assert.Empty(group[1].EffectsOf(EffectKind.Persist));
         Assert.Empty(group[1].Commands);
     }
 
@@ -125,22 +125,22 @@ public sealed class StorageRules
     [Hazard(45)]
     public void A_follower_acknowledges_nothing_before_its_record_is_durable()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[2].WritesAtOnce = false;
 
         group.Propose(group[1], "a");
         group.Settle();
-        Assert.Empty(group[2].SaidTo<AppendResponse>(group[1]));
+        Assert.Empty(group[2].SentTo<AppendResponse>(group[1]));
 
         group[2].FinishWrite();
-        Assert.Equal(new LogIndex(2), Assert.Single(group[2].SaidTo<AppendResponse>(group[1])).Index);
+        Assert.Equal(new LogIndex(2), Assert.Single(group[2].SentTo<AppendResponse>(group[1])).Index);
     }
 
     [Fact]
     [Hazard("15a")]
     public void Heartbeats_are_answered_at_once_while_the_disk_is_busy()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[2].WritesAtOnce = false;
         group[3].WritesAtOnce = false;
         group.Propose(group[1], "a");
@@ -152,26 +152,26 @@ public sealed class StorageRules
     }
 
     [Fact]
-    public void Nothing_is_said_before_the_first_record_of_an_incarnation_is_durable()
+    public void No_message_is_sent_before_the_first_record_of_an_incarnation_is_durable()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[2].Crash();
         group[2].WritesAtOnce = false;
         group[2].Restart();
-        group.Forget();
+        group.ClearRecorded();
 
-        group.Pass(group.Options.HeartbeatInterval);
+        group.Advance(group.Options.HeartbeatInterval);
         group.FireDueTimers();
         group.Settle();
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].Sent);
 
         group[2].FinishAllWrites();
-        Assert.NotEmpty(group[2].Said);
+        Assert.NotEmpty(group[2].Sent);
     }
 
     [Fact]
     [Hazard(34)]
-    public void The_founding_is_durable_before_anybody_stands_for_election()
+    public void Bootstrap_record_is_durable_before_a_member_campaigns()
     {
         var group = new TestGroup(TestGroup.Voters(1));
         group[1].WritesAtOnce = false;
@@ -183,7 +183,7 @@ public sealed class StorageRules
         VoteRules.StartCampaign(group, 1);
 
         Assert.Equal(RoleKind.Candidate, group[1].Replica.Role);
-        Assert.Equal(group.Founding, group[1].Disk[0].Snapshot);
+        Assert.Equal(group.BootstrapSnapshot, group[1].Disk[0].Snapshot);
     }
 
     [Fact]
@@ -207,19 +207,19 @@ public sealed class StorageRules
     }
 
     [Fact]
-    public void A_record_that_was_never_given_out_stops_the_replica()
+    public void Completion_of_an_unknown_record_halts_the_replica()
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
 
-        group[1].SayPersisted(1000);
+        group[1].ReportPersisted(1000);
 
-        Assert.Equal(HaltReason.InvariantBroken, Assert.Single(group[1].Asked(EffectKind.Halt)).HaltReason);
+        Assert.Equal(HaltReason.InvariantBroken, Assert.Single(group[1].EffectsOf(EffectKind.Halt)).HaltReason);
     }
 
     [Fact]
     public void Records_are_bounded_in_entries()
     {
-        var group = TestGroup.Led(1, new RaftOptions { MaxRecordEntries = 2 });
+        var group = TestGroup.WithLeader(1, new RaftOptions { MaxRecordEntries = 2 });
         group[1].WritesAtOnce = false;
         for (var i = 0; i < 6; i++)
             group.Propose(group[1], "x");
@@ -232,7 +232,7 @@ public sealed class StorageRules
     internal static EntryId Id(long index, long term) => new(new LogIndex(index), new Term(term));
 
     internal static void Append(TestGroup group, TestMember leader, long term, EntryId previous, params (long Index, long Term)[] entries) =>
-        group.Say(leader, group[2], term, new AppendEntries(1, previous, LogIndex.Zero, Entries(entries)));
+        group.Inject(leader, group[2], term, new AppendEntries(1, previous, LogIndex.Zero, Entries(entries)));
 
     internal static Entry[] Entries(params (long Index, long Term)[] entries) =>
         [.. entries.Select(entry => new Entry(Id(entry.Index, entry.Term), EntryKind.Command, entry.Index, 0, new byte[] { (byte)entry.Term }))];

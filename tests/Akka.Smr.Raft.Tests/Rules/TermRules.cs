@@ -13,12 +13,12 @@ public sealed class TermRules
 
     [Fact]
     [Hazard(58)]
-    public void A_term_that_no_group_ever_reaches_is_not_taken_up()
+    public void Implausibly_high_term_is_not_adopted()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var before = group[2].Replica.Term;
 
-        group.Say(group[1], group[2], long.MaxValue, new RequestVoteResponse(false));
+        group.Inject(group[1], group[2], long.MaxValue, new RequestVoteResponse(false));
 
         Assert.Equal(before, group[2].Replica.Term);
         Assert.Equal(1, group[2].Replica.DroppedMessages);
@@ -31,7 +31,7 @@ public sealed class TermRules
         var group = TestGroup.Of(3);
         var before = group[2].Replica.Term;
 
-        group.Say(group[1], group[2], 50, new PreVote(FarAhead));
+        group.Inject(group[1], group[2], 50, new PreVote(FarAhead));
 
         Assert.Equal(before, group[2].Replica.Term);
         Assert.Equal(Identity.None, group[2].State.Hard.Vote);
@@ -42,9 +42,9 @@ public sealed class TermRules
     {
         var group = TestGroup.Of(3);
 
-        group.Say(group[1], group[2], 50, new PreVote(FarAhead));
+        group.Inject(group[1], group[2], 50, new PreVote(FarAhead));
 
-        var answer = Assert.Single(group[2].Said);
+        var answer = Assert.Single(group[2].Sent);
         Assert.True(Assert.IsType<PreVoteResponse>(answer.Body).Granted);
         Assert.Equal(new Term(50), answer.Term);
     }
@@ -54,7 +54,7 @@ public sealed class TermRules
     {
         var group = TestGroup.Of(3);
 
-        group.Say(group[1], group[2], 50, new PreVoteResponse(true));
+        group.Inject(group[1], group[2], 50, new PreVoteResponse(true));
 
         Assert.Equal(Term.Zero, group[2].Replica.Term);
     }
@@ -63,13 +63,13 @@ public sealed class TermRules
     [Hazard(4)]
     public void A_refused_pre_vote_carries_the_real_term_which_is_adopted()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         var behind = group[3];
-        group.Say(group[1], group[2], 9, new RequestVoteResponse(false));
-        group.Forget();
+        group.Inject(group[1], group[2], 9, new RequestVoteResponse(false));
+        group.ClearRecorded();
 
-        group.Say(behind, group[2], 2, new PreVote(FarAhead));
-        var answer = Assert.Single(group[2].Said);
+        group.Inject(behind, group[2], 2, new PreVote(FarAhead));
+        var answer = Assert.Single(group[2].Sent);
         group.Settle();
 
         Assert.False(Assert.IsType<PreVoteResponse>(answer.Body).Granted);
@@ -81,21 +81,21 @@ public sealed class TermRules
     [Hazard(6)]
     public void A_vote_request_that_stickiness_refuses_changes_nothing()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[3], group[2], 50, new RequestVote(FarAhead, false));
+        group.Inject(group[3], group[2], 50, new RequestVote(FarAhead, false));
 
         Assert.Equal(new Term(1), group[2].Replica.Term);
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].Sent);
     }
 
     [Fact]
     [Hazard(6)]
-    public void A_leader_that_hears_its_quorum_is_sticky_too()
+    public void Leader_in_contact_with_a_quorum_is_sticky()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[3], group[1], 50, new RequestVote(FarAhead, false));
+        group.Inject(group[3], group[1], 50, new RequestVote(FarAhead, false));
 
         Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
         Assert.Equal(new Term(1), group[1].Replica.Term);
@@ -104,23 +104,23 @@ public sealed class TermRules
     [Fact]
     public void A_leader_out_of_contact_is_not_sticky()
     {
-        var group = TestGroup.Led(3);
-        group.Pass(group.Options.ElectionTimeoutMin);
+        var group = TestGroup.WithLeader(3);
+        group.Advance(group.Options.ElectionTimeoutMin);
 
-        group.Say(group[3], group[1], 50, new RequestVote(FarAhead, false));
+        group.Inject(group[3], group[1], 50, new RequestVote(FarAhead, false));
 
         Assert.Equal(RoleKind.Follower, group[1].Replica.Role);
         Assert.Equal(new Term(50), group[1].Replica.Term);
     }
 
     [Fact]
-    public void A_forced_vote_request_goes_through_stickiness()
+    public void Forced_vote_request_overrides_stickiness()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[3], group[2], 50, new RequestVote(FarAhead, true));
+        group.Inject(group[3], group[2], 50, new RequestVote(FarAhead, true));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Theory]
@@ -132,53 +132,53 @@ public sealed class TermRules
     [InlineData("read")]
     [Hazard(4)]
     [Hazard(7)]
-    public void A_question_of_a_lower_term_is_answered_with_ones_own(string question)
+    public void Request_with_a_lower_term_is_answered_with_the_current_term(string question)
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 9, new RequestVoteResponse(false));
-        group.Forget();
+        group.Inject(group[1], group[2], 9, new RequestVoteResponse(false));
+        group.ClearRecorded();
 
-        group.Say(group[3], group[2], 4, Question(group, question));
+        group.Inject(group[3], group[2], 4, Question(group, question));
 
-        Assert.Equal(new Term(9), Assert.Single(group[2].Said).Term);
+        Assert.Equal(new Term(9), Assert.Single(group[2].Sent).Term);
         group.Settle();
         Assert.Equal(new Term(9), group[3].Replica.Term);
     }
 
     [Fact]
     [Hazard(2)]
-    public void An_answer_of_a_lower_term_is_old()
+    public void Response_with_a_lower_term_is_ignored()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 9, new RequestVoteResponse(false));
-        group.Forget();
+        group.Inject(group[1], group[2], 9, new RequestVoteResponse(false));
+        group.ClearRecorded();
 
-        group.Say(group[3], group[2], 4, new RequestVoteResponse(true));
+        group.Inject(group[3], group[2], 4, new RequestVoteResponse(true));
 
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].Sent);
         Assert.Equal(RoleKind.Follower, group[2].Replica.Role);
     }
 
     [Fact]
-    public void Anything_else_of_a_higher_term_makes_a_follower_of_it()
+    public void Other_message_with_a_higher_term_makes_the_leader_step_down()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[2], group[1], 7, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
+        group.Inject(group[2], group[1], 7, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
 
         Assert.Equal(RoleKind.Follower, group[1].Replica.Role);
         Assert.Equal(new Term(7), group[1].Replica.Term);
     }
 
     [Fact]
-    public void A_term_alone_does_not_put_off_a_followers_election()
+    public void Higher_term_alone_does_not_reset_the_election_timer()
     {
         var group = TestGroup.Of(3);
         var deadline = group[2].Replica.Deadline;
-        group.Pass(TimeSpan.FromMilliseconds(900));
+        group.Advance(TimeSpan.FromMilliseconds(900));
 
-        group.Say(group[3], group[2], 5, new RequestVote(EntryId.Zero with { Term = Term.Zero }, false));
-        group.Say(group[3], group[1], 5, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
+        group.Inject(group[3], group[2], 5, new RequestVote(EntryId.Zero with { Term = Term.Zero }, false));
+        group.Inject(group[3], group[1], 5, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
 
         Assert.True(group[1].Replica.Deadline <= TimeSpan.FromMilliseconds(2000));
         Assert.True(group[2].Replica.Deadline > deadline, "a vote that was given does");
@@ -190,7 +190,7 @@ public sealed class TermRules
         "heartbeat" => new Heartbeat(1, 1, LogIndex.Zero, 0),
         "pre-vote" => new PreVote(FarAhead),
         "vote" => new RequestVote(FarAhead, false),
-        "snapshot" => new InstallSnapshot(1, group.Founding with { Id = FarAhead }),
+        "snapshot" => new InstallSnapshot(1, group.BootstrapSnapshot with { Id = FarAhead }),
         "read" => new ReadIndexRequest(1, 1, false),
         _ => throw new ArgumentOutOfRangeException(nameof(question)),
     };

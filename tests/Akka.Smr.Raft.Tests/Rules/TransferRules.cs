@@ -11,56 +11,56 @@ public sealed class TransferRules
     [Fact]
     public void Leadership_passes_to_a_member_that_is_caught_up()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Transfer(group[1], 3);
 
         group.Settle();
 
         Assert.Equal(group[3], group.Leader);
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.TransferDone)).Outcome);
+        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.TransferDone)).Outcome);
     }
 
     [Fact]
     [Hazard(11)]
-    public void The_target_must_have_everything_on_its_disk_first()
+    public void Transfer_waits_until_all_entries_are_durable_on_the_target()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group[3].WritesAtOnce = false;
         group.Propose(group[1], "a");
         group.Transfer(group[1], 3);
         group.Settle();
-        Assert.DoesNotContain(group[1].Said, envelope => envelope.Body is TimeoutNow);
+        Assert.DoesNotContain(group[1].Sent, envelope => envelope.Body is TimeoutNow);
 
         group[3].FinishWrite();
         group.Settle();
 
-        Assert.Single(group[1].Said, envelope => envelope.Body is TimeoutNow);
+        Assert.Single(group[1].Sent, envelope => envelope.Body is TimeoutNow);
     }
 
     [Fact]
-    public void While_it_lasts_no_command_is_taken_and_it_ends_in_time()
+    public void Transfer_refuses_commands_while_in_progress_and_times_out()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Isolate(group[3]);
         group.Transfer(group[1], 3);
         group.Propose(group[1], "a");
-        Assert.Equal(RefusalReason.Transferring, Assert.Single(group[1].Asked(EffectKind.Refused)).Reason);
+        Assert.Equal(RefusalReason.Transferring, Assert.Single(group[1].EffectsOf(EffectKind.Refused)).Reason);
 
         group.Run(group.Options.LeadershipTransferTimeout + group.Options.HeartbeatInterval);
-        Assert.Equal(ChangeOutcome.Abandoned, Assert.Single(group[1].Asked(EffectKind.TransferDone)).Outcome);
+        Assert.Equal(ChangeOutcome.Abandoned, Assert.Single(group[1].EffectsOf(EffectKind.TransferDone)).Outcome);
         group.Propose(group[1], "b");
 
-        Assert.Single(group[1].Asked(EffectKind.Admitted));
+        Assert.Single(group[1].EffectsOf(EffectKind.Admitted));
     }
 
     [Fact]
-    public void Who_leads_already_has_the_leadership_handed_to_it()
+    public void Transfer_to_the_current_leader_succeeds_immediately()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
         group.Transfer(group[1], 1);
 
-        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].Asked(EffectKind.TransferDone)).Outcome);
+        Assert.Equal(ChangeOutcome.Succeeded, Assert.Single(group[1].EffectsOf(EffectKind.TransferDone)).Outcome);
         Assert.Equal(group[1], group.Leader);
     }
 
@@ -68,7 +68,7 @@ public sealed class TransferRules
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(9)]
-    public void Neither_a_learner_nor_a_witness_nor_a_stranger_can_be_the_target(long target)
+    public void Transfer_to_a_learner_witness_or_non_member_is_refused(long target)
     {
         var group = new TestGroup(Configuration.Create(
             [
@@ -80,27 +80,27 @@ public sealed class TransferRules
 
         group.Transfer(group[1], target);
 
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].Asked(EffectKind.TransferDone)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].EffectsOf(EffectKind.TransferDone)).Reason);
     }
 
     [Fact]
-    public void Only_the_leader_of_the_term_can_invite()
+    public void TimeoutNow_from_a_non_leader_is_ignored()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[2], group[3], 1, new TimeoutNow());
+        group.Inject(group[2], group[3], 1, new TimeoutNow());
 
         Assert.Equal(RoleKind.Follower, group[3].Replica.Role);
     }
 
     [Fact]
-    public void The_invited_skips_the_pre_vote_and_asks_by_force()
+    public void TimeoutNow_skips_the_pre_vote_and_forces_the_vote_request()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
 
-        group.Say(group[1], group[3], 1, new TimeoutNow());
+        group.Inject(group[1], group[3], 1, new TimeoutNow());
 
-        Assert.DoesNotContain(group[3].Said, envelope => envelope.Body is PreVote);
-        Assert.All(group[3].SaidTo<RequestVote>(group[2]), request => Assert.True(request.Force));
+        Assert.DoesNotContain(group[3].Sent, envelope => envelope.Body is PreVote);
+        Assert.All(group[3].SentTo<RequestVote>(group[2]), request => Assert.True(request.Force));
     }
 }

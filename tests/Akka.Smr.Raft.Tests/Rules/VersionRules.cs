@@ -14,7 +14,7 @@ public sealed class VersionRules
     private static readonly Entry Vetted = new(new EntryId(new LogIndex(1), new Term(1)), EntryKind.VettedCommand, 0, 0, new byte[] { 7 });
 
     [Fact]
-    public void What_a_reader_of_the_first_version_would_pass_over_is_written_in_the_second()
+    public void Entry_that_a_version_1_reader_would_skip_is_written_in_version_2()
     {
         Assert.Equal(1, Written(new Entry(Vetted.Id, EntryKind.Command, 0, 0, Vetted.Payload))[0]);
         var bytes = Written(Vetted);
@@ -32,7 +32,7 @@ public sealed class VersionRules
     }
 
     [Fact]
-    public void A_leader_knows_what_all_read_once_all_have_answered_a_heartbeat()
+    public void Leader_knows_the_common_version_once_all_members_have_answered_a_heartbeat()
     {
         var group = TestGroup.Of(3);
         group.Isolate(group[3]);
@@ -48,29 +48,29 @@ public sealed class VersionRules
     }
 
     [Fact]
-    public void Nothing_of_a_version_enters_the_log_that_one_member_does_not_read()
+    public void Entry_is_refused_while_one_member_cannot_read_its_version()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         Answer(group, 3, supports: 1);
         Assert.Equal(1, group[1].Replica.CommonVersion);
 
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group).Asked(EffectKind.Refused)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group).EffectsOf(EffectKind.Refused)).Reason);
 
         Answer(group, 3, supports: 2);
-        Assert.Single(Propose(group).Asked(EffectKind.Admitted));
+        Assert.Single(Propose(group).EffectsOf(EffectKind.Admitted));
     }
 
     [Theory]
     [InlineData(8)]
     [InlineData(9)]
-    public void Timers_and_answers_from_outside_wait_until_all_read_them(byte kind)
+    public void Timer_and_effect_entries_are_refused_until_all_members_can_read_them(byte kind)
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         Answer(group, 3, supports: 3);
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, kind).Asked(EffectKind.Refused)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, kind).EffectsOf(EffectKind.Refused)).Reason);
 
         Answer(group, 3, supports: 4);
-        Assert.Single(Propose(group, kind).Asked(EffectKind.Admitted));
+        Assert.Single(Propose(group, kind).EffectsOf(EffectKind.Admitted));
         Assert.Equal(4, Written(group[1].Replica.Read(group[1].Replica.LastEntry.Index, group[1].Replica.LastEntry.Index, 1).Span[0])[0]);
     }
 
@@ -83,33 +83,33 @@ public sealed class VersionRules
     public void Checked_entries_are_written_in_version_5_and_only_when_all_members_read_it(byte plain, byte kind)
     {
         Assert.Equal((kind, plain), (new EntryKind(plain).Checked.Value, new EntryKind(kind).Unchecked.Value));
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         Answer(group, 3, supports: 4);
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, kind).Asked(EffectKind.Refused)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, kind).EffectsOf(EffectKind.Refused)).Reason);
 
         Answer(group, 3, supports: 5);
-        Assert.Single(Propose(group, kind).Asked(EffectKind.Admitted));
+        Assert.Single(Propose(group, kind).EffectsOf(EffectKind.Admitted));
         var last = group[1].Replica.LastEntry.Index;
         Assert.Equal(5, Written(group[1].Replica.Read(last, last, 1).Span[0])[0]);
     }
 
     [Fact]
-    public void A_member_that_is_down_holds_no_timer_up()
+    public void Member_that_is_down_blocks_timer_entries_only_for_an_election_timeout()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Isolate(group[1]);
         group.Elect(2);
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).Asked(EffectKind.Refused)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).EffectsOf(EffectKind.Refused)).Reason);
 
         group.Run(group.Options.ElectionTimeoutMin);
-        Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).Asked(EffectKind.Admitted));
-        Assert.Single(Propose(group, group[2], EntryKind.VettedCommand.Value).Asked(EffectKind.Admitted));
+        Assert.Single(Propose(group, group[2], EntryKind.TimeDue.Value).EffectsOf(EffectKind.Admitted));
+        Assert.Single(Propose(group, group[2], EntryKind.VettedCommand.Value).EffectsOf(EffectKind.Admitted));
     }
 
     [Fact]
-    public void A_member_that_is_silent_is_taken_at_the_word_of_the_log()
+    public void Version_of_a_silent_member_is_inferred_from_the_log()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         Propose(group);
         group.Settle();
         group.Isolate(group[1]);
@@ -120,9 +120,9 @@ public sealed class VersionRules
     }
 
     [Fact]
-    public void What_a_member_said_counts_for_an_election_timeout()
+    public void Reported_version_expires_after_an_election_timeout()
     {
-        var group = TestGroup.Led(3);
+        var group = TestGroup.WithLeader(3);
         group.Isolate(group[3]);
         group.Run(group.Options.ElectionTimeoutMin);
 
@@ -142,7 +142,7 @@ public sealed class VersionRules
 
     private static TestMember Propose(TestGroup group, TestMember leader, byte kind)
     {
-        group.Forget();
+        group.ClearRecorded();
         leader.Step(Input.Proposed(new[] { new Proposal(1, new EntryKind(kind), new byte[] { 7 }) }));
         return leader;
     }
@@ -150,11 +150,11 @@ public sealed class VersionRules
     /// <summary>Makes a member respond to the leader's next heartbeat round as if it supported another version.</summary>
     private static void Answer(TestGroup group, long id, int supports)
     {
-        group.Forget();
-        group.Pass(group.Options.HeartbeatInterval);
+        group.ClearRecorded();
+        group.Advance(group.Options.HeartbeatInterval);
         group[1].FireTimer();
-        var beat = (Heartbeat)group[1].Said.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
-        group.Say(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
+        var beat = (Heartbeat)group[1].Sent.Last(envelope => envelope.Body is Heartbeat && envelope.To == group[id].Identity).Body;
+        group.Inject(group[id], group[1], group[1].Replica.Term.Value, new HeartbeatResponse(beat.Session, beat.Round, LogIndex.Zero, 0, supports));
         group.Lose(_ => true);
     }
 }

@@ -11,22 +11,22 @@ public sealed class VoteRules
 {
     [Fact]
     [Hazard(1)]
-    public void A_vote_is_not_spoken_before_it_is_durable()
+    public void Vote_is_not_sent_before_it_is_durable()
     {
         var group = TestGroup.Of(3);
         group[2].WritesAtOnce = false;
 
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        Assert.Empty(group[2].Said);
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        Assert.Empty(group[2].Sent);
 
         group[2].FinishAllWrites();
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[1])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[1])).Granted);
         Assert.Equal(group[1].Identity, group[2].ReadDisk().HardState.Vote);
     }
 
     [Fact]
     [Hazard(1)]
-    public void A_candidate_asks_nobody_before_its_own_vote_is_durable()
+    public void Candidate_sends_no_vote_request_before_its_own_vote_is_durable()
     {
         var group = TestGroup.Of(3);
         group[1].WritesAtOnce = false;
@@ -35,10 +35,10 @@ public sealed class VoteRules
         group.Deliver(envelope => envelope.Body is PreVoteResponse);
 
         Assert.Equal(RoleKind.Candidate, group[1].Replica.Role);
-        Assert.DoesNotContain(group[1].Said, envelope => envelope.Body is RequestVote);
+        Assert.DoesNotContain(group[1].Sent, envelope => envelope.Body is RequestVote);
 
         group[1].FinishAllWrites();
-        Assert.Equal(2, group[1].Said.Count(envelope => envelope.Body is RequestVote));
+        Assert.Equal(2, group[1].Sent.Count(envelope => envelope.Body is RequestVote));
     }
 
     [Fact]
@@ -56,16 +56,16 @@ public sealed class VoteRules
 
     [Fact]
     [Hazard(1)]
-    public void What_was_held_back_for_an_older_term_is_never_said()
+    public void Message_held_for_an_older_term_is_never_sent()
     {
         var group = TestGroup.Of(3);
         group[2].WritesAtOnce = false;
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        group.Say(group[3], group[2], 2, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 2, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
 
         group[2].FinishAllWrites();
 
-        Assert.Empty(group[2].Said);
+        Assert.Empty(group[2].Sent);
     }
 
     [Fact]
@@ -73,11 +73,11 @@ public sealed class VoteRules
     {
         var group = TestGroup.Of(3);
 
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        group.Say(group[3], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[1])).Granted);
-        Assert.False(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[1])).Granted);
+        Assert.False(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
@@ -85,24 +85,24 @@ public sealed class VoteRules
     {
         var group = TestGroup.Of(3);
 
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        Assert.All(group[2].SaidTo<RequestVoteResponse>(group[1]), answer => Assert.True(answer.Granted));
-        Assert.Equal(2, group[2].SaidTo<RequestVoteResponse>(group[1]).Count());
+        Assert.All(group[2].SentTo<RequestVoteResponse>(group[1]), answer => Assert.True(answer.Granted));
+        Assert.Equal(2, group[2].SentTo<RequestVoteResponse>(group[1]).Count());
     }
 
     [Fact]
     public void A_vote_survives_a_restart()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
         group[2].Crash();
         group[2].Restart();
-        group.Say(group[3], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        Assert.False(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.False(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Theory]
@@ -121,35 +121,35 @@ public sealed class VoteRules
             new Entry(new EntryId(new LogIndex(1), new Term(2)), EntryKind.Noop, 0, 0, default),
             new Entry(new EntryId(new LogIndex(2), new Term(2)), EntryKind.Command, 0, 0, default),
         };
-        group.Say(group[1], group[2], 2, new AppendEntries(1, EntryId.Zero, LogIndex.Zero, entries));
-        group.Pass(group.Options.ElectionTimeoutMin);
+        group.Inject(group[1], group[2], 2, new AppendEntries(1, EntryId.Zero, LogIndex.Zero, entries));
+        group.Advance(group.Options.ElectionTimeoutMin);
 
-        group.Say(group[3], group[2], 5, new RequestVote(new EntryId(new LogIndex(index), new Term(term)), false));
+        group.Inject(group[3], group[2], 5, new RequestVote(new EntryId(new LogIndex(index), new Term(term)), false));
 
-        Assert.Equal(granted, Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.Equal(granted, Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
-    public void Nobody_is_voted_for_in_a_term_that_has_a_leader()
+    public void No_vote_is_granted_in_a_term_that_has_a_leader()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 4, new Heartbeat(1, 1, LogIndex.Zero, 0));
-        group.Pass(group.Options.ElectionTimeoutMin);
+        group.Inject(group[1], group[2], 4, new Heartbeat(1, 1, LogIndex.Zero, 0));
+        group.Advance(group.Options.ElectionTimeoutMin);
 
-        group.Say(group[3], group[2], 4, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 4, new RequestVote(EntryId.Zero, false));
 
-        Assert.False(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.False(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
     [Hazard(10)]
-    public void Giving_a_vote_puts_off_ones_own_election()
+    public void Granting_a_vote_resets_the_election_timer()
     {
         var group = TestGroup.Of(3);
         var before = group[2].Replica.Deadline;
-        group.Pass(TimeSpan.FromMilliseconds(900));
+        group.Advance(TimeSpan.FromMilliseconds(900));
 
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
         Assert.True(group[2].Replica.Deadline > before);
     }
@@ -157,72 +157,72 @@ public sealed class VoteRules
     [Fact]
     [Hazard(6)]
     [Hazard(10)]
-    public void Whoever_has_given_its_vote_grants_no_pre_vote_for_an_election_timeout()
+    public void Member_that_voted_grants_no_pre_vote_for_an_election_timeout()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        group.Say(group[3], group[2], 2, new PreVote(EntryId.Zero));
-        group.Pass(group.Options.ElectionTimeoutMin - TimeSpan.FromTicks(1));
-        group.Say(group[3], group[2], 2, new PreVote(EntryId.Zero));
-        group.Pass(TimeSpan.FromTicks(1));
-        group.Say(group[3], group[2], 2, new PreVote(EntryId.Zero));
+        group.Inject(group[3], group[2], 2, new PreVote(EntryId.Zero));
+        group.Advance(group.Options.ElectionTimeoutMin - TimeSpan.FromTicks(1));
+        group.Inject(group[3], group[2], 2, new PreVote(EntryId.Zero));
+        group.Advance(TimeSpan.FromTicks(1));
+        group.Inject(group[3], group[2], 2, new PreVote(EntryId.Zero));
 
-        Assert.Equal([false, false, true], group[2].SaidTo<PreVoteResponse>(group[3]).Select(answer => answer.Granted));
+        Assert.Equal([false, false, true], group[2].SentTo<PreVoteResponse>(group[3]).Select(answer => answer.Granted));
     }
 
     [Fact]
     [Hazard(10)]
-    public void To_be_asked_again_for_the_same_vote_holds_nobody_off_for_longer()
+    public void Repeated_vote_request_does_not_extend_the_refusal_of_pre_votes()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        group.Pass(group.Options.ElectionTimeoutMin);
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Advance(group.Options.ElectionTimeoutMin);
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        group.Say(group[3], group[2], 2, new PreVote(EntryId.Zero));
+        group.Inject(group[3], group[2], 2, new PreVote(EntryId.Zero));
 
-        Assert.True(Assert.Single(group[2].SaidTo<PreVoteResponse>(group[3])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<PreVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
     [Hazard(6)]
-    public void A_candidate_has_given_its_vote_too()
+    public void Candidate_grants_no_pre_vote()
     {
         var group = TestGroup.Of(3);
         BecomeCandidate(group, 1);
 
-        group.Say(group[3], group[1], 2, new PreVote(EntryId.Zero));
+        group.Inject(group[3], group[1], 2, new PreVote(EntryId.Zero));
 
-        Assert.False(Assert.Single(group[1].SaidTo<PreVoteResponse>(group[3])).Granted);
+        Assert.False(Assert.Single(group[1].SentTo<PreVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
-    public void A_vote_is_given_in_a_later_term_however_short_ago_the_last_one_was()
+    public void Vote_is_granted_in_a_later_term_regardless_of_how_recent_the_last_vote_was()
     {
         var group = TestGroup.Of(3);
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        group.Say(group[3], group[2], 2, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 2, new RequestVote(EntryId.Zero, false));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[3])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[3])).Granted);
     }
 
     [Fact]
     [Hazard(6)]
-    public void Whoever_gives_its_vote_while_it_asks_for_pre_votes_does_not_stand_itself()
+    public void Pre_candidate_that_grants_a_vote_stops_campaigning()
     {
         var group = TestGroup.Of(3);
         StartCampaign(group, 2);
-        group.Say(group[3], group[2], 1, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
-        group.Pass((group[2].Replica.Deadline ?? TimeSpan.Zero) - group.Now.Monotonic);
+        group.Inject(group[3], group[2], 1, new AppendResponse(1, false, LogIndex.Zero, EntryId.Zero));
+        group.Advance((group[2].Replica.Deadline ?? TimeSpan.Zero) - group.Now.Monotonic);
         group[2].FireTimer();
         Assert.Equal(RoleKind.PreCandidate, group[2].Replica.Role);
 
-        group.Say(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
-        group.Say(group[3], group[2], 2, new PreVoteResponse(true));
+        group.Inject(group[1], group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(group[3], group[2], 2, new PreVoteResponse(true));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(group[1])).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(group[1])).Granted);
         Assert.Equal(RoleKind.Follower, group[2].Replica.Role);
         Assert.True(group[2].Replica.Deadline >= group.Now.Monotonic + group.Options.ElectionTimeoutMin);
     }
@@ -234,18 +234,18 @@ public sealed class VoteRules
         var group = TestGroup.Of(5);
         BecomeCandidate(group, 1);
 
-        group.Say(group[2], group[1], 1, new RequestVoteResponse(true));
-        group.Say(group[2], group[1], 1, new RequestVoteResponse(true));
+        group.Inject(group[2], group[1], 1, new RequestVoteResponse(true));
+        group.Inject(group[2], group[1], 1, new RequestVoteResponse(true));
 
         Assert.Equal(RoleKind.Candidate, group[1].Replica.Role);
-        group.Say(group[3], group[1], 1, new RequestVoteResponse(true));
+        group.Inject(group[3], group[1], 1, new RequestVoteResponse(true));
         Assert.Equal(RoleKind.Leader, group[1].Replica.Role);
     }
 
     [Fact]
     [Hazard(30)]
     [Hazard(32)]
-    public void Only_voters_of_the_configuration_are_counted_by_their_disk()
+    public void Votes_count_only_from_configured_voters_with_a_matching_storage_id()
     {
         var configuration = Configuration.Create(
             [new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Learner)]);
@@ -254,27 +254,27 @@ public sealed class VoteRules
         var wiped = group.AddBlank(TestGroup.Named(2, 999));
         BecomeCandidate(group, 1);
 
-        group.Say(group[3], group[1], 1, new RequestVoteResponse(true));
-        group.Say(wiped, group[1], 1, new RequestVoteResponse(true));
+        group.Inject(group[3], group[1], 1, new RequestVoteResponse(true));
+        group.Inject(wiped, group[1], 1, new RequestVoteResponse(true));
 
         Assert.Equal(RoleKind.Candidate, group[1].Replica.Role);
     }
 
     [Fact]
     [Hazard(29)]
-    public void A_candidate_that_ones_own_configuration_lacks_is_voted_for()
+    public void Vote_is_granted_to_a_candidate_outside_the_local_configuration()
     {
         var group = TestGroup.Of(3);
         var stranger = group.AddBlank(TestGroup.Named(7));
 
-        group.Say(stranger, group[2], 1, new RequestVote(EntryId.Zero, false));
+        group.Inject(stranger, group[2], 1, new RequestVote(EntryId.Zero, false));
 
-        Assert.True(Assert.Single(group[2].SaidTo<RequestVoteResponse>(stranger)).Granted);
+        Assert.True(Assert.Single(group[2].SentTo<RequestVoteResponse>(stranger)).Granted);
     }
 
     internal static void StartCampaign(TestGroup group, long id)
     {
-        group.Pass((group[id].Replica.Deadline ?? TimeSpan.Zero) - group.Now.Monotonic);
+        group.Advance((group[id].Replica.Deadline ?? TimeSpan.Zero) - group.Now.Monotonic);
         group[id].FireTimer();
     }
 

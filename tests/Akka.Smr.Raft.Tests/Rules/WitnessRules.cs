@@ -10,7 +10,7 @@ namespace Akka.Smr.Raft.Tests.Rules;
 public sealed class WitnessRules
 {
     [Fact]
-    public void A_witness_keeps_hashes_and_no_payload_but_configurations_whole()
+    public void Witness_stores_hashes_instead_of_payloads()
     {
         var group = Group();
         group.Isolate(group[2]);
@@ -29,32 +29,32 @@ public sealed class WitnessRules
     [Theory]
     [InlineData(MemberKind.Full, MemberKind.Witness)]
     [InlineData(MemberKind.Witness, MemberKind.Full)]
-    public void Whoever_is_added_as_what_it_is_not_stops(MemberKind kind, MemberKind said)
+    public void Member_added_with_the_wrong_kind_halts(MemberKind kind, MemberKind said)
     {
-        var group = TestGroup.Led(1);
+        var group = TestGroup.WithLeader(1);
         var added = group.AddBlank(TestGroup.Named(2), kind);
 
         group.Change(group[1], new Member(TestGroup.Named(1), MemberRole.Voter), new Member(TestGroup.Named(2), MemberRole.Learner, said));
         group.Run(TimeSpan.FromMilliseconds(300));
 
-        Assert.Equal(HaltReason.WrongIdentity, Assert.Single(added.Asked(EffectKind.Halt)).HaltReason);
+        Assert.Equal(HaltReason.WrongIdentity, Assert.Single(added.EffectsOf(EffectKind.Halt)).HaltReason);
         Assert.Empty(added.ReadDisk().Entries);
     }
 
     [Fact]
-    public void While_a_quorum_with_data_answers_a_witness_gets_no_entries()
+    public void Witness_gets_no_entries_while_a_quorum_of_data_members_responds()
     {
         var group = Group();
         for (var i = 0; i < 5; i++)
             group.Propose(group[1], "x");
         group.Run(TimeSpan.FromSeconds(3));
 
-        Assert.Empty(group[1].SaidTo<AppendEntries>(group[3]));
+        Assert.Empty(group[1].SentTo<AppendEntries>(group[3]));
         Assert.Equal(EntryId.Zero, group[3].Replica.LastEntry);
     }
 
     [Fact]
-    public void A_data_member_whose_disk_is_stuck_does_not_answer()
+    public void Data_member_with_a_stalled_disk_counts_as_unresponsive()
     {
         var group = Group();
         group[2].WritesAtOnce = false;
@@ -80,7 +80,7 @@ public sealed class WitnessRules
     }
 
     [Fact]
-    public void A_witness_gets_last_what_it_takes_to_commit()
+    public void Witness_gets_an_entry_only_when_its_acknowledgement_completes_the_quorum()
     {
         var group = Group(data: 3);
         group.Isolate(group[3]);
@@ -108,7 +108,7 @@ public sealed class WitnessRules
         group[2].Crash();
 
         group.Run(TimeSpan.FromSeconds(20));
-        group.Say(group[1], group[3], 1, new TimeoutNow());
+        group.Inject(group[1], group[3], 1, new TimeoutNow());
 
         Assert.Equal(RoleKind.Follower, group[3].Replica.Role);
         Assert.Equal(new Term(1), group[3].Replica.Term);
@@ -131,7 +131,7 @@ public sealed class WitnessRules
 
     [Fact]
     [Hazard(75)]
-    public void A_leader_that_dies_while_only_the_witness_has_the_newest_log_takes_nothing_acknowledged_with_it()
+    public void No_acknowledged_entry_is_lost_when_the_leader_dies_and_only_the_witness_has_the_newest_log()
     {
         var group = Group();
         group.Isolate(group[2]);
@@ -151,7 +151,7 @@ public sealed class WitnessRules
     }
 
     [Fact]
-    public void A_snapshot_for_a_witness_is_its_description_alone()
+    public void Witness_receives_only_snapshot_metadata()
     {
         var group = Group(new RaftOptions { SnapshotAfterEntries = 4, TrailingEntries = 0 });
         for (var i = 0; i < 6; i++)
@@ -162,8 +162,8 @@ public sealed class WitnessRules
 
         group.Run(TimeSpan.FromSeconds(3));
 
-        Assert.Empty(group[1].Asked(EffectKind.SendSnapshot));
-        Assert.Empty(group[3].Asked(EffectKind.StageSnapshot));
+        Assert.Empty(group[1].EffectsOf(EffectKind.SendSnapshot));
+        Assert.Empty(group[3].EffectsOf(EffectKind.StageSnapshot));
         Assert.Equal(group[1].Replica.LastEntry, group[3].Replica.LastEntry);
     }
 
@@ -190,7 +190,7 @@ public sealed class WitnessRules
 
         group.Change(group[1], new(TestGroup.Named(1), MemberRole.Voter), new(TestGroup.Named(2), MemberRole.Voter), new(TestGroup.Named(3), MemberRole.Voter));
 
-        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].Asked(EffectKind.ChangeDone)).Reason);
+        Assert.Equal(RefusalReason.Invalid, Assert.Single(group[1].EffectsOf(EffectKind.ChangeDone)).Reason);
     }
 
     /// <summary>Returns a group of data members, led by the first, followed by one witness.</summary>

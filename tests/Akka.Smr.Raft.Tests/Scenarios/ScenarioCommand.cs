@@ -34,7 +34,7 @@ internal sealed class ScenarioCommand
     public string Word() => HasWord ? _words[_wordsUsed++] : throw new InvalidDataException($"'{Line}' lacks a word.");
 
     /// <summary>Consumes the next word if it equals the given word.</summary>
-    public bool Takes(string word)
+    public bool TryConsume(string word)
     {
         if (!HasWord || _words[_wordsUsed] != word)
             return false;

@@ -31,7 +31,7 @@ internal static class ScenarioCommands
                 Propose(group, group[command.Word()], command);
                 return true;
             case "read":
-                var (reader, mode) = (group[command.Word()], command.Takes("lease") ? ReadMode.Lease : ReadMode.ReadIndex);
+                var (reader, mode) = (group[command.Word()], command.TryConsume("lease") ? ReadMode.Lease : ReadMode.ReadIndex);
                 var read = group.NextWaiter();
                 group.Step(reader, Input.ReadRequested(new[] { read }, mode), $"{reader.Name} is asked for read {read}");
                 return true;
@@ -65,8 +65,8 @@ internal static class ScenarioCommands
     private static void Change(ScenarioGroup group, ScenarioMember member, ScenarioCommand command)
     {
         var waiter = group.NextWaiter();
-        var voters = command.Names("voters").Select(name => ScenarioSetup.Line(group, name, MemberRole.Voter));
-        var learners = command.Names("learners").Select(name => ScenarioSetup.Line(group, name, MemberRole.Learner));
+        var voters = command.Names("voters").Select(name => ScenarioSetup.MemberEntry(group, name, MemberRole.Voter));
+        var learners = command.Names("learners").Select(name => ScenarioSetup.MemberEntry(group, name, MemberRole.Learner));
         var lease = ScenarioSetup.Lease(command);
         group.Step(member, Input.ChangeRequested(waiter, new MembershipIntent([.. voters, .. learners], lease)), $"{member.Name} is asked for change {waiter}");
     }

@@ -33,13 +33,13 @@ internal sealed class ScenarioGroup
     public ScenarioSessions Sessions { get; } = new();
 
     /// <summary>Messages that a command has saved for replay.</summary>
-    public Dictionary<string, Envelope> Shelf { get; } = [];
+    public Dictionary<string, Envelope> SavedMessages { get; } = [];
 
     public ScenarioMember this[string name] => _members.TryGetValue(name, out var member) ? member : throw new InvalidDataException($"There is no member {name}.");
 
     public long NextWaiter() => ++_waiters;
 
-    public void Say(string line)
+    public void WriteLine(string line)
     {
         if (!IsQuiet)
             _lines.Add(line);
@@ -93,9 +93,9 @@ internal sealed class ScenarioGroup
     /// <summary>Processes one input, its effects, and the host's immediate responses.</summary>
     public void Step(ScenarioMember member, in Input input, string what)
     {
-        Say(what);
+        WriteLine(what);
         StepQuietly(member, input);
-        ScenarioHost.AnswerAtOnce(this, member);
+        ScenarioHost.CompletePendingWork(this, member);
     }
 
     public void StepQuietly(ScenarioMember member, in Input input)
@@ -106,8 +106,8 @@ internal sealed class ScenarioGroup
         foreach (var effect in effects)
         {
             if (ScenarioText.Of(effect) is { } line)
-                Say("  " + line + (effect.Kind == EffectKind.Send && IsCut(effect.Envelope) ? " (cut)" : ""));
-            ScenarioHost.CarryOut(this, member, effect);
+                WriteLine("  " + line + (effect.Kind == EffectKind.Send && IsCut(effect.Envelope) ? " (cut)" : ""));
+            ScenarioHost.Execute(this, member, effect);
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class ScenarioGroup
         var name = ScenarioText.NameOf(envelope.To.Member);
         var text = ScenarioText.Of(envelope);
         if (!_members.TryGetValue(name, out var member) || member.Replica is null)
-            Say($"{text} (nobody there)");
+            WriteLine($"{text} (nobody there)");
         else
             Step(member, Input.Received(envelope), text);
     }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Raft.Tests.Scenarios;
 /// </summary>
 internal static class ScenarioHost
 {
-    public static void CarryOut(ScenarioGroup group, ScenarioMember member, in Effect effect)
+    public static void Execute(ScenarioGroup group, ScenarioMember member, in Effect effect)
     {
         switch (effect.Kind)
         {
@@ -49,7 +49,7 @@ internal static class ScenarioHost
                 member.ToApply.Clear();
                 member.Restore(effect.Snapshot);
                 member.HasInstalled = true;
-                group.Say($"  state is [{member.Machine}] at {member.Applied}");
+                group.WriteLine($"  state is [{member.Machine}] at {member.Applied}");
                 break;
             case EffectKind.SetTimer:
                 member.Deadline = effect.Deadline;
@@ -71,7 +71,7 @@ internal static class ScenarioHost
     }
 
     /// <summary>Completes all work that is not held, until none is left.</summary>
-    public static void AnswerAtOnce(ScenarioGroup group, ScenarioMember member)
+    public static void CompletePendingWork(ScenarioGroup group, ScenarioMember member)
     {
         while (member.Replica is not null)
         {
@@ -90,14 +90,14 @@ internal static class ScenarioHost
     public static void Persist(ScenarioGroup group, ScenarioMember member)
     {
         var number = member.Disk.Finish().Number;
-        group.Say($"{member.Name} has persisted #{number}");
+        group.WriteLine($"{member.Name} has persisted #{number}");
         group.StepQuietly(member, Input.Persisted(number));
     }
 
     public static void Apply(ScenarioGroup group, ScenarioMember member)
     {
         while (member.ToApply.TryDequeue(out var entry))
-            group.Say($"{member.Name} {member.Apply(entry)}");
+            group.WriteLine($"{member.Name} {member.Apply(entry)}");
         member.HasInstalled = false;
         group.StepQuietly(member, Input.Applied(member.Applied));
     }
@@ -106,7 +106,7 @@ internal static class ScenarioHost
     {
         var meta = member.Snapshot(member.ToTake!);
         member.ToTake = null;
-        group.Say($"{member.Name} has taken {meta}");
+        group.WriteLine($"{member.Name} has taken {meta}");
         group.StepQuietly(member, Input.SnapshotTaken(meta));
     }
 
@@ -135,7 +135,7 @@ internal static class ScenarioHost
     private static void ServeReads(ScenarioGroup group, ScenarioMember member)
     {
         foreach (var (waiter, _) in member.Reads.Where(read => read.Index <= member.Applied))
-            group.Say($"{member.Name} serves read {waiter}: [{member.Machine}]");
+            group.WriteLine($"{member.Name} serves read {waiter}: [{member.Machine}]");
         member.Reads.RemoveAll(read => read.Index <= member.Applied);
     }
 }

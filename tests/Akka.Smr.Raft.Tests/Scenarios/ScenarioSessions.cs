@@ -31,10 +31,10 @@ internal sealed class ScenarioSessions
                 return true;
             case "open":
                 var opened = Entry(command, out var openedAt);
-                group.Say($"{opened}: {_table.Open(opened, openedAt)}");
+                group.WriteLine($"{opened}: {_table.Open(opened, openedAt)}");
                 return true;
             case "close":
-                group.Say($"closed {_table.Close(command.Number("id", 0))}");
+                group.WriteLine($"closed {_table.Close(command.Number("id", 0))}");
                 return true;
             case "session":
                 Apply(group, command);
@@ -44,7 +44,7 @@ internal sealed class ScenarioSessions
                 var saved = new ArrayBufferWriter<byte>();
                 _table.Save(saved);
                 _table = SessionTable.Load(saved.WrittenSpan, _options);
-                group.Say($"{_table.Count} sessions");
+                group.WriteLine($"{_table.Count} sessions");
                 return true;
             default:
                 return false;
@@ -72,6 +72,6 @@ internal sealed class ScenarioSessions
         }
 
         var answer = reply.Length == sizeof(int) ? $", reply {BitConverter.ToInt32(reply.Span)}" : "";
-        group.Say($"{index}: {verdict}{answer}");
+        group.WriteLine($"{index}: {verdict}{answer}");
     }
 }

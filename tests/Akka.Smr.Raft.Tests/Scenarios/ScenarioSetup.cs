@@ -14,11 +14,11 @@ internal static class ScenarioSetup
         switch (command.Verb)
         {
             case "group":
-                Found(group, command);
+                Bootstrap(group, command);
                 return true;
             case "join":
                 // A process with an empty disk that belongs to no group yet.
-                var member = group.Add(command.Word(), command.Takes("witness") ? MemberKind.Witness : MemberKind.Full, founding: null);
+                var member = group.Add(command.Word(), command.TryConsume("witness") ? MemberKind.Witness : MemberKind.Full, founding: null);
                 group.Start(member);
                 return true;
             case "write":
@@ -38,7 +38,7 @@ internal static class ScenarioSetup
     }
 
     /// <summary>Returns the configuration entry for an existing or future member.</summary>
-    public static Member Line(ScenarioGroup group, string name, MemberRole role)
+    public static Member MemberEntry(ScenarioGroup group, string name, MemberRole role)
     {
         var bare = name.TrimEnd('*');
         var existing = group.Members.FirstOrDefault(member => member.Name == bare);
@@ -53,7 +53,7 @@ internal static class ScenarioSetup
     /// Bootstraps the group. Letters are assigned to voters first, then to learners; witnesses are listed by name. A star after a letter in
     /// <c>priority</c> raises that member's priority.
     /// </summary>
-    private static void Found(ScenarioGroup group, ScenarioCommand command)
+    private static void Bootstrap(ScenarioGroup group, ScenarioCommand command)
     {
         group.Options = Options(command);
         var voters = command.Number("n", 3);
@@ -65,15 +65,15 @@ internal static class ScenarioSetup
         foreach (var (name, at) in names.Select((name, at) => (name, at)))
         {
             var kind = witnesses.Contains(name) ? MemberKind.Witness : MemberKind.Full;
-            lines.Add(Line(group, priorities.GetValueOrDefault(name, name), at < voters ? MemberRole.Voter : MemberRole.Learner) with { Kind = kind });
+            lines.Add(MemberEntry(group, priorities.GetValueOrDefault(name, name), at < voters ? MemberRole.Voter : MemberRole.Learner) with { Kind = kind });
         }
 
         var founding = SnapshotMeta.Founding(group.Id, Configuration.Create(lines, Lease(command)));
         foreach (var line in lines)
             group.Add(ScenarioText.NameOf(line.Id), line.Kind, founding);
-        if (command.Takes("unstarted"))
+        if (command.TryConsume("unstarted"))
             return;
-        group.IsQuiet |= !command.Takes("show");
+        group.IsQuiet |= !command.TryConsume("show");
         foreach (var member in group.Members)
             group.Start(member);
     }

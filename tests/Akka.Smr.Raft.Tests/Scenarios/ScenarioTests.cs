@@ -9,7 +9,7 @@ namespace Akka.Smr.Raft.Tests.Scenarios;
 public sealed class ScenarioTests
 {
     [Scenario]
-    public void The_outcome_is_exactly_as_written(string scenario)
+    public void Output_matches_the_transcript(string scenario)
     {
         var file = scenario + ".txt";
         var path = Path.Combine(ScenarioFolder.IsRewriting ? ScenarioFolder.Source : ScenarioFolder.Path, file);

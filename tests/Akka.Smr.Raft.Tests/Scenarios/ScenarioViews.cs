@@ -14,23 +14,23 @@ internal static class ScenarioViews
                 return true;
             case "disk":
                 foreach (var member in Chosen(group, command))
-                    group.Say($"{member.Name}: {Disk(member)}");
+                    group.WriteLine($"{member.Name}: {Disk(member)}");
                 return true;
             case "state":
                 foreach (var member in Chosen(group, command))
-                    group.Say($"{member.Name}: [{member.Machine}] at {member.Applied}");
+                    group.WriteLine($"{member.Name}: [{member.Machine}] at {member.Applied}");
                 return true;
             case "configuration":
                 foreach (var member in Chosen(group, command))
-                    group.Say($"{member.Name}: {(member.Replica?.Configuration is { } configuration ? ScenarioText.Of(configuration) : "none")}");
+                    group.WriteLine($"{member.Name}: {(member.Replica?.Configuration is { } configuration ? ScenarioText.Of(configuration) : "none")}");
                 return true;
             case "timers":
                 foreach (var member in Chosen(group, command).Where(member => member.Replica is not null))
-                    group.Say($"{member.Name}: {(member.Replica!.Deadline!.Value - group.Now).TotalMilliseconds:0} ms from now");
+                    group.WriteLine($"{member.Name}: {(member.Replica!.Deadline!.Value - group.Now).TotalMilliseconds:0} ms from now");
                 return true;
             case "messages":
                 foreach (var message in group.Links.SelectMany(link => link.Value))
-                    group.Say(ScenarioText.Of(message));
+                    group.WriteLine(ScenarioText.Of(message));
                 return true;
             default:
                 return false;
@@ -40,7 +40,7 @@ internal static class ScenarioViews
     public static void Status(ScenarioGroup group, IEnumerable<ScenarioMember> members)
     {
         foreach (var member in members)
-            group.Say($"{member.Name}: {(member.Replica is { } replica ? Status(replica) : "down")}");
+            group.WriteLine($"{member.Name}: {(member.Replica is { } replica ? Status(replica) : "down")}");
     }
 
     private static string Status(RaftReplica replica)

@@ -6,7 +6,7 @@ namespace Akka.Smr.Raft.Tests.Scenarios;
 /// <summary>The commands for the members' environment: time, messages, disks, snapshots and crashes.</summary>
 internal static class ScenarioWorld
 {
-    private const int EnoughSteps = 20_000;
+    private const int MaxSteps = 20_000;
 
     public static bool Run(ScenarioGroup group, ScenarioCommand command) =>
         Time(group, command) || Messages(group, command) || Disk(group, command) || Process(group, command);
@@ -49,7 +49,7 @@ internal static class ScenarioWorld
             case "drop":
                 var (from, to) = command.Link();
                 var link = group.Link(from, to);
-                if (command.Takes("all"))
+                if (command.TryConsume("all"))
                     link.Clear();
                 else
                     link.RemoveAt(Position(command));
@@ -57,10 +57,10 @@ internal static class ScenarioWorld
             case "keep":
                 // Saves a copy of the first message in flight, to be replayed later.
                 var kept = command.Link();
-                group.Shelf[command.Word()] = group.Link(kept.From, kept.To)[Position(command)];
+                group.SavedMessages[command.Word()] = group.Link(kept.From, kept.To)[Position(command)];
                 return true;
             case "replay":
-                group.Deliver(group.Shelf[command.Word()]);
+                group.Deliver(group.SavedMessages[command.Word()]);
                 return true;
             case "tamper":
                 Tamper(group, command);
@@ -89,7 +89,7 @@ internal static class ScenarioWorld
                 var released = group[command.Word()];
                 foreach (var what in command.Words())
                     released.Held.Remove(what);
-                ScenarioHost.AnswerAtOnce(group, released);
+                ScenarioHost.CompletePendingWork(group, released);
                 return true;
             case "persist":
                 Once(group, group[command.Word()], ScenarioHost.Persist);
@@ -107,13 +107,13 @@ internal static class ScenarioWorld
                 return true;
             case "ship":
                 var (from, to) = command.Link();
-                if (!ScenarioHost.Ship(group, group[from], to, !command.Takes("fail")))
-                    group.Say($"{to} awaits no snapshot that {from} sends");
+                if (!ScenarioHost.Ship(group, group[from], to, !command.TryConsume("fail")))
+                    group.WriteLine($"{to} awaits no snapshot that {from} sends");
                 return true;
             case "fail-write":
                 // The caller never learns whether a failed write has reached the disk.
                 var failing = group[command.Word()];
-                var number = (command.Takes("landed") ? failing.Disk.Finish() : failing.Disk.Lose()).Number;
+                var number = (command.TryConsume("landed") ? failing.Disk.Finish() : failing.Disk.Lose()).Number;
                 group.Step(failing, Input.StorageFailed(number), $"{failing.Name} fails to write #{number}");
                 return true;
             case "stall":
@@ -142,7 +142,7 @@ internal static class ScenarioWorld
             case "crash":
                 var crashed = group[command.Word()];
                 if (crashed.Disk.InFlight is not null)
-                    _ = command.Takes("landed") ? crashed.Disk.Finish() : crashed.Disk.Lose();
+                    _ = command.TryConsume("landed") ? crashed.Disk.Finish() : crashed.Disk.Lose();
                 crashed.Crash();
                 return true;
             case "restart":
@@ -164,7 +164,7 @@ internal static class ScenarioWorld
     {
         bool Among(string name) => only.Count == 0 || only.Contains(name);
 
-        for (var step = 0; step < EnoughSteps; step++)
+        for (var step = 0; step < MaxSteps; step++)
         {
             var next = group.Links.FirstOrDefault(link => link.Value.Count > 0 && Among(link.Key.From) && Among(link.Key.To) && group.IsListening(link.Key.To));
             if (next.Value is not null)
@@ -194,7 +194,7 @@ internal static class ScenarioWorld
     private static void RunFor(ScenarioGroup group, TimeSpan duration)
     {
         var end = group.Now + duration;
-        for (var step = 0; step < EnoughSteps; step++)
+        for (var step = 0; step < MaxSteps; step++)
         {
             Stabilize(group, []);
             var next = group.Members.Where(member => member.Replica is not null && !member.IsPaused).MinBy(member => member.Deadline);
@@ -225,7 +225,7 @@ internal static class ScenarioWorld
         }
 
         var (from, to) = command.Link();
-        if (!command.Takes("all"))
+        if (!command.TryConsume("all"))
         {
             DeliverAt(group, from, to, Position(command));
             return;
@@ -285,7 +285,7 @@ internal static class ScenarioWorld
     private static void Once(ScenarioGroup group, ScenarioMember member, Action<ScenarioGroup, ScenarioMember> what)
     {
         what(group, member);
-        ScenarioHost.AnswerAtOnce(group, member);
+        ScenarioHost.CompletePendingWork(group, member);
     }
 
     private static int Position(ScenarioCommand command) => command.HasWord ? int.Parse(command.Word(), CultureInfo.InvariantCulture) - 1 : 0;

@@ -6,9 +6,9 @@ namespace Akka.Smr.Raft.Tests.Support;
 internal sealed class SessionModel(SessionOptions options)
 {
     private readonly Dictionary<long, (long LowWater, long ActiveAt)> _sessions = [];
-    private List<Ran> _ran = [];
+    private List<ExecutedCommand> _executed = [];
 
-    public long ReplyBytes => _ran.Sum(ran => ran.Cost);
+    public long ReplyBytes => _executed.Sum(ran => ran.Cost);
 
     public void ExpireAt(long time)
     {
@@ -27,19 +27,19 @@ internal sealed class SessionModel(SessionOptions options)
     public void Close(long id)
     {
         _sessions.Remove(id);
-        _ran.RemoveAll(ran => ran.Session == id);
+        _executed.RemoveAll(ran => ran.Session == id);
     }
 
-    public SessionVerdict Judge(in SessionCommand command, long time, out string reply)
+    public SessionVerdict Evaluate(in SessionCommand command, long time, out string reply)
     {
         reply = "";
         var (id, sequence) = (command.SessionId, command.Sequence);
         var lowWater = Math.Max(_sessions[id].LowWater, command.LowWater);
         _sessions[id] = (lowWater, time);
-        _ran.RemoveAll(ran => ran.Session == id && ran.Sequence <= lowWater);
+        _executed.RemoveAll(ran => ran.Session == id && ran.Sequence <= lowWater);
         if (sequence <= lowWater)
             return SessionVerdict.Stale;
-        if (_ran.Find(ran => ran.Session == id && ran.Sequence == sequence) is not { } found)
+        if (_executed.Find(ran => ran.Session == id && ran.Sequence == sequence) is not { } found)
             return sequence - lowWater <= options.WindowCommands ? SessionVerdict.Execute : SessionVerdict.OutsideWindow;
         if (found.Reply is null)
             return found.HasFailed ? SessionVerdict.FailureForgotten : SessionVerdict.Forgotten;
@@ -49,12 +49,12 @@ internal sealed class SessionModel(SessionOptions options)
 
     public void Record(in SessionCommand command, byte[] reply, bool hasFailed)
     {
-        var ran = new Ran(command.SessionId, command.Sequence, hasFailed, Convert.ToHexString(reply));
+        var ran = new ExecutedCommand(command.SessionId, command.Sequence, hasFailed, Convert.ToHexString(reply));
         if (ran.Cost > options.MaxReplyBytes)
             ran = ran with { Reply = null };
         for (var oldest = 0; ReplyBytes + ran.Cost > options.MaxReplyBytes; oldest++)
-            _ran[oldest] = _ran[oldest] with { Reply = null };
-        _ran = [.. _ran, ran];
+            _executed[oldest] = _executed[oldest] with { Reply = null };
+        _executed = [.. _executed, ran];
     }
 
     /// <summary>Returns a random open session, or zero if there is none.</summary>
@@ -69,8 +69,8 @@ internal sealed class SessionModel(SessionOptions options)
         return new SessionCommand(session, default, sequence, has, default);
     }
 
-    private sealed record Ran(long Session, long Sequence, bool HasFailed, string? Reply)
+    private sealed record ExecutedCommand(long Session, long Sequence, bool HasFailed, string? Reply)
     {
-        public long Cost => Reply is null ? 0 : (HasFailed ? RecordedReply.FailureBytes : Reply.Length / 2) + RecordedReply.BytesBeside;
+        public long Cost => Reply is null ? 0 : (HasFailed ? RecordedReply.FailureBytes : Reply.Length / 2) + RecordedReply.OverheadBytes;
     }
 }

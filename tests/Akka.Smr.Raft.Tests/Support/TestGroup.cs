@@ -13,7 +13,7 @@ namespace Akka.Smr.Raft.Tests.Support;
 /// </summary>
 public sealed class TestGroup
 {
-    private readonly List<Envelope> _wire = [];
+    private readonly List<Envelope> _inFlight = [];
     private readonly HashSet<(MemberId From, MemberId To)> _cut = [];
     private long _waiters;
 
@@ -21,23 +21,23 @@ public sealed class TestGroup
     {
         Id = id ?? new GroupId(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 1);
         Options = options ?? new RaftOptions();
-        Founding = SnapshotMeta.Founding(Id, configuration);
+        BootstrapSnapshot = SnapshotMeta.Founding(Id, configuration);
         foreach (var member in configuration.Members)
-            Members.Add(new TestMember(this, member.Identity, member.Kind, Founding));
+            Members.Add(new TestMember(this, member.Identity, member.Kind, BootstrapSnapshot));
     }
 
     public GroupId Id { get; }
 
     public RaftOptions Options { get; }
 
-    public SnapshotMeta Founding { get; }
+    public SnapshotMeta BootstrapSnapshot { get; }
 
     public List<TestMember> Members { get; } = [];
 
     public Instant Now { get; private set; }
 
     /// <summary>The messages in flight.</summary>
-    public IReadOnlyList<Envelope> Wire => _wire;
+    public IReadOnlyList<Envelope> InFlight => _inFlight;
 
     public TestMember this[long id] => Members.Last(member => member.Identity.Member.Value == id);
 
@@ -58,7 +58,7 @@ public sealed class TestGroup
     }
 
     /// <summary>A group that the first member leads, with its no-op applied everywhere.</summary>
-    public static TestGroup Led(int voters, RaftOptions? options = null)
+    public static TestGroup WithLeader(int voters, RaftOptions? options = null)
     {
         var group = Of(voters, options);
         group.Elect(1);
@@ -87,18 +87,18 @@ public sealed class TestGroup
         for (var attempt = 0; attempt < 3 && member.Replica.Role != RoleKind.Leader; attempt++)
         {
             // After this much silence from a leader, no member is sticky any more.
-            Pass(Options.ElectionTimeoutMin);
-            Pass((member.Replica.Deadline ?? Now.Monotonic) - Now.Monotonic);
+            Advance(Options.ElectionTimeoutMin);
+            Advance((member.Replica.Deadline ?? Now.Monotonic) - Now.Monotonic);
             member.FireTimer();
             Settle();
         }
 
         Assert.Equal(RoleKind.Leader, member.Replica.Role);
-        Forget();
+        ClearRecorded();
     }
 
     /// <summary>Advances the clock without firing timers.</summary>
-    public void Pass(TimeSpan time)
+    public void Advance(TimeSpan time)
     {
         if (time > TimeSpan.Zero)
             Now = new Instant(Now.Monotonic + time, Now.UtcTicks + time.Ticks);
@@ -110,7 +110,7 @@ public sealed class TestGroup
         var end = Now.Monotonic + time;
         while (Now.Monotonic < end)
         {
-            Pass(TimeSpan.FromMilliseconds(10));
+            Advance(TimeSpan.FromMilliseconds(10));
             FireDueTimers();
             Settle();
         }
@@ -136,7 +136,7 @@ public sealed class TestGroup
     /// <summary>Delivers messages until none is in flight.</summary>
     public void Settle()
     {
-        for (var i = 0; _wire.Count > 0; i++)
+        for (var i = 0; _inFlight.Count > 0; i++)
         {
             Assert.True(i < 100_000, "Messages never end.");
             DeliverFirst(_ => true);
@@ -146,11 +146,11 @@ public sealed class TestGroup
     /// <summary>Delivers the first matching message. Returns whether there was one.</summary>
     public bool DeliverFirst(Func<Envelope, bool> which)
     {
-        var place = _wire.FindIndex(envelope => which(envelope));
+        var place = _inFlight.FindIndex(envelope => which(envelope));
         if (place < 0)
             return false;
-        var envelope = _wire[place];
-        _wire.RemoveAt(place);
+        var envelope = _inFlight[place];
+        _inFlight.RemoveAt(place);
         Receive(envelope);
         return true;
     }
@@ -158,9 +158,9 @@ public sealed class TestGroup
     /// <summary>Delivers all matching messages, but not the responses to them.</summary>
     public void Deliver(Func<Envelope, bool> which)
     {
-        foreach (var envelope in _wire.Where(which).ToArray())
+        foreach (var envelope in _inFlight.Where(which).ToArray())
         {
-            _wire.Remove(envelope);
+            _inFlight.Remove(envelope);
             Receive(envelope);
         }
     }
@@ -168,8 +168,8 @@ public sealed class TestGroup
     /// <summary>Drops the matching messages and returns them, so that the test can deliver them late.</summary>
     public IReadOnlyList<Envelope> Lose(Func<Envelope, bool> which)
     {
-        var lost = _wire.Where(which).ToArray();
-        _wire.RemoveAll(envelope => which(envelope));
+        var lost = _inFlight.Where(which).ToArray();
+        _inFlight.RemoveAll(envelope => which(envelope));
         return lost;
     }
 
@@ -183,7 +183,7 @@ public sealed class TestGroup
     }
 
     /// <summary>Delivers a message built by the test, as if a member had sent it.</summary>
-    public void Say(TestMember from, TestMember to, long term, Message body) =>
+    public void Inject(TestMember from, TestMember to, long term, Message body) =>
         Receive(new Envelope(Id, from.Identity, to.Identity, new Term(term), body));
 
     public void Cut(TestMember from, TestMember to) => _cut.Add((from.Identity.Member, to.Identity.Member));
@@ -227,15 +227,15 @@ public sealed class TestGroup
         return waiter;
     }
 
-    public void Forget()
+    public void ClearRecorded()
     {
         foreach (var member in Members)
-            member.Forget();
+            member.ClearRecorded();
     }
 
-    internal void Carry(Envelope envelope)
+    internal void Enqueue(Envelope envelope)
     {
         if (!_cut.Contains((envelope.From.Member, envelope.To.Member)))
-            _wire.Add(envelope);
+            _inFlight.Add(envelope);
     }
 }

@@ -43,11 +43,11 @@ public sealed class TestMember
 
     public List<Entry> AppliedEntries { get; } = [];
 
-    /// <summary>All effects since the last <see cref="Forget"/>, except for messages.</summary>
+    /// <summary>All effects since the last <see cref="ClearRecorded"/>, except for messages.</summary>
     public List<Effect> Effects { get; } = [];
 
-    /// <summary>All messages sent since the last <see cref="Forget"/>.</summary>
-    public List<Envelope> Said { get; } = [];
+    /// <summary>All messages sent since the last <see cref="ClearRecorded"/>.</summary>
+    public List<Envelope> Sent { get; } = [];
 
     public TimeSpan? Timer { get; private set; }
 
@@ -56,17 +56,17 @@ public sealed class TestMember
     public IEnumerable<string> Commands =>
         AppliedEntries.Where(entry => entry.Kind == EntryKind.Command).Select(entry => System.Text.Encoding.UTF8.GetString(entry.Payload.Span));
 
-    public void Forget()
+    public void ClearRecorded()
     {
         Effects.Clear();
-        Said.Clear();
+        Sent.Clear();
     }
 
-    public IEnumerable<Effect> Asked(EffectKind kind) => Effects.Where(effect => effect.Kind == kind);
+    public IEnumerable<Effect> EffectsOf(EffectKind kind) => Effects.Where(effect => effect.Kind == kind);
 
-    public IEnumerable<TMessage> SaidTo<TMessage>(TestMember to)
+    public IEnumerable<TMessage> SentTo<TMessage>(TestMember to)
         where TMessage : Message =>
-        Said.Where(envelope => envelope.To == to.Identity).Select(envelope => envelope.Body).OfType<TMessage>();
+        Sent.Where(envelope => envelope.To == to.Identity).Select(envelope => envelope.Body).OfType<TMessage>();
 
     public void Step(Input input)
     {
@@ -77,7 +77,7 @@ public sealed class TestMember
         while (pending.TryDequeue(out var next))
         {
             foreach (var effect in Replica.Step(next, _group.Now))
-                Take(effect, pending);
+                Execute(effect, pending);
             if (Replica.CurrentRole is not null && Replica.Role != RoleKind.Halted)
                 Invariants.CheckAll(Replica.State);
         }
@@ -92,7 +92,7 @@ public sealed class TestMember
     }
 
     /// <summary>Reports a write as complete without changing the disk, to simulate a stale or duplicate completion.</summary>
-    public void SayPersisted(long number) => Step(Input.Persisted(number));
+    public void ReportPersisted(long number) => Step(Input.Persisted(number));
 
     public void FinishAllWrites()
     {
@@ -127,12 +127,12 @@ public sealed class TestMember
 
     private RaftReplica Recover() => new(Identity, _group.Id, Kind, ReadDisk(), _group.Options);
 
-    private void Take(in Effect effect, Queue<Input> pending)
+    private void Execute(in Effect effect, Queue<Input> pending)
     {
         if (effect.Kind == EffectKind.Send)
         {
-            Said.Add(effect.Envelope);
-            _group.Carry(effect.Envelope);
+            Sent.Add(effect.Envelope);
+            _group.Enqueue(effect.Envelope);
             return;
         }
 

@@ -15,22 +15,22 @@ internal static class Acknowledgement
     /// <param name="leaderTermAt">
     /// Returns the term of an entry in the leader's log, or -1 if there is none. Null if that member no longer leads the term.
     /// </param>
-    public static void Speaks(int disk, long term, long index, ShadowLog durable, Func<long, long>? leaderTermAt)
+    public static void OnAcknowledge(int disk, long term, long index, ShadowLog durable, Func<long, long>? leaderTermAt)
     {
         if (index <= durable.Base.Index.Value)
             return;
 
         var held = durable.TermAt(index);
         if (held < 0)
-            throw new RuleBroken(nameof(Acknowledgement), $"disk {disk} acknowledges {index} and has only {durable.Last} durable");
+            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index} and has only {durable.Last} durable");
         if (held > term)
-            throw new RuleBroken(nameof(Acknowledgement), $"disk {disk} acknowledges {index} to the leader of term {term} and has an entry of term {held} there");
+            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index} to the leader of term {term} and has an entry of term {held} there");
 
         // Only the leader of a term creates its entries, so an entry of this term certainly matches the leader's.
         if (held == term || leaderTermAt is null)
             return;
         var theirs = leaderTermAt(index);
         if (held != theirs)
-            throw new RuleBroken(nameof(Acknowledgement), $"disk {disk} acknowledges {index}@{held} to the leader of term {term}, which has term {theirs} there");
+            throw new RuleViolationException(nameof(Acknowledgement), $"disk {disk} acknowledges {index}@{held} to the leader of term {term}, which has term {theirs} there");
     }
 }

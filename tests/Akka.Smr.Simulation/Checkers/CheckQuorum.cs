@@ -11,13 +11,13 @@ internal sealed class CheckQuorum(long patience)
     private long _since;
 
     /// <summary>The process has become leader or changed its configuration, so the timeout starts again.</summary>
-    public void Begins(long now) => _since = now;
+    public void Reset(long now) => _since = now;
 
     /// <summary>The leader receives a response.</summary>
-    public void Hears(int disk, long now) => _heardAt[disk] = now;
+    public void OnResponse(int disk, long now) => _heardAt[disk] = now;
 
     /// <summary>The leader's timer has fired, and it remains leader.</summary>
-    public void Ticks(int disk, long now, RaftConfiguration configuration)
+    public void OnTick(int disk, long now, RaftConfiguration configuration)
     {
         if (now - _since <= patience)
             return;
@@ -29,6 +29,6 @@ internal sealed class CheckQuorum(long patience)
         }
 
         if (!Majority.Agrees(configuration, heard))
-            throw new RuleBroken(nameof(CheckQuorum), $"disk {disk} goes on leading, and has heard only {heard:b} of {configuration} for an election timeout");
+            throw new RuleViolationException(nameof(CheckQuorum), $"disk {disk} goes on leading, and has heard only {heard:b} of {configuration} for an election timeout");
     }
 }

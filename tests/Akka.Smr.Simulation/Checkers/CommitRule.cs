@@ -16,29 +16,29 @@ internal sealed class CommitRule(LogMatching entries)
     /// <param name="term">The leader's term.</param>
     /// <param name="at">The leader's entry at that index.</param>
     /// <param name="configuration">The active configuration in the leader's log.</param>
-    public void Leads(long term, EntryId at, RaftConfiguration configuration)
+    public void OnLeaderCommit(long term, EntryId at, RaftConfiguration configuration)
     {
         if (at.Index.Value <= Proven)
             return;
         if (at.Term.Value != term)
-            throw new RuleBroken(nameof(CommitRule), $"the leader of term {term} commits {at}, an entry of another term");
+            throw new RuleViolationException(nameof(CommitRule), $"the leader of term {term} commits {at}, an entry of another term");
         if (!IsOnQuorum(at, configuration))
-            throw new RuleBroken(nameof(CommitRule), $"the leader of term {term} commits {at}, which is durable on {entries.DurableOn(at):b} only, of {configuration}");
+            throw new RuleViolationException(nameof(CommitRule), $"the leader of term {term} commits {at}, which is durable on {entries.DurableOn(at):b} only, of {configuration}");
         Proven = at.Index.Value;
     }
 
     /// <summary>A member other than the leader acts on a commit index.</summary>
-    public void Follows(int disk, long index)
+    public void OnFollowerCommit(int disk, long index)
     {
         if (index > Proven)
-            throw new RuleBroken(nameof(CommitRule), $"disk {disk} takes {index} for committed, and the leaders have committed {Proven}");
+            throw new RuleViolationException(nameof(CommitRule), $"disk {disk} takes {index} for committed, and the leaders have committed {Proven}");
     }
 
     /// <summary>A member releases an entry for applying. The entry must be durable on that member's own disk (§10.2.1).</summary>
-    public static void Applies(int disk, EntryId at, ShadowLog durable)
+    public static void OnApply(int disk, EntryId at, ShadowLog durable)
     {
         if (!durable.Holds(at.Index.Value, at.Term.Value))
-            throw new RuleBroken(nameof(CommitRule), $"disk {disk} applies {at} before it is durable there");
+            throw new RuleViolationException(nameof(CommitRule), $"disk {disk} applies {at} before it is durable there");
     }
 
     /// <summary>Whether an entry is durable on a quorum.</summary>

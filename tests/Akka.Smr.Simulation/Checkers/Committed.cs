@@ -31,7 +31,7 @@ internal sealed class Committed
     {
         var index = entry.Index.Value;
         if (index > _entries.Count + 1)
-            throw new RuleBroken("StateMachineSafety", $"disk {disk} applies {entry.Id}, and nobody ever applied {_entries.Count + 1}");
+            throw new RuleViolationException("StateMachineSafety", $"disk {disk} applies {entry.Id}, and nobody ever applied {_entries.Count + 1}");
         if (index == _entries.Count + 1)
         {
             _entries.Add(entry);
@@ -41,7 +41,7 @@ internal sealed class Committed
 
         var known = _entries[(int)index - 1];
         if (known.Id != entry.Id || known.Hash != entry.Hash)
-            throw new RuleBroken("StateMachineSafety", $"disk {disk} applies {entry.Id} where {known.Id} was applied before");
+            throw new RuleViolationException("StateMachineSafety", $"disk {disk} applies {entry.Id} where {known.Id} was applied before");
 
         // A witness has only an entry's hash. The full entry replaces it once another replica applies it.
         if (known.IsStripped && !entry.IsStripped)

@@ -4,9 +4,9 @@ namespace Akka.Smr.Simulation.Checkers;
 internal static class Compaction
 {
     /// <summary>A replica compacts its log up to an index.</summary>
-    public static void LetsGo(int disk, long durableSnapshot, long upTo)
+    public static void OnCompact(int disk, long durableSnapshot, long upTo)
     {
         if (durableSnapshot < upTo)
-            throw new RuleBroken(nameof(Compaction), $"disk {disk} lets go of everything up to {upTo}, and its snapshot ends at {durableSnapshot}");
+            throw new RuleViolationException(nameof(Compaction), $"disk {disk} lets go of everything up to {upTo}, and its snapshot ends at {durableSnapshot}");
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ConfigurationRule
         if (_known.TryGetValue(entry.Id, out var known))
             return known;
         var configuration = ConfigurationCodec.TryDecode(entry.Payload.Span)
-            ?? throw new RuleBroken(nameof(ConfigurationRule), $"configuration entry {entry.Id} cannot be read");
+            ?? throw new RuleViolationException(nameof(ConfigurationRule), $"configuration entry {entry.Id} cannot be read");
         _known.Add(entry.Id, configuration);
         return configuration;
     }
@@ -26,7 +26,7 @@ internal sealed class ConfigurationRule
     public RaftConfiguration? Find(EntryId id) => _known.GetValueOrDefault(id);
 
     /// <summary>One configuration follows another in a log.</summary>
-    public static void Follows(EntryId at, RaftConfiguration before, RaftConfiguration after)
+    public static void CheckSuccessor(EntryId at, RaftConfiguration before, RaftConfiguration after)
     {
         var was = Majority.Voters(before, outgoing: false);
         var isNow = Majority.Voters(after, outgoing: false);
@@ -39,34 +39,34 @@ internal sealed class ConfigurationRule
             (false, false) => was == isNow,
         };
         if (!allowed)
-            throw new RuleBroken(nameof(ConfigurationRule), $"configuration {at} '{after}' follows '{before}'");
+            throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} '{after}' follows '{before}'");
         if (isNow == 0)
-            throw new RuleBroken(nameof(ConfigurationRule), $"configuration {at} '{after}' has no voters");
+            throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} '{after}' has no voters");
     }
 
     /// <summary>A leader appends a new configuration.</summary>
     /// <param name="at">The id of the new entry.</param>
     /// <param name="waitsFor">The later of the previous configuration entry and the leader's no-op.</param>
     /// <param name="isCommitted">True if <paramref name="waitsFor"/> is committed.</param>
-    public static void Appends(EntryId at, EntryId waitsFor, bool isCommitted)
+    public static void OnAppend(EntryId at, EntryId waitsFor, bool isCommitted)
     {
         if (!isCommitted)
-            throw new RuleBroken(nameof(ConfigurationRule), $"configuration {at} is appended while {waitsFor} is not committed");
+            throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} is appended while {waitsFor} is not committed");
     }
 
     /// <summary>Checks the active configuration of a member that has no write in flight.</summary>
     /// <param name="disk">The member.</param>
-    /// <param name="inForce">The index of the active configuration.</param>
+    /// <param name="active">The index of the active configuration.</param>
     /// <param name="lastInLog">The last configuration entry above the log's base; zero for none.</param>
     /// <param name="ofBase">The index of the configuration as of the log's base.</param>
     /// <param name="lastIndex">The last index submitted to storage.</param>
-    public static void ActsBy(int disk, long inForce, long lastInLog, long ofBase, long lastIndex)
+    public static void CheckActive(int disk, long active, long lastInLog, long ofBase, long lastIndex)
     {
         // Entries after the last submitted index exist only in the member's memory.
-        if (inForce > lastIndex)
+        if (active > lastIndex)
             return;
         var expected = lastInLog > 0 ? lastInLog : ofBase;
-        if (inForce != expected)
-            throw new RuleBroken(nameof(ConfigurationRule), $"disk {disk} acts by configuration {inForce}, and the last in its log is {expected}");
+        if (active != expected)
+            throw new RuleViolationException(nameof(ConfigurationRule), $"disk {disk} acts by configuration {active}, and the last in its log is {expected}");
     }
 }

@@ -14,10 +14,10 @@ internal sealed class ElectionSafety
     public int LeaderOf(long term) => _leaders.TryGetValue(term, out var leader) ? leader.Disk : -1;
 
     /// <summary>A process has become the leader of a term.</summary>
-    public void Elected(long term, int disk, long life)
+    public void Elected(long term, int disk, long incarnation)
     {
-        if (!_leaders.TryAdd(term, (disk, life)))
-            throw new RuleBroken(nameof(ElectionSafety), $"term {term} has two leaders: disk {_leaders[term].Disk} and disk {disk}");
+        if (!_leaders.TryAdd(term, (disk, incarnation)))
+            throw new RuleViolationException(nameof(ElectionSafety), $"term {term} has two leaders: disk {_leaders[term].Disk} and disk {disk}");
         LastTerm = Math.Max(LastTerm, term);
     }
 }

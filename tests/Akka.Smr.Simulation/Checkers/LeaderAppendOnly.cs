@@ -12,14 +12,14 @@ internal sealed class LeaderAppendOnly
     public void SteppedDown(int disk) => _leadingTerm[disk] = 0;
 
     /// <summary>A member submits a record to its disk.</summary>
-    public void Writes(int disk, bool truncates, long lastTerm)
+    public void OnWrite(int disk, bool truncates, long lastTerm)
     {
         var term = _leadingTerm[disk];
         if (term == 0)
             return;
         if (truncates)
-            throw new RuleBroken(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and truncates its log");
+            throw new RuleViolationException(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and truncates its log");
         if (lastTerm > term)
-            throw new RuleBroken(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and appends an entry of term {lastTerm}");
+            throw new RuleViolationException(nameof(LeaderAppendOnly), $"disk {disk} leads term {term} and appends an entry of term {lastTerm}");
     }
 }

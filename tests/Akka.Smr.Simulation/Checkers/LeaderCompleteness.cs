@@ -40,6 +40,6 @@ internal sealed class LeaderCompleteness
     private static void Check(long term, Func<EntryId, bool> holds, EntryId entry)
     {
         if (!holds(entry))
-            throw new RuleBroken(nameof(LeaderCompleteness), $"the leader of term {term} lacks the committed entry {entry}");
+            throw new RuleViolationException(nameof(LeaderCompleteness), $"the leader of term {term} lacks the committed entry {entry}");
     }
 }

@@ -13,13 +13,13 @@ internal static class LeaseRule
     /// <param name="configuration">The leader's active configuration.</param>
     /// <param name="free">The disks that have had no contact with the leader for so long that they may vote for another member.</param>
     /// <param name="hasInvited">True if the leader has sent TimeoutNow in its term.</param>
-    public static void Serves(int disk, long term, long lastElectedTerm, RaftConfiguration configuration, ulong free, bool hasInvited)
+    public static void OnLeaseRead(int disk, long term, long lastElectedTerm, RaftConfiguration configuration, ulong free, bool hasInvited)
     {
         if (lastElectedTerm > term)
-            throw new RuleBroken(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while term {lastElectedTerm} has a leader");
+            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while term {lastElectedTerm} has a leader");
         if (Majority.Agrees(configuration, free))
-            throw new RuleBroken(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while {free:b} are free to elect another, in {configuration}");
+            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} while {free:b} are free to elect another, in {configuration}");
         if (hasInvited && (Majority.Voters(configuration, outgoing: false) & ~(1UL << disk)) != 0)
-            throw new RuleBroken(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} after it has invited an election");
+            throw new RuleViolationException(nameof(LeaseRule), $"disk {disk} serves a read by its lease of term {term} after it has invited an election");
     }
 }

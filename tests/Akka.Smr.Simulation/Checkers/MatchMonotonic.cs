@@ -10,21 +10,21 @@ namespace Akka.Smr.Simulation.Checkers;
 /// </summary>
 internal sealed class MatchMonotonic
 {
-    private readonly Dictionary<(int Leader, long Term, int Follower, long Session), long> _told = [];
+    private readonly Dictionary<(int Leader, long Term, int Follower, long Session), long> _lastSent = [];
 
     /// <summary>A leader has processed a message from a follower.</summary>
-    public static void Learns(int leader, Envelope heard, LogIndex before, LogIndex after)
+    public static void OnResponse(int leader, Envelope received, LogIndex before, LogIndex after)
     {
         if (after < before)
-            throw new RuleBroken(nameof(MatchMonotonic), $"disk {leader} takes {heard.From} back from {before} to {after} by {heard}");
+            throw new RuleViolationException(nameof(MatchMonotonic), $"disk {leader} takes {received.From} back from {before} to {after} by {received}");
     }
 
     /// <summary>A leader sends a heartbeat.</summary>
     public void Heartbeat(int leader, long term, int follower, long session, long commit)
     {
-        ref var told = ref CollectionsMarshal.GetValueRefOrAddDefault(_told, (leader, term, follower, session), out _);
-        if (commit < told)
-            throw new RuleBroken(nameof(MatchMonotonic), $"the leader of term {term} told disk {follower} {told} and then {commit}");
-        told = commit;
+        ref var lastSent = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastSent, (leader, term, follower, session), out _);
+        if (commit < lastSent)
+            throw new RuleViolationException(nameof(MatchMonotonic), $"the leader of term {term} told disk {follower} {lastSent} and then {commit}");
+        lastSent = commit;
     }
 }

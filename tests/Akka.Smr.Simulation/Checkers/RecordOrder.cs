@@ -12,7 +12,7 @@ internal sealed class RecordOrder
     public bool InFlight { get; private set; }
 
     /// <summary>A process starts from what is on its disk.</summary>
-    public void StartsFrom(long lastRecord, HardState hard)
+    public void OnStart(long lastRecord, HardState hard)
     {
         _last = lastRecord;
         _hard = hard;
@@ -20,27 +20,27 @@ internal sealed class RecordOrder
     }
 
     /// <summary>A record is submitted to storage.</summary>
-    public void Writes(int disk, StorageRecord record)
+    public void OnWrite(int disk, StorageRecord record)
     {
         if (InFlight)
-            throw new RuleBroken(nameof(RecordOrder), $"disk {disk} gets record {record.Number} while {_last} is in flight");
+            throw new RuleViolationException(nameof(RecordOrder), $"disk {disk} gets record {record.Number} while {_last} is in flight");
         if (record.Number != _last + 1)
-            throw new RuleBroken(nameof(RecordOrder), $"disk {disk} gets record {record.Number} after {_last}");
+            throw new RuleViolationException(nameof(RecordOrder), $"disk {disk} gets record {record.Number} after {_last}");
         if (record.HardState is { } hard)
-            Moves(disk, hard);
+            UpdateHardState(disk, hard);
         _last = record.Number;
         InFlight = true;
     }
 
     /// <summary>The process is notified that the record in flight is durable.</summary>
-    public void Told() => InFlight = false;
+    public void OnPersisted() => InFlight = false;
 
-    private void Moves(int disk, HardState next)
+    private void UpdateHardState(int disk, HardState next)
     {
         if (next.Term < _hard.Term)
-            throw new RuleBroken(nameof(RecordOrder), $"disk {disk} goes back from {_hard} to {next}");
+            throw new RuleViolationException(nameof(RecordOrder), $"disk {disk} goes back from {_hard} to {next}");
         if (next.Term == _hard.Term && _hard.Vote != default && next.Vote != _hard.Vote)
-            throw new RuleBroken(nameof(RecordOrder), $"disk {disk} changes its vote from {_hard} to {next}");
+            throw new RuleViolationException(nameof(RecordOrder), $"disk {disk} changes its vote from {_hard} to {next}");
         _hard = next;
     }
 }

@@ -18,6 +18,6 @@ internal sealed class ReplicaAgreement
         }
 
         if (index > _digests.Count || _digests[(int)index] != digest)
-            throw new RuleBroken(nameof(ReplicaAgreement), $"disk {disk} differs from the others after index {index}");
+            throw new RuleViolationException(nameof(ReplicaAgreement), $"disk {disk} differs from the others after index {index}");
     }
 }

@@ -10,18 +10,18 @@ namespace Akka.Smr.Simulation.Checkers;
 internal static class Stickiness
 {
     /// <summary>A member has received a vote request while it was bound to its leader.</summary>
-    public static void Heard(int disk, Envelope request, HardState before, HardState after)
+    public static void OnVoteRequest(int disk, Envelope request, HardState before, HardState after)
     {
         if (request.Body is RequestVote { Force: false } && before != after)
-            throw new RuleBroken(nameof(Stickiness), $"disk {disk} has just heard its leader, and goes from '{before}' to '{after}' for {request}");
+            throw new RuleViolationException(nameof(Stickiness), $"disk {disk} has just heard its leader, and goes from '{before}' to '{after}' for {request}");
     }
 
     /// <summary>A member grants a pre-vote in the step in which the request arrived.</summary>
-    public static void Grants(int disk, Envelope answer, bool isBound, bool hasJustVoted)
+    public static void OnPreVoteGranted(int disk, Envelope answer, bool isBound, bool hasJustVoted)
     {
         if (isBound)
-            throw new RuleBroken(nameof(Stickiness), $"disk {disk} has just heard its leader, and says {answer}");
+            throw new RuleViolationException(nameof(Stickiness), $"disk {disk} has just heard its leader, and says {answer}");
         if (hasJustVoted)
-            throw new RuleBroken(nameof(Stickiness), $"disk {disk} has just given its vote, and says {answer}");
+            throw new RuleViolationException(nameof(Stickiness), $"disk {disk} has just given its vote, and says {answer}");
     }
 }

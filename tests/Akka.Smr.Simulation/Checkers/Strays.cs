@@ -15,16 +15,16 @@ internal static class Strays
     public static bool IsStray(Envelope envelope, GroupId group, Identity self) => envelope.Group != group || envelope.To != self;
 
     /// <summary>A replica has received a stray message.</summary>
-    public static void Heard(int disk, Envelope envelope, in Standing before, in Standing after)
+    public static void OnReceived(int disk, Envelope envelope, in ObservableState before, in ObservableState after)
     {
         if (before != after)
-            throw new RuleBroken(nameof(Strays), $"disk {disk} heeds {envelope} of {envelope.Group} for {envelope.To}: '{before}' becomes '{after}'");
+            throw new RuleViolationException(nameof(Strays), $"disk {disk} heeds {envelope} of {envelope.Group} for {envelope.To}: '{before}' becomes '{after}'");
     }
 }
 
 /// <summary>The parts of a replica's state that a message could change immediately.</summary>
-internal readonly record struct Standing(RoleKind Role, HardState Hard, Identity Leader, EntryId Last, LogIndex Commit)
+internal readonly record struct ObservableState(RoleKind Role, HardState Hard, Identity Leader, EntryId Last, LogIndex Commit)
 {
     /// <summary>Captures a replica's current state.</summary>
-    public static Standing Of(RaftReplica replica) => new(replica.Role, replica.State.Hard, replica.Leader, replica.LastEntry, replica.CommitIndex);
+    public static ObservableState Of(RaftReplica replica) => new(replica.Role, replica.State.Hard, replica.Leader, replica.LastEntry, replica.CommitIndex);
 }

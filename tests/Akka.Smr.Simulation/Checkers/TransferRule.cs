@@ -7,9 +7,9 @@ namespace Akka.Smr.Simulation.Checkers;
 internal static class TransferRule
 {
     /// <summary>A leader sends TimeoutNow to a member.</summary>
-    public static void Invites(int leader, EntryId last, int target, ShadowLog durable)
+    public static void OnTimeoutNow(int leader, EntryId last, int target, ShadowLog durable)
     {
         if (!durable.Holds(last.Index.Value, last.Term.Value))
-            throw new RuleBroken(nameof(TransferRule), $"disk {leader} has {last} and invites disk {target}, which has only {durable.Last} durable");
+            throw new RuleViolationException(nameof(TransferRule), $"disk {leader} has {last} and invites disk {target}, which has only {durable.Last} durable");
     }
 }

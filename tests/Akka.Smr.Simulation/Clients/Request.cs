@@ -5,13 +5,13 @@ using Akka.Smr.Simulation.Linearizability;
 namespace Akka.Smr.Simulation.Clients;
 
 /// <summary>How an operation is submitted.</summary>
-internal enum Way : byte
+internal enum RequestMode : byte
 {
     /// <summary>Through the log, in a session. Retried until it is answered.</summary>
     Session,
 
     /// <summary>Through the log, without a session. Not retried once the outcome is in doubt.</summary>
-    Bare,
+    NoSession,
 
     /// <summary>A linearizable read by read index, on any node.</summary>
     Read,
@@ -36,7 +36,7 @@ internal sealed class Request
     public required Operation Operation { get; init; }
 
     /// <summary>How the request is submitted.</summary>
-    public required Way Way { get; init; }
+    public required RequestMode Mode { get; init; }
 
     /// <summary>The time at which the client stops retrying.</summary>
     public long GivesUpAt { get; set; }
@@ -54,30 +54,30 @@ internal sealed class Request
     public int Attempt { get; set; }
 
     /// <summary>True once the client knows the outcome or has given up.</summary>
-    public bool IsOver { get; set; }
+    public bool IsFinished { get; set; }
 
     /// <summary>Whether an attempt may have been admitted without the client knowing.</summary>
     public bool IsDoubtful { get; set; }
 
     /// <summary>The kind of its entry, where it goes through the log.</summary>
-    public EntryKind EntryKind => Way switch
+    public EntryKind EntryKind => Mode switch
     {
-        Way.Session => EntryKind.SessionCommand,
-        Way.Bare => EntryKind.Command,
-        Way.Open => EntryKind.OpenSession,
-        _ => throw new InvalidOperationException($"{Way} does not go through the log."),
+        RequestMode.Session => EntryKind.SessionCommand,
+        RequestMode.NoSession => EntryKind.Command,
+        RequestMode.Open => EntryKind.OpenSession,
+        _ => throw new InvalidOperationException($"{Mode} does not go through the log."),
     };
 
     /// <summary>Whether it is a read that does not go through the log.</summary>
-    public bool IsRead => Way is Way.Read or Way.LeaseRead;
+    public bool IsRead => Mode is RequestMode.Read or RequestMode.LeaseRead;
 
     /// <summary>Encodes the log payload. The client has all replies up to <paramref name="lowWater"/>.</summary>
     public ReadOnlyMemory<byte> Encode(long lowWater)
     {
-        if (Way == Way.Open || IsRead)
+        if (Mode == RequestMode.Open || IsRead)
             return default;
         var body = new byte[Command.Bytes];
         new Command(Operation.Kind, Operation.Key, Operation.Argument, Operation.Expected, Operation.Id).Write(body);
-        return Way == Way.Bare ? body : new SessionCommand(Session, Name, Sequence, lowWater, body).Encode();
+        return Mode == RequestMode.NoSession ? body : new SessionCommand(Session, Name, Sequence, lowWater, body).Encode();
     }
 }

@@ -11,15 +11,15 @@ internal sealed class SimulatedClient
 {
     private const int Window = 4;
     private const int SequencesAhead = 50;
-    private const long Patience = 350 * Scene.Ms;
-    private const long GivesUpAfter = 9_000 * Scene.Ms;
+    private const long AttemptTimeout = 350 * SimulationParameters.Ms;
+    private const long GivesUpAfter = 9_000 * SimulationParameters.Ms;
 
     private readonly int _number;
     private readonly SimulatedGroup _group;
-    private readonly Chance _chance;
+    private readonly SplitMixRandom _random;
     private readonly bool _choosesNames;
     private readonly Queue<Request> _waiting = new();
-    private readonly List<Request> _underWay = [];
+    private readonly List<Request> _inFlight = [];
     private long _session;
     private byte[]? _name;
     private bool _isNameKnown;
@@ -30,16 +30,16 @@ internal sealed class SimulatedClient
     private long _asleepUntil;
 
     /// <summary>Creates a client that has no session yet.</summary>
-    public SimulatedClient(int number, SimulatedGroup group, Chance chance)
+    public SimulatedClient(int number, SimulatedGroup group, SplitMixRandom random)
     {
         _number = number;
         _group = group;
-        _chance = chance;
-        _choosesNames = chance.Happens(350);
+        _random = random;
+        _choosesNames = random.Happens(350);
     }
 
     /// <summary>How many operations have not ended.</summary>
-    public int Unfinished => _waiting.Count + _underWay.Count;
+    public int Unfinished => _waiting.Count + _inFlight.Count;
 
     /// <summary>True while the client is suspended: it neither sends nor receives.</summary>
     public bool IsAsleep => _group.Now < _asleepUntil;
@@ -48,41 +48,41 @@ internal sealed class SimulatedClient
     public void Sleep(long until)
     {
         _asleepUntil = Math.Max(_asleepUntil, until);
-        _group.Agenda.Add(new Happening(until, HappeningKind.ClientWakes, _number, 0, 0, null));
+        _group.Events.Add(new SimulationEvent(until, SimulationEventKind.ClientWakes, _number, 0, 0, null));
     }
 
     /// <summary>Queues an operation.</summary>
-    public void Wants(Operation operation, Way way)
+    public void Submit(Operation operation, RequestMode mode)
     {
-        _waiting.Enqueue(new Request { Client = _number, Operation = operation, Way = way });
+        _waiting.Enqueue(new Request { Client = _number, Operation = operation, Mode = mode });
         Pump();
     }
 
     /// <summary>An attempt has timed out, or the backoff delay after a rejection has passed.</summary>
-    public void PatienceEnds(Request request, long attempt, bool wasTurnedAway)
+    public void OnTimer(Request request, long attempt, bool wasRejected)
     {
         if (IsAsleep)
         {
-            Waits(_asleepUntil, request, wasTurnedAway);
+            StartTimer(_asleepUntil, request, wasRejected);
             return;
         }
 
-        if (!request.IsOver && request.Attempt == attempt)
+        if (!request.IsFinished && request.Attempt == attempt)
         {
-            if (!wasTurnedAway)
-                IsUncertain(request);
-            if (!request.IsOver)
-                Sends(request);
+            if (!wasRejected)
+                OnOutcomeUnknown(request);
+            if (!request.IsFinished)
+                Send(request);
         }
 
         Pump();
     }
 
     /// <summary>Handles a response.</summary>
-    public void Hears(Answer answer)
+    public void OnAnswer(Answer answer)
     {
         var request = answer.Request;
-        if (request.IsOver || IsAsleep)
+        if (request.IsFinished || IsAsleep)
             return;
 
         switch (answer.Kind)
@@ -90,20 +90,20 @@ internal sealed class SimulatedClient
             case AnswerKind.Done:
                 request.Operation.Result = answer.Value;
                 _isNameKnown |= request.Sequence == 1 && request.Name.Span.SequenceEqual(_name);
-                Ends(request, Outcome.Done);
+                Complete(request, Outcome.Done);
                 break;
             case AnswerKind.Opened:
-                Opens((long)answer.Value);
+                OnSessionOpened((long)answer.Value);
                 break;
             case AnswerKind.Expired or AnswerKind.Stale or AnswerKind.Forgotten:
-                Expires(request, answer.Kind);
+                OnExpired(request, answer.Kind);
                 break;
             case AnswerKind.SessionsFull:
-                _group.Coverage.Count(Met.SessionsFull);
-                IsTurnedAway(answer);
+                _group.Coverage.Count(CoveragePoint.SessionsFull);
+                OnRejected(answer);
                 break;
             default:
-                IsTurnedAway(answer);
+                OnRejected(answer);
                 break;
         }
 
@@ -115,17 +115,17 @@ internal sealed class SimulatedClient
     {
         if (IsAsleep)
             return;
-        while (_waiting.Count > 0 && _underWay.Count < Window)
+        while (_waiting.Count > 0 && _inFlight.Count < Window)
         {
-            if (_waiting.Peek().Way == Way.Session && (!HasSession() || IsFarAhead()))
+            if (_waiting.Peek().Mode == RequestMode.Session && (!HasSession() || IsFarAhead()))
                 return;
             var request = _waiting.Dequeue();
-            if (request.Way == Way.Session)
+            if (request.Mode == RequestMode.Session)
                 (request.Session, request.Name, request.Sequence) = (_session, _name, _nextSequence++);
             request.Operation.InvokedAt = _group.NextEvent();
             request.GivesUpAt = _group.Now + GivesUpAfter;
-            _underWay.Add(request);
-            Sends(request);
+            _inFlight.Add(request);
+            Send(request);
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed class SimulatedClient
     private long LowWaterOf(Request request)
     {
         var low = request.Sequence;
-        foreach (var other in _underWay)
+        foreach (var other in _inFlight)
         {
             if (other.Sequence > 0 && IsSameSession(other, request))
                 low = Math.Min(low, other.Sequence);
@@ -150,14 +150,14 @@ internal sealed class SimulatedClient
         if (!_choosesNames)
         {
             if (_session == 0)
-                OpensSession();
+                OpenSession();
             return _session != 0;
         }
 
         // The client changes its session name from time to time. Abandoned sessions fill the table until they expire, so the client keeps
         // its name after healing, when all operations must complete.
-        if (_isNameKnown && _underWay.Count == 0 && _chance.Happens(60) && !_group.IsHealed)
-            ForgetsSession();
+        if (_isNameKnown && _inFlight.Count == 0 && _random.Happens(60) && !_group.IsHealed)
+            ResetSession();
         if (_name is null)
         {
             _name = [(byte)(_number + 1), (byte)++_generation];
@@ -172,7 +172,7 @@ internal sealed class SimulatedClient
     /// <summary>An unanswered command holds back later ones, so that they stay inside the session's window (§6.3).</summary>
     private bool IsFarAhead()
     {
-        foreach (var request in _underWay)
+        foreach (var request in _inFlight)
         {
             if (request.Sequence > 0 && request.Sequence <= _nextSequence - SequencesAhead)
                 return true;
@@ -181,41 +181,41 @@ internal sealed class SimulatedClient
         return false;
     }
 
-    private void OpensSession()
+    private void OpenSession()
     {
         if (_opening is not null)
             return;
-        _opening = new Request { Client = _number, Operation = new Operation { Id = -_number, Kind = OperationKind.Get, Key = 0 }, Way = Way.Open };
+        _opening = new Request { Client = _number, Operation = new Operation { Id = -_number, Kind = OperationKind.Get, Key = 0 }, Mode = RequestMode.Open };
         _opening.GivesUpAt = long.MaxValue;
-        Sends(_opening);
+        Send(_opening);
     }
 
-    private void Opens(long session)
+    private void OnSessionOpened(long session)
     {
-        _opening!.IsOver = true;
+        _opening!.IsFinished = true;
         _opening = null;
         _session = session;
         _nextSequence = 1;
     }
 
-    private void Expires(Request request, AnswerKind kind)
+    private void OnExpired(Request request, AnswerKind kind)
     {
         if (kind == AnswerKind.Expired && request.Attempt > 1)
-            _group.Coverage.Count(Met.RetriedAfterExpiry);
+            _group.Coverage.Count(CoveragePoint.RetriedAfterExpiry);
         if (kind == AnswerKind.Expired && request.Session == _session && request.Name.Span.SequenceEqual(_name))
-            ForgetsSession();
-        Ends(request, Outcome.Unknown);
+            ResetSession();
+        Complete(request, Outcome.Unknown);
     }
 
-    private void IsTurnedAway(Answer answer)
+    private void OnRejected(Answer answer)
     {
         var request = answer.Request;
         if (answer.Kind == AnswerKind.Lost)
         {
             request.IsDoubtful = true;
-            if (request.Way == Way.Bare)
+            if (request.Mode == RequestMode.NoSession)
             {
-                Ends(request, Outcome.Unknown);
+                Complete(request, Outcome.Unknown);
                 return;
             }
         }
@@ -224,36 +224,36 @@ internal sealed class SimulatedClient
             return;
         if (_group.Now > request.GivesUpAt)
         {
-            Ends(request, request.IsDoubtful ? Outcome.Unknown : Outcome.Refused);
+            Complete(request, request.IsDoubtful ? Outcome.Unknown : Outcome.Refused);
             return;
         }
 
         // Retry after a delay: the leader hint may be wrong, or there may be no leader yet.
         _target = answer.Leader;
-        Waits(_group.Now + _chance.Between(10 * Scene.Ms, 60 * Scene.Ms), request, wasTurnedAway: true);
+        StartTimer(_group.Now + _random.Between(10 * SimulationParameters.Ms, 60 * SimulationParameters.Ms), request, wasRejected: true);
     }
 
     /// <summary>The outcome of the last attempt is unknown. A command can be retried safely only in a session.</summary>
-    private void IsUncertain(Request request)
+    private void OnOutcomeUnknown(Request request)
     {
         request.IsDoubtful = true;
         _target = -1;
-        if (request.Way == Way.Bare || _group.Now > request.GivesUpAt)
-            Ends(request, Outcome.Unknown);
+        if (request.Mode == RequestMode.NoSession || _group.Now > request.GivesUpAt)
+            Complete(request, Outcome.Unknown);
     }
 
-    private void Waits(long until, Request request, bool wasTurnedAway) =>
-        _group.Agenda.Add(new Happening(until, HappeningKind.ClientPatience, _number, wasTurnedAway ? 1 : 0, request.Attempt, request));
+    private void StartTimer(long until, Request request, bool wasRejected) =>
+        _group.Events.Add(new SimulationEvent(until, SimulationEventKind.ClientTimer, _number, wasRejected ? 1 : 0, request.Attempt, request));
 
-    private void Sends(Request request)
+    private void Send(Request request)
     {
         request.Attempt++;
-        var target = (request.IsRead && _chance.Happens(600)) || _target < 0 ? _chance.Below(_group.Nodes.Count) : _target;
+        var target = (request.IsRead && _random.Happens(600)) || _target < 0 ? _random.Below(_group.Nodes.Count) : _target;
         var attempt = new Attempt(request, request.Attempt, request.Encode(LowWaterOf(request)));
-        _group.Deliver(target, attempt, _chance);
+        _group.Deliver(target, attempt, _random);
 
-        SendsCopies(attempt);
-        Waits(_group.Now + Patience, request, wasTurnedAway: false);
+        SendDuplicates(attempt);
+        StartTimer(_group.Now + AttemptTimeout, request, wasRejected: false);
     }
 
     /// <summary>
@@ -261,39 +261,39 @@ internal sealed class SimulatedClient
     /// says nothing about the other. The first command of a named session may be redelivered to every node, possibly long after the session
     /// has ended.
     /// </summary>
-    private void SendsCopies(Attempt attempt)
+    private void SendDuplicates(Attempt attempt)
     {
         var request = attempt.Request;
-        if (request.Way != Way.Session)
+        if (request.Mode != RequestMode.Session)
             return;
-        if (_chance.Happens(20))
-            Copy(_chance.Below(_group.Nodes.Count), 3_000 * Scene.Ms);
-        if (request is not { Sequence: 1, Attempt: 1, Name.IsEmpty: false } || !_chance.Happens(500))
+        if (_random.Happens(20))
+            Copy(_random.Below(_group.Nodes.Count), 3_000 * SimulationParameters.Ms);
+        if (request is not { Sequence: 1, Attempt: 1, Name.IsEmpty: false } || !_random.Happens(500))
             return;
         for (var node = 0; node < _group.Nodes.Count; node++)
-            Copy(node, 16_000 * Scene.Ms);
+            Copy(node, 16_000 * SimulationParameters.Ms);
 
         void Copy(int node, long latest)
         {
             request.IsDoubtful = true;
-            _group.Deliver(node, attempt, _chance, _chance.Between(10 * Scene.Ms, latest));
+            _group.Deliver(node, attempt, _random, _random.Between(10 * SimulationParameters.Ms, latest));
         }
     }
 
-    private void ForgetsSession()
+    private void ResetSession()
     {
         _session = 0;
         _name = null;
     }
 
-    private void Ends(Request request, Outcome outcome)
+    private void Complete(Request request, Outcome outcome)
     {
-        request.IsOver = true;
+        request.IsFinished = true;
 
         // Without a reply to its first command, the client cannot know whether the named session exists.
         if (outcome != Outcome.Done && request.Sequence == 1 && !request.Name.IsEmpty && request.Name.Span.SequenceEqual(_name))
-            ForgetsSession();
-        if (request.Way == Way.Open)
+            ResetSession();
+        if (request.Mode == RequestMode.Open)
         {
             _opening = null;
             return;
@@ -301,6 +301,6 @@ internal sealed class SimulatedClient
 
         request.Operation.Outcome = outcome;
         request.Operation.ReturnedAt = _group.NextEvent();
-        _underWay.Remove(request);
+        _inFlight.Remove(request);
     }
 }

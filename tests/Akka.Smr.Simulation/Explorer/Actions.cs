@@ -26,7 +26,7 @@ internal static class Actions
         var next = world.Copy();
         try
         {
-            Happen(next, action);
+            Execute(next, action);
             next.Close();
             Checker.OnState(next, action.Kind is ActionKind.Deliver or ActionKind.Ship or ActionKind.Duplicate ? action.Other : action.Slot);
         }
@@ -70,8 +70,8 @@ internal static class Actions
     {
         var (host, budget, rules) = (world.Hosts[slot], world.Budget, world.Rules);
         var leads = ReplicaView.Leads(host.Replica);
-        var isFrail = rules.Frail.Count == 0 || rules.Frail.Contains(slot);
-        var isEager = rules.Eager.Count == 0 || rules.Eager.Contains(slot);
+        var isFrail = rules.MayFail.Count == 0 || rules.MayFail.Contains(slot);
+        var isEager = rules.MayTimeOut.Count == 0 || rules.MayTimeOut.Contains(slot);
         if (host.InFlight is not null)
             into.Add(new ExplorerAction(ActionKind.Persist, slot));
         if (host.Deadline < TimeSpan.MaxValue && (leads ? budget.Heartbeats > 0 : budget.Timeouts > 0 && isEager))
@@ -112,7 +112,7 @@ internal static class Actions
         }
     }
 
-    private static void Happen(SmallWorld world, ExplorerAction action)
+    private static void Execute(SmallWorld world, ExplorerAction action)
     {
         var budget = world.Budget;
         var slot = action.Slot;
@@ -164,12 +164,12 @@ internal static class Actions
                 Wipe(world, slot);
                 break;
             default:
-                Ask(world, action);
+                ExecuteRequest(world, action);
                 break;
         }
     }
 
-    private static void Ask(SmallWorld world, ExplorerAction action)
+    private static void ExecuteRequest(SmallWorld world, ExplorerAction action)
     {
         var budget = world.Budget;
         var slot = action.Slot;

@@ -48,10 +48,10 @@ internal static class Checker
     }
 
     /// <summary>A message for another disk than the one that is here now changes nothing.</summary>
-    public static void OnStray(RaftReplica replica, Envelope envelope, Standing before)
+    public static void OnStray(RaftReplica replica, Envelope envelope, ObservableState before)
     {
-        if (envelope.To != replica.Self && Standing.Of(replica) != before)
-            throw new SafetyViolation("messages are for the disk that they name", $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{Standing.Of(replica)}'");
+        if (envelope.To != replica.Self && ObservableState.Of(replica) != before)
+            throw new SafetyViolation("messages are for the disk that they name", $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{ObservableState.Of(replica)}'");
     }
 
     /// <summary>Checks that a leader's match index for a follower never decreases (§3.5).</summary>

@@ -27,19 +27,19 @@ internal static class HostSteps
     {
         var host = world.Own(slot);
         var (before, since) = (ReplicaView.Configuration(host.Replica), ReplicaView.ConfigurationIndex(host.Replica));
-        var speaker = input.Kind == InputKind.Received ? input.Envelope.From : default;
-        var match = ReplicaView.Match(host.Replica, speaker);
-        var standing = Standing.Of(host.Replica);
+        var sender = input.Kind == InputKind.Received ? input.Envelope.From : default;
+        var match = ReplicaView.Match(host.Replica, sender);
+        var observed = ObservableState.Of(host.Replica);
         var effects = host.Replica.Step(input, new Instant(host.Now)).ToArray();
-        Checker.OnMatch(host.Replica, speaker, match);
+        Checker.OnMatch(host.Replica, sender, match);
         if (input.Kind == InputKind.Received)
-            Checker.OnStray(host.Replica, input.Envelope, standing);
+            Checker.OnStray(host.Replica, input.Envelope, observed);
         Checker.OnCommit(world, slot, before, since);
         var applied = host.Applied;
         SnapshotMeta? asked = null;
         foreach (var effect in effects)
         {
-            CarryOut(world, slot, host, effect);
+            Execute(world, slot, host, effect);
             if (effect.Kind == EffectKind.TakeSnapshot)
                 asked = effect.Snapshot;
         }
@@ -50,7 +50,7 @@ internal static class HostSteps
             StepOnce(world, slot, Input.SnapshotTaken(asked with { Length = 1, Digest = world.History.DigestUpTo(asked.Id.Index) }));
     }
 
-    private static void CarryOut(SmallWorld world, int slot, Host host, in Effect effect)
+    private static void Execute(SmallWorld world, int slot, Host host, in Effect effect)
     {
         switch (effect.Kind)
         {

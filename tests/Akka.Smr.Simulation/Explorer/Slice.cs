@@ -9,7 +9,7 @@ internal sealed record Slice(string Name, WorldRules Rules, Budget Budget, Func<
 {
     public SmallWorld Start()
     {
-        var world = Prepare(new Preparation(SmallWorld.Found(Rules))).World;
+        var world = Prepare(new Preparation(SmallWorld.Bootstrap(Rules))).World;
         world.Budget = Budget;
         world.Close();
         return world;

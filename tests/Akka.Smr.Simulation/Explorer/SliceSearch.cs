@@ -79,7 +79,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
         catch (SafetyViolation violation)
         {
             Schedule = Shrinking.Shortest(slice, _trail, violation.Property);
-            Violation = Tell(violation);
+            Violation = Describe(violation);
             return false;
         }
     }
@@ -90,7 +90,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
         return new Frame(world, [.. _enabled]);
     }
 
-    private string Tell(SafetyViolation violation)
+    private string Describe(SafetyViolation violation)
     {
         var text = new StringBuilder();
         text.Append(slice.Name).Append(" breaks ").Append(violation.Message).Append('\n');

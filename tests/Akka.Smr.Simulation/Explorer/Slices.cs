@@ -53,17 +53,17 @@ internal static class Slices
             TwoCandidates),
         new(
             "elections-of-four",
-            Voters(4) with { Peers = [[B, C, D]], Eager = [A, B] },
+            Voters(4) with { Peers = [[B, C, D]], MayTimeOut = [A, B] },
             new Budget { Messages = 9, Timeouts = 2, Duplicates = 1 },
             start => start),
         new(
             "figure-3-7",
-            Voters(3) with { Options = OneByOne, Eager = [C] },
+            Voters(3) with { Options = OneByOne, MayTimeOut = [C] },
             new Budget { Messages = 11, Timeouts = 1, Crashes = 1, Ages = 1 },
             OldTermEntry),
         new(
             "truncation-under-slow-writes",
-            Voters(3) with { Options = OneByOne, SlowDisks = [A], Eager = [A, C] },
+            Voters(3) with { Options = OneByOne, SlowDisks = [A], MayTimeOut = [A, C] },
             new Budget { Messages = 12, Timeouts = 2, Crashes = 1, Drops = 1 },
             DivergedLogs),
         new(
@@ -78,12 +78,12 @@ internal static class Slices
             start => start.Elect(A).Age()),
         new(
             "joint-leader-crash",
-            Voters(3, waiting: 1) with { Intents = [Intent([A, B, D])], Eager = [A, B] },
+            Voters(3, waiting: 1) with { Intents = [Intent([A, B, D])], MayTimeOut = [A, B] },
             new Budget { Messages = 11, Changes = 1, Crashes = 1, Timeouts = 1 },
             start => start.Elect(A).Age()),
         new(
             "joint-of-strangers",
-            Voters(2, waiting: 2) with { Intents = [Intent([C, D])], Eager = [C, A], Frail = [A, D] },
+            Voters(2, waiting: 2) with { Intents = [Intent([C, D])], MayTimeOut = [C, A], MayFail = [A, D] },
             new Budget { Messages = 17, Timeouts = 2, Crashes = 1, Heartbeats = 1 },
             JointOfStrangers),
         new(
@@ -98,22 +98,22 @@ internal static class Slices
             Behind),
         new(
             "read-against-deposed-leader",
-            Voters(3) with { Eager = [B] },
+            Voters(3) with { MayTimeOut = [B] },
             new Budget { Messages = 9, Reads = 1, Timeouts = 1, Heartbeats = 1, Proposals = 1 },
             start => start.Elect(A).Age()),
         new(
             "read-in-a-new-term",
-            Voters(3) with { Eager = [B] },
+            Voters(3) with { MayTimeOut = [B] },
             new Budget { Messages = 10, Reads = 1, Timeouts = 1 },
             start => start.Elect(A).Do(ActionKind.Propose, A).Exchange(A, B).Age()),
         new(
             "lease-read",
-            Voters(3) with { Lease = Lease, ReadMode = ReadMode.Lease, SharesClock = true, Eager = [B] },
+            Voters(3) with { Lease = Lease, ReadMode = ReadMode.Lease, SharesClock = true, MayTimeOut = [B] },
             new Budget { Messages = 9, Reads = 1, Heartbeats = 2, Transfers = 1 },
             start => start.Elect(A)),
         new(
             "asleep",
-            Voters(3) with { Options = WorldRules.Small with { SleepAfter = TimeSpan.FromTicks(1) }, Eager = [B] },
+            Voters(3) with { Options = WorldRules.Small with { SleepAfter = TimeSpan.FromTicks(1) }, MayTimeOut = [B] },
             new Budget { Messages = 8, Timeouts = 1, Reads = 1, Proposals = 1, Hints = 1 },
             start => start.Elect(A).Do(ActionKind.Heartbeat, A)
                 .Expect(world => world.Hosts[A].Replica.IsAsleep, "a sleeps")),
@@ -124,7 +124,7 @@ internal static class Slices
             start => start.Elect(A)),
         new(
             "wiped-member",
-            Voters(3) with { Frail = [C] },
+            Voters(3) with { MayFail = [C] },
             new Budget { Messages = 14, Wipes = 1, Timeouts = 2 },
             start => start.Elect(A).Age(leadersToo: true)),
     ];
@@ -133,7 +133,7 @@ internal static class Slices
 
     private static WorldRules Voters(int voters, int waiting = 0) => new()
     {
-        Founders = [.. Enumerable.Range(0, voters).Select(slot => new Member(SmallWorld.FirstIdentity(slot), MemberRole.Voter))],
+        InitialMembers = [.. Enumerable.Range(0, voters).Select(slot => new Member(SmallWorld.FirstIdentity(slot), MemberRole.Voter))],
         Members = voters + waiting,
     };
 

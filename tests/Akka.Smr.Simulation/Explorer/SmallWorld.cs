@@ -56,17 +56,17 @@ internal sealed class SmallWorld
     /// <summary>Returns the identity that a storage id belongs to, or none for the bootstrap snapshot.</summary>
     public static Identity OwnerOf(long storage) => storage == 0 ? Identity.None : new Identity(MemberOf((int)(storage >> 4) - 10), new StorageId(storage));
 
-    public static SmallWorld Found(WorldRules rules)
+    public static SmallWorld Bootstrap(WorldRules rules)
     {
         var renaming = new Renaming(rules.Members, rules.Peers);
-        var founding = SnapshotMeta.Founding(Group, RaftConfiguration.Create(rules.Founders, rules.Lease));
+        var founding = SnapshotMeta.Founding(Group, RaftConfiguration.Create(rules.InitialMembers, rules.Lease));
         var hosts = new Host[rules.Members];
         var links = new Sent[rules.Members * rules.Members][];
         Array.Fill(links, []);
         var world = new SmallWorld(rules, renaming, hosts, links, new Budget(), History.Empty(), new Encoding.Writer(renaming));
         for (var slot = 0; slot < rules.Members; slot++)
         {
-            var line = rules.Founders.FirstOrDefault(member => member.Identity == FirstIdentity(slot));
+            var line = rules.InitialMembers.FirstOrDefault(member => member.Identity == FirstIdentity(slot));
             var disk = line is null ? ExplorerDisk.Blank(StorageOf(slot, 1)) : ExplorerDisk.Founded(StorageOf(slot, 1), founding);
             hosts[slot] = Host.Start(disk, slot, line?.Kind ?? MemberKind.Full, TimeSpan.Zero, rules.Options);
         }

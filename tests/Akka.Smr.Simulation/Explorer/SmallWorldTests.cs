@@ -8,15 +8,15 @@ public sealed class SmallWorldTests(ITestOutputHelper output)
 {
     private const int Depth = 60;
     private const int MaxSteps = 250_000;
-    private const int LeastDelays = 1;
+    private const int MinDelays = 1;
 
     [Fact]
-    public void The_whole_small_world_keeps_every_promise_as_far_as_it_is_searched()
+    public void Delay_bounded_search_finds_no_safety_violation()
     {
         var search = new DelayBoundedSearch(Slices.WholeSmallWorld, Depth, MaxSteps).Run();
         output.WriteLine($"All schedules of {Depth} steps with up to {search.CompleteDelays} delays; {search.Steps} steps; cut {search.Cut}");
         Assert.True(search.Violation is null, search.Violation);
-        Assert.True(search.CompleteDelays >= LeastDelays, $"Only {search.CompleteDelays} delays were complete.");
+        Assert.True(search.CompleteDelays >= MinDelays, $"Only {search.CompleteDelays} delays were complete.");
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Akka.Smr.Simulation.Explorer;
 internal sealed record WorldRules
 {
     /// <summary>The members of the bootstrap configuration. Other members start with an empty disk.</summary>
-    public required IReadOnlyList<Member> Founders { get; init; }
+    public required IReadOnlyList<Member> InitialMembers { get; init; }
 
     /// <summary>How many members there are, those that wait to be added included.</summary>
     public required int Members { get; init; }
@@ -34,10 +34,10 @@ internal sealed record WorldRules
     public IReadOnlyList<int[]> Peers { get; init; } = [];
 
     /// <summary>The only members that may crash, fail writes, be wiped; all when empty.</summary>
-    public IReadOnlyList<int> Frail { get; init; } = [];
+    public IReadOnlyList<int> MayFail { get; init; } = [];
 
     /// <summary>The only members whose election timers fire; all when empty.</summary>
-    public IReadOnlyList<int> Eager { get; init; } = [];
+    public IReadOnlyList<int> MayTimeOut { get; init; } = [];
 
     public RaftOptions Options { get; init; } = Small;
 

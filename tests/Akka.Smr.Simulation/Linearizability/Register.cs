@@ -17,7 +17,7 @@ internal static class Register
                 next = argument;
                 return 0;
             case OperationKind.Append:
-                next = Chance.Mix(value, argument);
+                next = SplitMixRandom.Mix(value, argument);
                 return next;
             case OperationKind.CompareAndSet:
                 var fits = value == expected;

@@ -17,100 +17,100 @@ namespace Akka.Smr.Simulation.Liveness;
 internal sealed class LivenessPhase(SimulatedGroup group)
 {
     private const int FurtherTerms = 2;
-    private const long Settles = 30_000 * Scene.Ms;
-    private const long Between = 20 * Scene.Ms;
+    private const long SettleTimeout = 30_000 * SimulationParameters.Ms;
+    private const long PollInterval = 20 * SimulationParameters.Ms;
 
-    private readonly Chance _chance = new Chance(group.Scene.Seed).Fork(7);
-    private readonly long _longestTimeout = group.Scene.Options.ElectionTimeoutMax.Ticks;
+    private readonly SplitMixRandom _random = new SplitMixRandom(group.Parameters.Seed).Fork(7);
+    private readonly long _longestTimeout = group.Parameters.Options.ElectionTimeoutMax.Ticks;
     private long _probes;
 
     /// <summary>Heals all faults and waits for the liveness conditions.</summary>
     public void Run()
     {
         group.Heal();
-        if (group.Scene.Founders > 2 && _chance.Happens(350))
+        if (group.Parameters.InitialMembers > 2 && _random.Happens(350))
         {
             Cut();
-            CommitsWhereItCan();
+            CheckPartialHealing();
             group.Heal();
         }
 
-        Arrives();
-        Commits("after healing");
+        WaitForMessages();
+        RequireCommit("after healing");
         Settle();
     }
 
     private void Cut()
     {
-        group.Coverage.Count(Met.HealedIntoCuts);
+        group.Coverage.Count(CoveragePoint.HealedIntoCuts);
         var count = group.Nodes.Count;
-        if (_chance.Happens(500))
+        if (_random.Happens(500))
         {
-            var bridge = _chance.Below(count);
-            var side = _chance.Next();
+            var bridge = _random.Below(count);
+            var side = _random.Next();
             group.Cut((from, to) => from != bridge && to != bridge && ((side >> from) & 1) != ((side >> to) & 1));
             return;
         }
 
-        for (var cuts = 1 + _chance.Below(count); cuts > 0; cuts--)
+        for (var cuts = 1 + _random.Below(count); cuts > 0; cuts--)
         {
-            var (mute, deaf) = (_chance.Below(count), _chance.Below(count));
+            var (mute, deaf) = (_random.Below(count), _random.Below(count));
             group.Cut((from, to) => from == mute && to == deaf);
         }
     }
 
     /// <summary>If some member can become leader, an entry must be committed. Otherwise the term must at least not keep growing.</summary>
-    private void CommitsWhereItCan()
+    private void CheckPartialHealing()
     {
-        DeposedLeadersStepDown();
-        if (SomebodyCanLead())
+        WaitForDeposedLeaders();
+        if (CanElectLeader())
         {
-            Commits("with links cut, where a voter in contact with a quorum has a log as new as the quorum's");
+            RequireCommit("with links cut, where a voter in contact with a quorum has a log as new as the quorum's");
             return;
         }
 
-        group.Coverage.Count(Met.HealedWithoutPossibleLeader);
+        group.Coverage.Count(CoveragePoint.HealedWithoutPossibleLeader);
         var term = HighestTerm();
         group.RunUntil(group.Now + (10 * _longestTimeout));
         if (HighestTerm() > term + FurtherTerms)
-            throw new RuleBroken("TermGrowth", $"nobody can lead, and in ten timeouts the term has grown from {term} to {HighestTerm()}");
+            throw new RuleViolationException("TermGrowth", $"nobody can lead, and in ten timeouts the term has grown from {term} to {HighestTerm()}");
     }
 
     /// <summary>
     /// Waits for messages in flight to arrive and for processes to start. This also excludes from the term limit any term reached through a
     /// pre-vote that was requested during the faults (seed 50178).
     /// </summary>
-    private void Arrives() => group.RunUntil(group.Now + (group.Scene.MaxDelay * 2) + (group.Scene.MaxFlush * 4));
+    private void WaitForMessages() => group.RunUntil(group.Now + (group.Parameters.MaxDelay * 2) + (group.Parameters.MaxFlush * 4));
 
     /// <summary>
     /// Waits until a leader that was cut off from its quorum has stepped down and its messages have arrived. It leads for another election
     /// timeout, and its appends can change the logs on which another member's votes depend (seed 718211).
     /// </summary>
-    private void DeposedLeadersStepDown()
+    private void WaitForDeposedLeaders()
     {
         group.RunUntil(group.Now + _longestTimeout);
-        Arrives();
+        WaitForMessages();
     }
 
-    private void Commits(string when)
+    private void RequireCommit(string when)
     {
         var term = HighestTerm();
-        var start = group.Referee.Committed.LastIndex;
+        var start = group.Monitor.Committed.LastIndex;
         var until = group.Now + (10 * _longestTimeout);
         var first = ++_probes;
         Term? committedIn;
         while ((committedIn = TermOfProbe(start, first)) is null)
         {
             if (group.Now >= until)
-                throw new RuleBroken("Liveness", $"nothing was committed within ten of the longest election timeouts {when}");
-            RouseSleepers();
+                throw new RuleViolationException("Liveness", $"nothing was committed within ten of the longest election timeouts {when}");
+            WakeQuiescedFollowers();
             Probe(first);
-            group.RunUntil(group.Now + Between);
+            group.RunUntil(group.Now + PollInterval);
         }
 
         // A leader that has committed may have legitimately stepped down since (seed 726895).
         if (committedIn.Value.Value > term + FurtherTerms)
-            throw new RuleBroken("Liveness", $"{when} it took the terms from {term} to {committedIn} until something was committed");
+            throw new RuleViolationException("Liveness", $"{when} it took the terms from {term} to {committedIn} until something was committed");
     }
 
     /// <summary>
@@ -120,17 +120,17 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     private void Settle()
     {
         var least = int.MaxValue;
-        var until = group.Now + Settles;
+        var until = group.Now + SettleTimeout;
         while (Unsettled() is { } what)
         {
             if (group.Now >= until)
-                throw new RuleBroken("Liveness", $"long after healing {what}");
-            group.RunUntil(group.Now + (5 * Between));
+                throw new RuleViolationException("Liveness", $"long after healing {what}");
+            group.RunUntil(group.Now + (5 * PollInterval));
             var unfinished = group.Clients.Sum(static client => client.Unfinished);
             if (unfinished >= least)
                 continue;
             least = unfinished;
-            until = group.Now + Settles;
+            until = group.Now + SettleTimeout;
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     private bool IsAlive(Member member) => group.Nodes[(int)member.Id.Value - 1].Disk.Identity == member.Identity;
 
     /// <summary>Returns whether a voter has two-way contact with a quorum whose logs are no newer than its own (§3.6.1).</summary>
-    private bool SomebodyCanLead()
+    private bool CanElectLeader()
     {
         foreach (var node in group.Nodes)
         {
@@ -204,7 +204,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     }
 
     /// <summary>Acts as the host of quiesced followers: sends them a hint when their leader is unreachable or no longer leads.</summary>
-    private void RouseSleepers()
+    private void WakeQuiescedFollowers()
     {
         foreach (var node in group.Nodes)
         {
@@ -213,7 +213,7 @@ internal sealed class LivenessPhase(SimulatedGroup group)
             var leader = group.Nodes[(int)asleep.Leader.Member.Value - 1];
             var isReached = group.Network.IsOpen(node.Number, leader.Number) && group.Network.IsOpen(leader.Number, node.Number);
             if (!isReached || !leader.IsUp || leader.Role != RoleKind.Leader || leader.Term != asleep.Term)
-                node.Happens(new Happening(group.Now, HappeningKind.Hint, node.Number, 0, (asleep.Leader.Member.Value << 2) | (long)PeerHintKind.Lost, null));
+                node.OnEvent(new SimulationEvent(group.Now, SimulationEventKind.Hint, node.Number, 0, (asleep.Leader.Member.Value << 2) | (long)PeerHintKind.Lost, null));
         }
     }
 
@@ -226,18 +226,18 @@ internal sealed class LivenessPhase(SimulatedGroup group)
                 continue;
             var bytes = new byte[Command.Bytes];
             new Command(OperationKind.Get, 0, 0, 0, -(number * 1_000_000) - ++_probes).Write(bytes);
-            node.Probes(bytes);
+            node.ProposeProbe(bytes);
         }
     }
 
     /// <summary>The term in which one of the probes was committed, or null.</summary>
     private Term? TermOfProbe(long after, long number)
     {
-        for (var index = group.Referee.Committed.LastIndex; index > after; index--)
+        for (var index = group.Monitor.Committed.LastIndex; index > after; index--)
         {
-            var entry = group.Referee.Committed[index];
+            var entry = group.Monitor.Committed[index];
             if (entry.Kind == Raft.Log.EntryKind.Command && entry.Payload.Length == Command.Bytes && Command.Read(entry.Payload.Span).Operation <= -(number * 1_000_000))
-                return group.Referee.Committed.KnownIn(index);
+                return group.Monitor.Committed.KnownIn(index);
         }
 
         return null;

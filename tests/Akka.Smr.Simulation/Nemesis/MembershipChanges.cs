@@ -11,7 +11,7 @@ namespace Akka.Smr.Simulation.Nemesis;
 internal sealed class MembershipChanges(SimulatedGroup group)
 {
     /// <summary>Asks the leader for some other membership.</summary>
-    public void AsksFor(Chance chance)
+    public void RequestChange(SplitMixRandom random)
     {
         if (group.FindLeader() is not { Configuration: { } now } leader)
             return;
@@ -24,18 +24,18 @@ internal sealed class MembershipChanges(SimulatedGroup group)
             if (member.IsIncomingVoter || !member.IsOutgoingVoter)
                 members.Add(member with { Identity = node.Disk.Identity, Role = member.Role & MemberRole.Voter });
             if (member.Identity != node.Disk.Identity && member.IsIncomingVoter)
-                group.Coverage.Count(Met.WipedMemberAddedAgain);
+                group.Coverage.Count(CoveragePoint.WipedMemberAddedAgain);
         }
 
         Unique(members);
-        for (var i = 1 + chance.Below(2); i > 0; i--)
-            Changes(members, leader, chance);
+        for (var i = 1 + random.Below(2); i > 0; i--)
+            Mutate(members, leader, random);
         Repair(members);
 
         // Lease parameters change too, in simulations whose clocks allow leases.
-        var lease = chance.Happens(200) ? (now.Lease is null ? group.Scene.Lease : null) : now.Lease;
+        var lease = random.Happens(200) ? (now.Lease is null ? group.Parameters.Lease : null) : now.Lease;
         if (members.Exists(static member => member.IsIncomingVoter && !member.IsWitness))
-            leader.AsksForChange(new MembershipIntent(members, lease) { Sessions = OtherLimits(chance.Fork(1)) });
+            leader.RequestChange(new MembershipIntent(members, lease) { Sessions = OtherLimits(random.Fork(1)) });
     }
 
     /// <summary>Returns whether the group can permanently lose this node's disk, whichever configuration is eventually committed.</summary>
@@ -74,53 +74,53 @@ internal sealed class MembershipChanges(SimulatedGroup group)
         return !isOneOfThem || lost + 1 <= Math.Min(quorum - witnesses - 1, voters - quorum);
     }
 
-    private SessionOptions? OtherLimits(Chance chance) =>
-        chance.Happens(200) ? group.Scene.Sessions with { MaxReplyBytes = Scene.ReplyBytes(chance) } : null;
+    private SessionOptions? OtherLimits(SplitMixRandom random) =>
+        random.Happens(200) ? group.Parameters.Sessions with { MaxReplyBytes = SimulationParameters.ReplyBytes(random) } : null;
 
-    private void Changes(List<Member> members, SimulatedNode leader, Chance chance)
+    private void Mutate(List<Member> members, SimulatedNode leader, SplitMixRandom random)
     {
-        var at = members.Count == 0 ? -1 : chance.Below(members.Count);
-        switch (chance.Below(9))
+        var at = members.Count == 0 ? -1 : random.Below(members.Count);
+        switch (random.Below(9))
         {
             case 0 or 1 or 2:
-                Adds(members, chance, chance.Happens(750) ? MemberRole.Voter : MemberRole.Learner);
+                Add(members, random, random.Happens(750) ? MemberRole.Voter : MemberRole.Learner);
                 break;
             case 3 or 4 when at >= 0:
                 members.RemoveAt(at);
                 break;
             case 5 when at >= 0 && members[at].IsIncomingVoter && !members[at].IsWitness:
                 members[at] = members[at] with { Role = MemberRole.Learner };
-                group.Coverage.Count(Met.VoterDemoted);
+                group.Coverage.Count(CoveragePoint.VoterDemoted);
                 break;
             case 6:
-                Promotes(members);
+                PromoteLearners(members);
                 break;
             case 7 when members.RemoveAll(member => member.Identity == leader.Disk.Identity) > 0:
-                group.Coverage.Count(Met.LeaderRemovedItself);
+                group.Coverage.Count(CoveragePoint.LeaderRemovedItself);
                 break;
             default:
                 if (at >= 0)
                     members.RemoveAt(at);
-                Adds(members, chance, MemberRole.Voter);
+                Add(members, random, MemberRole.Voter);
                 break;
         }
     }
 
-    private void Adds(List<Member> members, Chance chance, MemberRole role)
+    private void Add(List<Member> members, SplitMixRandom random, MemberRole role)
     {
-        var node = group.Nodes[chance.Below(group.Nodes.Count)];
+        var node = group.Nodes[random.Below(group.Nodes.Count)];
         if (!members.Exists(member => member.Id == node.Disk.Identity.Member))
             members.Add(new Member(node.Disk.Identity, role, node.Disk.Kind));
     }
 
-    private void Promotes(List<Member> members)
+    private void PromoteLearners(List<Member> members)
     {
         for (var i = 0; i < members.Count; i++)
         {
             if (members[i].IsVoter || members[i].IsWitness)
                 continue;
             members[i] = members[i] with { Role = MemberRole.Voter };
-            group.Coverage.Count(Met.LearnerPromoted);
+            group.Coverage.Count(CoveragePoint.LearnerPromoted);
         }
     }
 

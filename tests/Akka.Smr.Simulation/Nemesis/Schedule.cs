@@ -5,66 +5,66 @@ namespace Akka.Smr.Simulation.Nemesis;
 /// <summary>Generates the actions for a seed.</summary>
 internal static class Schedule
 {
-    private static readonly (ActKind Kind, int Weight)[] Weights =
+    private static readonly (SimulatorActionKind Kind, int Weight)[] Weights =
     [
-        (ActKind.Crash, 14), (ActKind.CrashAll, 1), (ActKind.Wipe, 5), (ActKind.Pause, 7), (ActKind.Isolate, 10), (ActKind.CutOneWay, 8),
-        (ActKind.Partition, 7), (ActKind.Bridge, 5), (ActKind.Noise, 6), (ActKind.Slow, 5), (ActKind.StallDisk, 6), (ActKind.FailWrite, 5),
-        (ActKind.Drift, 5), (ActKind.Hint, 4), (ActKind.Change, 16), (ActKind.Transfer, 7), (ActKind.SleepClient, 5), (ActKind.Relay, 5),
-        (ActKind.Usurp, 5), (ActKind.Strays, 4), (ActKind.Strand, 5), (ActKind.Ballots, 6),
+        (SimulatorActionKind.Crash, 14), (SimulatorActionKind.CrashAll, 1), (SimulatorActionKind.Wipe, 5), (SimulatorActionKind.Pause, 7), (SimulatorActionKind.Isolate, 10), (SimulatorActionKind.CutOneWay, 8),
+        (SimulatorActionKind.Partition, 7), (SimulatorActionKind.Bridge, 5), (SimulatorActionKind.Noise, 6), (SimulatorActionKind.Slow, 5), (SimulatorActionKind.StallDisk, 6), (SimulatorActionKind.FailWrite, 5),
+        (SimulatorActionKind.Drift, 5), (SimulatorActionKind.Hint, 4), (SimulatorActionKind.Change, 16), (SimulatorActionKind.Transfer, 7), (SimulatorActionKind.SleepClient, 5), (SimulatorActionKind.Relay, 5),
+        (SimulatorActionKind.Usurp, 5), (SimulatorActionKind.Strays, 4), (SimulatorActionKind.Strand, 5), (SimulatorActionKind.Ballots, 6),
     ];
 
     /// <summary>Returns all actions of a simulation, ordered by time.</summary>
-    public static List<Act> Of(Scene scene)
+    public static List<SimulatorAction> Of(SimulationParameters scene)
     {
-        var chance = new Chance(scene.Seed).Fork(2);
-        var acts = new List<Act>(scene.Operations + scene.Faults);
-        Operations(scene, chance, acts);
+        var random = new SplitMixRandom(scene.Seed).Fork(2);
+        var acts = new List<SimulatorAction>(scene.Operations + scene.Faults);
+        Operations(scene, random, acts);
         for (var i = 0; i < scene.Faults; i++)
-            acts.Add(Fault(scene, chance));
+            acts.Add(Fault(scene, random));
         acts.Sort(static (left, right) => left.At != right.At ? left.At.CompareTo(right.At) : left.Salt.CompareTo(right.Salt));
         return acts;
     }
 
-    private static void Operations(Scene scene, Chance chance, List<Act> acts)
+    private static void Operations(SimulationParameters scene, SplitMixRandom random, List<SimulatorAction> acts)
     {
         var at = 0L;
         for (var i = 0; i < scene.Operations; i++)
         {
             // One operation in three starts together with the previous one, so that clients pipeline.
-            if (i == 0 || chance.Below(3) > 0)
-                at = chance.Between(400 * Scene.Ms, scene.Chaos - (500 * Scene.Ms));
-            acts.Add(new Act(at, ActKind.Operate, chance.Below(scene.Clients), 0, chance.Next()));
+            if (i == 0 || random.Below(3) > 0)
+                at = random.Between(400 * SimulationParameters.Ms, scene.FaultDuration - (500 * SimulationParameters.Ms));
+            acts.Add(new SimulatorAction(at, SimulatorActionKind.Operate, random.Below(scene.Clients), 0, random.Next()));
         }
     }
 
-    private static Act Fault(Scene scene, Chance chance)
+    private static SimulatorAction Fault(SimulationParameters scene, SplitMixRandom random)
     {
-        var kind = Weighted(chance);
-        var target = chance.Happens(400) ? Act.Leader : chance.Below(scene.Nodes);
-        if (kind == ActKind.SleepClient)
-            target = chance.Below(scene.Clients);
-        var lasts = kind switch
+        var kind = Weighted(random);
+        var target = random.Happens(400) ? SimulatorAction.Leader : random.Below(scene.Nodes);
+        if (kind == SimulatorActionKind.SleepClient)
+            target = random.Below(scene.Clients);
+        var duration = kind switch
         {
-            ActKind.SleepClient => chance.Between(2_000 * Scene.Ms, 8_000 * Scene.Ms),
-            ActKind.Strand => chance.Between(900 * Scene.Ms, 2_000 * Scene.Ms),
-            ActKind.Ballots => chance.Between(1_500 * Scene.Ms, 3_500 * Scene.Ms),
-            ActKind.Usurp => chance.Between(200 * Scene.Ms, 900 * Scene.Ms),
-            ActKind.Relay => chance.Between(1_000 * Scene.Ms, 3_000 * Scene.Ms),
-            ActKind.Pause => chance.Between(50 * Scene.Ms, 900 * Scene.Ms),
-            ActKind.Wipe => chance.Between(100 * Scene.Ms, 600 * Scene.Ms),
-            ActKind.StallDisk => chance.Between(100 * Scene.Ms, 1_200 * Scene.Ms),
-            ActKind.Drift or ActKind.Noise or ActKind.Strays or ActKind.Slow => chance.Between(500 * Scene.Ms, 4_000 * Scene.Ms),
-            _ => chance.Between(50 * Scene.Ms, 1_500 * Scene.Ms),
+            SimulatorActionKind.SleepClient => random.Between(2_000 * SimulationParameters.Ms, 8_000 * SimulationParameters.Ms),
+            SimulatorActionKind.Strand => random.Between(900 * SimulationParameters.Ms, 2_000 * SimulationParameters.Ms),
+            SimulatorActionKind.Ballots => random.Between(1_500 * SimulationParameters.Ms, 3_500 * SimulationParameters.Ms),
+            SimulatorActionKind.Usurp => random.Between(200 * SimulationParameters.Ms, 900 * SimulationParameters.Ms),
+            SimulatorActionKind.Relay => random.Between(1_000 * SimulationParameters.Ms, 3_000 * SimulationParameters.Ms),
+            SimulatorActionKind.Pause => random.Between(50 * SimulationParameters.Ms, 900 * SimulationParameters.Ms),
+            SimulatorActionKind.Wipe => random.Between(100 * SimulationParameters.Ms, 600 * SimulationParameters.Ms),
+            SimulatorActionKind.StallDisk => random.Between(100 * SimulationParameters.Ms, 1_200 * SimulationParameters.Ms),
+            SimulatorActionKind.Drift or SimulatorActionKind.Noise or SimulatorActionKind.Strays or SimulatorActionKind.Slow => random.Between(500 * SimulationParameters.Ms, 4_000 * SimulationParameters.Ms),
+            _ => random.Between(50 * SimulationParameters.Ms, 1_500 * SimulationParameters.Ms),
         };
-        return new Act(chance.Between(300 * Scene.Ms, scene.Chaos - (300 * Scene.Ms)), kind, target, lasts, chance.Next());
+        return new SimulatorAction(random.Between(300 * SimulationParameters.Ms, scene.FaultDuration - (300 * SimulationParameters.Ms)), kind, target, duration, random.Next());
     }
 
-    private static ActKind Weighted(Chance chance)
+    private static SimulatorActionKind Weighted(SplitMixRandom random)
     {
         var total = 0;
         foreach (var (_, weight) in Weights)
             total += weight;
-        var left = chance.Below(total);
+        var left = random.Below(total);
         foreach (var (kind, weight) in Weights)
         {
             left -= weight;

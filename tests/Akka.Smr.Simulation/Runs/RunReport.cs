@@ -10,7 +10,7 @@ namespace Akka.Smr.Simulation.Runs;
 internal sealed record Failure(string Rule, string Message, long Steps, long At)
 {
     /// <inheritdoc />
-    public override string ToString() => $"{Message} (at {At / Scene.Ms} ms, after {Steps} steps)";
+    public override string ToString() => $"{Message} (at {At / SimulationParameters.Ms} ms, after {Steps} steps)";
 }
 
 /// <summary>The result of one seed.</summary>

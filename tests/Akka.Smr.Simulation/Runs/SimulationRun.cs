@@ -10,39 +10,39 @@ namespace Akka.Smr.Simulation.Runs;
 internal static class SimulationRun
 {
     /// <summary>The minimum number of steps for a run to be meaningful.</summary>
-    public const int FewestSteps = 5_000;
+    public const int MinSteps = 5_000;
 
     /// <summary>Runs a seed with its generated schedule.</summary>
     public static RunReport Of(ulong seed)
     {
-        var scene = Scene.Of(seed);
-        return JudgeEffort(Of(scene, Schedule.Of(scene)));
+        var scene = SimulationParameters.Of(seed);
+        return CheckEffort(Of(scene, Schedule.Of(scene)));
     }
 
     /// <summary>Fails a run that found no violation if it did too little work to find one.</summary>
-    public static RunReport JudgeEffort(RunReport report)
+    public static RunReport CheckEffort(RunReport report)
     {
         if (report.Failure is not null)
             return report;
-        if (report.Steps < FewestSteps)
+        if (report.Steps < MinSteps)
             return Idle($"only {report.Steps} steps were taken");
         return report.Done * 2 < report.Operations ? Idle($"only {report.Done} of {report.Operations} operations were completed") : report;
 
-        RunReport Idle(string message) => report with { Failure = new Failure("Effort", message, report.Steps, Scene.Of(report.Seed).Chaos) };
+        RunReport Idle(string message) => report with { Failure = new Failure("Effort", message, report.Steps, SimulationParameters.Of(report.Seed).FaultDuration) };
     }
 
     /// <summary>Runs a simulation with the given schedule.</summary>
-    public static RunReport Of(Scene scene, IReadOnlyList<Act> acts, StepTrace? trace = null)
+    public static RunReport Of(SimulationParameters scene, IReadOnlyList<SimulatorAction> acts, StepTrace? trace = null)
     {
         var group = new SimulatedGroup(scene, acts) { Trace = trace };
         Failure? failure = null;
         try
         {
-            group.RunUntil(scene.Chaos);
+            group.RunUntil(scene.FaultDuration);
             new LivenessPhase(group).Run();
-            Judge(group);
+            CheckLinearizability(group);
         }
-        catch (RuleBroken broken)
+        catch (RuleViolationException broken)
         {
             failure = new Failure(broken.Rule, broken.Message, group.Steps, group.Now);
         }
@@ -55,16 +55,16 @@ internal static class SimulationRun
         return new RunReport(scene.Seed, group.Steps, group.History.Count, done, group.Coverage, failure);
     }
 
-    private static void Judge(SimulatedGroup group)
+    private static void CheckLinearizability(SimulatedGroup group)
     {
         foreach (var key in group.History.GroupBy(static operation => operation.Key))
         {
             // With many unknown outcomes, the search alone may run out of steps (seed 746404).
-            if (LogOrder.Explains(key, operation => group.Referee.RanAt(operation.Id)))
+            if (LogOrder.Explains(key, operation => group.Monitor.RanAt(operation.Id)))
                 continue;
             var verdict = LinearizabilityChecker.Check(key, 0UL);
             if (verdict != Verdict.Linearizable)
-                throw new RuleBroken("Linearizability", $"the history of key {key.Key} is {verdict}:{Environment.NewLine}{string.Join(Environment.NewLine, key.OrderBy(static operation => operation.InvokedAt))}");
+                throw new RuleViolationException("Linearizability", $"the history of key {key.Key} is {verdict}:{Environment.NewLine}{string.Join(Environment.NewLine, key.OrderBy(static operation => operation.InvokedAt))}");
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Akka.Smr.Simulation.Shrinking;
 /// <summary>A failure report: the seed, the command that reproduces it, and a small set of actions that cause it.</summary>
 internal sealed class ShrunkFailure
 {
-    private ShrunkFailure(Scene scene, Failure failure, IReadOnlyList<Act> schedule, IReadOnlyList<int> kept, Failure shrunk)
+    private ShrunkFailure(SimulationParameters scene, Failure failure, IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> kept, Failure shrunk)
     {
         Seed = scene.Seed;
         Failure = failure;
@@ -25,7 +25,7 @@ internal sealed class ShrunkFailure
     public Failure Failure { get; }
 
     /// <summary>The whole schedule.</summary>
-    public IReadOnlyList<Act> Schedule { get; }
+    public IReadOnlyList<SimulatorAction> Schedule { get; }
 
     /// <summary>The indexes of the actions that are sufficient to cause the failure.</summary>
     public IReadOnlyList<int> Kept { get; }
@@ -34,14 +34,14 @@ internal sealed class ShrunkFailure
     public Failure Shrunk { get; }
 
     /// <summary>Looks for a small part of a schedule that breaks the same rule.</summary>
-    public static ShrunkFailure Of(Scene scene, IReadOnlyList<Act> schedule, Failure failure, int maxAttempts = 300)
+    public static ShrunkFailure Of(SimulationParameters scene, IReadOnlyList<SimulatorAction> schedule, Failure failure, int maxAttempts = 300)
     {
         var shrunk = failure;
         var kept = DeltaDebugging.Shrink(
             [.. Enumerable.Range(0, schedule.Count)],
-            places =>
+            indexes =>
             {
-                var again = SimulationRun.Of(scene, Select(schedule, places)).Failure;
+                var again = SimulationRun.Of(scene, Select(schedule, indexes)).Failure;
                 if (again is null || again.Rule != failure.Rule)
                     return false;
                 shrunk = again;
@@ -52,7 +52,7 @@ internal sealed class ShrunkFailure
     }
 
     /// <summary>Returns the actions at the given indexes of a schedule.</summary>
-    public static IReadOnlyList<Act> Select(IReadOnlyList<Act> schedule, IReadOnlyList<int> places) => [.. places.Select(place => schedule[place])];
+    public static IReadOnlyList<SimulatorAction> Select(IReadOnlyList<SimulatorAction> schedule, IReadOnlyList<int> indexes) => [.. indexes.Select(index => schedule[index])];
 
     /// <inheritdoc />
     public override string ToString()
@@ -62,8 +62,8 @@ internal sealed class ShrunkFailure
         text.AppendLine(CultureInfo.InvariantCulture, $"Replay: SMR_SEED={Seed} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
         text.AppendLine(CultureInfo.InvariantCulture, $"Shrunk from {Schedule.Count} acts to {Kept.Count}, which end so: {Shrunk}");
         text.AppendLine(CultureInfo.InvariantCulture, $"Replay: SMR_SEED={Seed} SMR_KEEP={string.Join(',', Kept)} dotnet test tests/Akka.Smr.Simulation --filter RaftSimulation");
-        foreach (var place in Kept)
-            text.AppendLine(CultureInfo.InvariantCulture, $"  [{place}] {Schedule[place]}");
+        foreach (var index in Kept)
+            text.AppendLine(CultureInfo.InvariantCulture, $"  [{index}] {Schedule[index]}");
         return text.ToString();
     }
 }

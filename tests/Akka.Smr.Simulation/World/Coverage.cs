@@ -1,7 +1,7 @@
 namespace Akka.Smr.Simulation.World;
 
 /// <summary>The situations that the seeds of a run must cover together.</summary>
-internal enum Met : byte
+internal enum CoveragePoint : byte
 {
     LeaderElected,
     DurableEntriesTruncated,
@@ -61,13 +61,13 @@ internal enum Met : byte
 /// <summary>Counts how often each situation occurred.</summary>
 internal sealed class Coverage
 {
-    private readonly long[] _counts = new long[Enum.GetValues<Met>().Length];
+    private readonly long[] _counts = new long[Enum.GetValues<CoveragePoint>().Length];
 
     /// <summary>The number of occurrences of a situation.</summary>
-    public long this[Met what] => _counts[(int)what];
+    public long this[CoveragePoint what] => _counts[(int)what];
 
     /// <summary>Records one occurrence.</summary>
-    public void Count(Met what) => _counts[(int)what]++;
+    public void Count(CoveragePoint what) => _counts[(int)what]++;
 
     /// <summary>Adds the counts of another simulation.</summary>
     public void Add(Coverage other)
@@ -77,8 +77,8 @@ internal sealed class Coverage
     }
 
     /// <summary>Returns the situations that never occurred.</summary>
-    public IReadOnlyList<Met> Missing() => [.. Enum.GetValues<Met>().Where(what => _counts[(int)what] == 0)];
+    public IReadOnlyList<CoveragePoint> Missing() => [.. Enum.GetValues<CoveragePoint>().Where(what => _counts[(int)what] == 0)];
 
     /// <inheritdoc />
-    public override string ToString() => string.Join(", ", Enum.GetValues<Met>().Select(what => $"{what} {_counts[(int)what]}"));
+    public override string ToString() => string.Join(", ", Enum.GetValues<CoveragePoint>().Select(what => $"{what} {_counts[(int)what]}"));
 }

@@ -26,7 +26,7 @@ internal sealed class KeyValueMachine
     private SessionTable _sessions;
 
     /// <summary>Creates a machine that has applied nothing.</summary>
-    public KeyValueMachine(Scene scene)
+    public KeyValueMachine(SimulationParameters scene)
     {
         _values = new ulong[scene.Keys];
         Limits = scene.Sessions;
@@ -52,12 +52,12 @@ internal sealed class KeyValueMachine
     public AppliedEntry Apply(Entry entry)
     {
         if (entry.Index.Value != Applied + 1 || entry.ClusterTimeTicks < ClusterTime)
-            throw new RuleBroken("StateMachineSafety", $"{entry} at cluster time {entry.ClusterTimeTicks} follows {Applied} at {ClusterTime}");
+            throw new RuleViolationException("StateMachineSafety", $"{entry} at cluster time {entry.ClusterTimeTicks} follows {Applied} at {ClusterTime}");
         Applied = entry.Index.Value;
         ClusterTime = entry.ClusterTimeTicks;
         _sessions.ExpireAt(ClusterTime);
         var applied = Dispatch(entry);
-        Digest = Chance.Mix(Chance.Mix(Digest, entry.Hash), Chance.Mix((ulong)applied.Kind + (applied.Ran ? 100UL : 0), applied.Value));
+        Digest = SplitMixRandom.Mix(SplitMixRandom.Mix(Digest, entry.Hash), SplitMixRandom.Mix((ulong)applied.Kind + (applied.Ran ? 100UL : 0), applied.Value));
         return applied;
     }
 
@@ -104,7 +104,7 @@ internal sealed class KeyValueMachine
     private AppliedEntry RunInSession(Entry entry)
     {
         if (!SessionCommand.TryDecode(entry.Payload, out var inSession))
-            throw new RuleBroken("StateMachineSafety", $"{entry} carries no session's command");
+            throw new RuleViolationException("StateMachineSafety", $"{entry} carries no session's command");
         var command = Command.Read(inSession.Body.Span);
         switch (_sessions.Judge(inSession, entry.Index, ClusterTime, out var reply))
         {
@@ -125,7 +125,7 @@ internal sealed class KeyValueMachine
             case SessionVerdict.TableFull:
                 return new AppliedEntry(AnswerKind.SessionsFull, 0, command.Operation, false);
             case var verdict:
-                throw new RuleBroken("StateMachineSafety", $"a client that keeps to the rules hears {verdict} at {entry}");
+                throw new RuleViolationException("StateMachineSafety", $"a client that keeps to the rules hears {verdict} at {entry}");
         }
     }
 

@@ -6,7 +6,7 @@ namespace Akka.Smr.Simulation.World;
 internal sealed class NodeClock
 {
     /// <summary>The rate of an accurate clock.</summary>
-    public const long Right = 1_000_000;
+    public const long Accurate = 1_000_000;
 
     /// <summary>The slowest that a clock may be where leases are on.</summary>
     public const long Slowest = 900_000;
@@ -18,7 +18,7 @@ internal sealed class NodeClock
     private long _localBase;
 
     /// <summary>The rate, in parts per million of true time.</summary>
-    public long Rate { get; private set; } = Right;
+    public long Rate { get; private set; } = Accurate;
 
     /// <summary>Sets a new origin when a process starts.</summary>
     public void Restart(long worldNow, long localNow)
@@ -36,10 +36,10 @@ internal sealed class NodeClock
     }
 
     /// <summary>Converts true time to the clock's value.</summary>
-    public long Local(long worldNow) => _localBase + Scale(worldNow - _worldBase, Rate, Right);
+    public long Local(long worldNow) => _localBase + Scale(worldNow - _worldBase, Rate, Accurate);
 
     /// <summary>The earliest world time at which the clock shows at least this.</summary>
-    public long World(long local) => local <= _localBase ? _worldBase : _worldBase + Scale(local - _localBase, Right, Rate) + 1;
+    public long World(long local) => local <= _localBase ? _worldBase : _worldBase + Scale(local - _localBase, Accurate, Rate) + 1;
 
     private static long Scale(long value, long by, long over) => (long)((Int128)value * by / over);
 }

@@ -86,7 +86,7 @@ internal sealed class SimulatedDisk
     }
 
     /// <summary>The record in flight is durable. Returns how many durable entries it truncated.</summary>
-    public int Land()
+    public int CompleteWrite()
     {
         var record = InFlight!;
         InFlight = null;
@@ -97,7 +97,7 @@ internal sealed class SimulatedDisk
     }
 
     /// <summary>Discards the record in flight, to simulate a false flush.</summary>
-    public void Forget() => InFlight = null;
+    public void DiscardWrite() => InFlight = null;
 
     /// <summary>Discards submitted data that is not durable, because the process has ended.</summary>
     public void Crash()
@@ -143,7 +143,7 @@ internal sealed class SimulatedDisk
         foreach (var entry in record.Entries.Span)
         {
             if (entry.Index > log.Base.Index && !log.Append(entry))
-                throw new Checkers.RuleBroken("RecordOrder", $"record {record} leaves a gap behind {log.Last}");
+                throw new Checkers.RuleViolationException("RecordOrder", $"record {record} leaves a gap behind {log.Last}");
         }
 
         return truncated;

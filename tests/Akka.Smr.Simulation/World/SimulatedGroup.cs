@@ -13,49 +13,49 @@ namespace Akka.Smr.Simulation.World;
 /// </summary>
 internal sealed class SimulatedGroup
 {
-    private const long MostSteps = 400_000;
+    private const long MaxSteps = 400_000;
 
-    private readonly List<Act> _acts;
-    private readonly Troublemaker _troublemaker;
+    private readonly List<SimulatorAction> _acts;
+    private readonly FaultInjector _faultInjector;
     private readonly ulong[] _lastSeen;
     private long _waiters;
     private long _events;
     private int _disks;
 
     /// <summary>Bootstraps the group and schedules the actions.</summary>
-    public SimulatedGroup(Scene scene, IEnumerable<Act> acts)
+    public SimulatedGroup(SimulationParameters parameters, IEnumerable<SimulatorAction> acts)
     {
-        Scene = scene;
-        var chance = new Chance(scene.Seed).Fork(3);
-        Id = new GroupId(new Guid((int)scene.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
-        Network = new SimulatedNetwork(scene.Nodes, scene, Agenda, chance.Fork(4));
-        Referee = new Referee(scene, Coverage) { Nodes = Nodes };
-        _lastSeen = new ulong[scene.Keys];
+        Parameters = parameters;
+        var random = new SplitMixRandom(parameters.Seed).Fork(3);
+        Id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
+        Network = new SimulatedNetwork(parameters.Nodes, parameters, Events, random.Fork(4));
+        Monitor = new SafetyMonitor(parameters, Coverage) { Nodes = Nodes };
+        _lastSeen = new ulong[parameters.Keys];
 
-        var founding = Founding(scene);
-        for (var number = 0; number < scene.Nodes; number++)
+        var founding = BootstrapSnapshot(parameters);
+        for (var number = 0; number < parameters.Nodes; number++)
         {
-            var kind = number == scene.Witness ? MemberKind.Witness : MemberKind.Full;
-            var disk = new SimulatedDisk(_disks++, new MemberId(number + 1), kind, number < scene.Founders ? founding : null);
-            Nodes.Add(new SimulatedNode(number, this, disk, chance.Fork(100 + (ulong)number)));
+            var kind = number == parameters.Witness ? MemberKind.Witness : MemberKind.Full;
+            var disk = new SimulatedDisk(_disks++, new MemberId(number + 1), kind, number < parameters.InitialMembers ? founding : null);
+            Nodes.Add(new SimulatedNode(number, this, disk, random.Fork(100 + (ulong)number)));
         }
 
-        for (var number = 0; number < scene.Clients; number++)
-            Clients.Add(new SimulatedClient(number, this, chance.Fork(200 + (ulong)number)));
-        _troublemaker = new Troublemaker(this);
+        for (var number = 0; number < parameters.Clients; number++)
+            Clients.Add(new SimulatedClient(number, this, random.Fork(200 + (ulong)number)));
+        _faultInjector = new FaultInjector(this);
         _acts = [.. acts];
         for (var i = 0; i < _acts.Count; i++)
-            Agenda.Add(new Happening(_acts[i].At, HappeningKind.Act, i, 0, 0, null));
+            Events.Add(new SimulationEvent(_acts[i].At, SimulationEventKind.Act, i, 0, 0, null));
     }
 
     /// <summary>The parameters generated from the seed.</summary>
-    public Scene Scene { get; }
+    public SimulationParameters Parameters { get; }
 
     /// <summary>The group's id.</summary>
     public GroupId Id { get; }
 
     /// <summary>The pending events.</summary>
-    public Agenda Agenda { get; } = new();
+    public SimulationEventQueue Events { get; } = new();
 
     /// <summary>True time, which no node knows.</summary>
     public long Now { get; private set; }
@@ -70,7 +70,7 @@ internal sealed class SimulatedGroup
     public List<SimulatedClient> Clients { get; } = [];
 
     /// <summary>The safety monitor.</summary>
-    public Referee Referee { get; }
+    public SafetyMonitor Monitor { get; }
 
     /// <summary>The situations covered so far.</summary>
     public Coverage Coverage { get; } = new();
@@ -100,14 +100,14 @@ internal sealed class SimulatedGroup
     public void RunUntil(long until)
     {
         if (Now == 0)
-            Nodes.ForEach(Starts);
-        while (Agenda.NextAt <= until)
+            Nodes.ForEach(EnsureStarted);
+        while (Events.NextAt <= until)
         {
-            var happening = Agenda.Take();
-            Now = happening.At;
-            Happens(happening);
-            if (Steps > MostSteps)
-                throw new RuleBroken("Runaway", $"{Steps} steps were taken");
+            var simulationEvent = Events.Dequeue();
+            Now = simulationEvent.At;
+            Dispatch(simulationEvent);
+            if (Steps > MaxSteps)
+                throw new RuleViolationException("Runaway", $"{Steps} steps were taken");
         }
 
         Now = until;
@@ -133,102 +133,102 @@ internal sealed class SimulatedGroup
     public bool HasDisksLeft => _disks < 64;
 
     /// <summary>Starts a node unless it runs.</summary>
-    public void Starts(SimulatedNode node)
+    public void EnsureStarted(SimulatedNode node)
     {
         if (!node.IsUp)
             node.Start();
     }
 
     /// <summary>Carries a request to a node, late or never.</summary>
-    public void Deliver(int node, Attempt attempt, Chance chance, long later = 0) => Deliver(HappeningKind.Request, node, attempt, chance, later);
+    public void Deliver(int node, Attempt attempt, SplitMixRandom random, long later = 0) => Deliver(SimulationEventKind.Request, node, attempt, random, later);
 
     /// <summary>Carries an answer to its client, late or never.</summary>
-    public void Deliver(Answer answer, Chance chance) => Deliver(HappeningKind.Answer, answer.Request.Client, answer, chance, 0);
+    public void Deliver(Answer answer, SplitMixRandom random) => Deliver(SimulationEventKind.Answer, answer.Request.Client, answer, random, 0);
 
     /// <summary>Gives a client a random operation.</summary>
-    public void Operates(int client, Chance chance)
+    public void StartOperation(int client, SplitMixRandom random)
     {
-        var way = chance.Below(100) switch { < 55 => Way.Session, < 65 => Way.Bare, < 85 => Way.Read, _ => Way.LeaseRead };
-        var kind = chance.Below(100) switch { < 10 => OperationKind.Get, < 30 => OperationKind.Put, < 75 => OperationKind.Append, _ => OperationKind.CompareAndSet };
-        var key = chance.Below(Scene.Keys);
+        var mode = random.Below(100) switch { < 55 => RequestMode.Session, < 65 => RequestMode.NoSession, < 85 => RequestMode.Read, _ => RequestMode.LeaseRead };
+        var kind = random.Below(100) switch { < 10 => OperationKind.Get, < 30 => OperationKind.Put, < 75 => OperationKind.Append, _ => OperationKind.CompareAndSet };
+        var key = random.Below(Parameters.Keys);
         var operation = new Operation
         {
             Id = History.Count + 1,
-            Kind = way is Way.Read or Way.LeaseRead ? OperationKind.Get : kind,
+            Kind = mode is RequestMode.Read or RequestMode.LeaseRead ? OperationKind.Get : kind,
             Key = key,
-            Argument = chance.Next(),
+            Argument = random.Next(),
             Expected = _lastSeen[key],
         };
         History.Add(operation);
-        Clients[client].Wants(operation, way);
+        Clients[client].Submit(operation, mode);
     }
 
     /// <summary>Ends all faults: processes run, disks and links work, and clocks are accurate.</summary>
     public void Heal()
     {
         IsHealed = true;
-        _troublemaker.StopsAll();
-        Agenda.Drop(HappeningKind.Act);
+        _faultInjector.StopAll();
+        Events.Drop(SimulationEventKind.Act);
         foreach (var node in Nodes)
         {
             node.Disk.NextWrite = WriteFault.None;
-            node.Drift(NodeClock.Right);
-            Starts(node);
+            node.Drift(NodeClock.Accurate);
+            EnsureStarted(node);
         }
     }
 
     /// <summary>Cuts links until the next call of <see cref="Heal"/>.</summary>
-    public void Cut(Func<int, int, bool> which) => _troublemaker.Cuts(long.MaxValue / 4, which);
+    public void Cut(Func<int, int, bool> which) => _faultInjector.CutLinks(long.MaxValue / 4, which);
 
-    private static SnapshotMeta Founding(Scene scene)
+    private static SnapshotMeta BootstrapSnapshot(SimulationParameters parameters)
     {
-        var chance = new Chance(scene.Seed).Fork(6);
+        var random = new SplitMixRandom(parameters.Seed).Fork(6);
         var members = new List<Member>();
-        for (var number = 0; number < scene.Founders; number++)
+        for (var number = 0; number < parameters.InitialMembers; number++)
         {
             var identity = new Identity(new MemberId(number + 1), new StorageId(number + 1));
-            var kind = number == scene.Witness ? MemberKind.Witness : MemberKind.Full;
-            var priority = scene.HasPriorities && kind == MemberKind.Full ? (byte)chance.Below(3) : (byte)0;
+            var kind = number == parameters.Witness ? MemberKind.Witness : MemberKind.Full;
+            var priority = parameters.HasPriorities && kind == MemberKind.Full ? (byte)random.Below(3) : (byte)0;
             members.Add(new Member(identity, MemberRole.Voter, kind, priority));
         }
 
-        var id = new GroupId(new Guid((int)scene.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
-        return SnapshotMeta.Founding(id, RaftConfiguration.Create(members, scene.Lease, sessions: scene.AgreesOnSessions ? scene.Sessions : null));
+        var id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
+        return SnapshotMeta.Founding(id, RaftConfiguration.Create(members, parameters.Lease, sessions: parameters.AgreesOnSessions ? parameters.Sessions : null));
     }
 
-    private void Deliver(HappeningKind kind, int target, object body, Chance chance, long later)
+    private void Deliver(SimulationEventKind kind, int target, object body, SplitMixRandom random, long later)
     {
-        if (IsHealed || (Silences == 0 && !chance.Happens(Scene.ClientLossPerMille)))
-            Agenda.Add(new Happening(Now + later + chance.Between(Scene.MinDelay, 3 * Scene.Ms), kind, target, 0, 0, body));
+        if (IsHealed || (Silences == 0 && !random.Happens(Parameters.ClientLossPerMille)))
+            Events.Add(new SimulationEvent(Now + later + random.Between(Parameters.MinDelay, 3 * SimulationParameters.Ms), kind, target, 0, 0, body));
     }
 
-    private void Happens(in Happening happening)
+    private void Dispatch(in SimulationEvent simulationEvent)
     {
-        switch (happening.Kind)
+        switch (simulationEvent.Kind)
         {
-            case HappeningKind.Act:
-                _troublemaker.Begins(_acts[happening.Target]);
+            case SimulationEventKind.Act:
+                _faultInjector.Start(_acts[simulationEvent.Target]);
                 break;
-            case HappeningKind.ActEnds:
-                ((Ending)happening.Body!).Run();
+            case SimulationEventKind.ActEnds:
+                ((DeferredAction)simulationEvent.Body!).Run();
                 break;
-            case HappeningKind.Restart:
-                Starts(Nodes[happening.Target]);
+            case SimulationEventKind.Restart:
+                EnsureStarted(Nodes[simulationEvent.Target]);
                 break;
-            case HappeningKind.Answer:
-                var answer = (Answer)happening.Body!;
+            case SimulationEventKind.Answer:
+                var answer = (Answer)simulationEvent.Body!;
                 if (answer.Kind == AnswerKind.Done && answer.Request.Operation.Kind is OperationKind.Get or OperationKind.Append)
                     _lastSeen[answer.Request.Operation.Key] = answer.Value;
-                Clients[happening.Target].Hears(answer);
+                Clients[simulationEvent.Target].OnAnswer(answer);
                 break;
-            case HappeningKind.ClientWakes:
-                Clients[happening.Target].Pump();
+            case SimulationEventKind.ClientWakes:
+                Clients[simulationEvent.Target].Pump();
                 break;
-            case HappeningKind.ClientPatience:
-                Clients[happening.Target].PatienceEnds((Request)happening.Body!, happening.Number, wasTurnedAway: happening.Life == 1);
+            case SimulationEventKind.ClientTimer:
+                Clients[simulationEvent.Target].OnTimer((Request)simulationEvent.Body!, simulationEvent.Number, wasRejected: simulationEvent.Incarnation == 1);
                 break;
             default:
-                Nodes[happening.Target].Happens(happening);
+                Nodes[simulationEvent.Target].OnEvent(simulationEvent);
                 break;
         }
     }

@@ -10,22 +10,22 @@ namespace Akka.Smr.Simulation.World;
 /// </summary>
 internal sealed class SimulatedNetwork
 {
-    private const long LatestBallot = 900 * Scene.Ms;
+    private const long LatestBallot = 900 * SimulationParameters.Ms;
 
     private readonly Link[,] _links;
-    private readonly Agenda _agenda;
+    private readonly SimulationEventQueue _events;
     private readonly bool _isFifo;
 
     /// <summary>Creates a network without faults.</summary>
-    public SimulatedNetwork(int nodes, Scene scene, Agenda agenda, Chance chance)
+    public SimulatedNetwork(int nodes, SimulationParameters parameters, SimulationEventQueue events, SplitMixRandom random)
     {
-        _agenda = agenda;
-        _isFifo = scene.IsFifo;
+        _events = events;
+        _isFifo = parameters.IsFifo;
         _links = new Link[nodes, nodes];
         for (var from = 0; from < nodes; from++)
         {
             for (var to = 0; to < nodes; to++)
-                _links[from, to] = new Link(chance.Fork((ulong)((from * nodes) + to))) { MinDelay = scene.MinDelay, MaxDelay = scene.MaxDelay };
+                _links[from, to] = new Link(random.Fork((ulong)((from * nodes) + to))) { MinDelay = parameters.MinDelay, MaxDelay = parameters.MaxDelay };
         }
     }
 
@@ -56,64 +56,64 @@ internal sealed class SimulatedNetwork
         if (LateBallots > 0 && envelope.Body is RequestVote or RequestVoteResponse)
             SendBallot(from, to, envelope, now);
         else
-            Send(HappeningKind.Message, from, to, envelope, now);
-        if (StrayPerMille > 0 && _links[from, to].Chance.Happens(StrayPerMille))
-            Send(HappeningKind.Message, from, to, Astray(envelope, _links[from, to].Chance), now);
+            Send(SimulationEventKind.Message, from, to, envelope, now);
+        if (StrayPerMille > 0 && _links[from, to].Random.Happens(StrayPerMille))
+            Send(SimulationEventKind.Message, from, to, StrayCopy(envelope, _links[from, to].Random), now);
     }
 
     /// <summary>Sends any kind of message.</summary>
-    public void Send(HappeningKind kind, int from, int to, object body, long now)
+    public void Send(SimulationEventKind kind, int from, int to, object body, long now)
     {
         var link = _links[from, to];
-        if (link.Cuts > 0 || link.Chance.Happens(LossPerMille))
+        if (link.Cuts > 0 || link.Random.Happens(LossPerMille))
             return;
         Deliver(kind, from, to, body, now, link);
-        if (link.Chance.Happens(DoublePerMille))
+        if (link.Random.Happens(DoublePerMille))
             Deliver(kind, from, to, body, now, link);
     }
 
     /// <summary>Drops half of the vote requests. Responses arrive twice, usually after the election is over.</summary>
     private void SendBallot(int from, int to, Envelope envelope, long now)
     {
-        var chance = _links[from, to].Chance;
-        if (envelope.Body is RequestVote && chance.Happens(500))
+        var random = _links[from, to].Random;
+        if (envelope.Body is RequestVote && random.Happens(500))
             return;
-        var later = envelope.Body is RequestVoteResponse && chance.Happens(700) ? chance.Between(0, LatestBallot) : 0;
-        Send(HappeningKind.Message, from, to, envelope, now + later);
+        var later = envelope.Body is RequestVoteResponse && random.Happens(700) ? random.Between(0, LatestBallot) : 0;
+        Send(SimulationEventKind.Message, from, to, envelope, now + later);
         if (envelope.Body is RequestVoteResponse)
-            Send(HappeningKind.Message, from, to, envelope, now + later);
+            Send(SimulationEventKind.Message, from, to, envelope, now + later);
     }
 
     /// <summary>
     /// Returns a stray copy of a message. It may have a higher term, so that a replica that accepted it would change its state.
     /// </summary>
-    private static Envelope Astray(Envelope envelope, Chance chance)
+    private static Envelope StrayCopy(Envelope envelope, SplitMixRandom random)
     {
-        var told = chance.Happens(500) ? envelope with { Term = new Term(envelope.Term.Value + 1) } : envelope;
-        var group = told.Group;
-        return chance.Below(3) switch
+        var copy = random.Happens(500) ? envelope with { Term = new Term(envelope.Term.Value + 1) } : envelope;
+        var group = copy.Group;
+        return random.Below(3) switch
         {
-            0 => told with { Group = new GroupId(new Guid(99, 1, 2, new byte[8]), group.Epoch) },
-            1 => told with { Group = new GroupId(group.Id, group.Epoch + 1) },
-            _ => told with { To = new Identity(told.To.Member, new StorageId(told.To.Storage.Value + 1000)) },
+            0 => copy with { Group = new GroupId(new Guid(99, 1, 2, new byte[8]), group.Epoch) },
+            1 => copy with { Group = new GroupId(group.Id, group.Epoch + 1) },
+            _ => copy with { To = new Identity(copy.To.Member, new StorageId(copy.To.Storage.Value + 1000)) },
         };
     }
 
-    private void Deliver(HappeningKind kind, int from, int to, object body, long now, Link link)
+    private void Deliver(SimulationEventKind kind, int from, int to, object body, long now, Link link)
     {
-        var at = now + link.Chance.Between(link.MinDelay, link.MaxDelay);
+        var at = now + link.Random.Between(link.MinDelay, link.MaxDelay);
         if (_isFifo)
         {
             at = Math.Max(at, link.LastArrival);
             link.LastArrival = at;
         }
 
-        _agenda.Add(new Happening(at, kind, to, 0, from, body));
+        _events.Add(new SimulationEvent(at, kind, to, 0, from, body));
     }
 
-    private sealed class Link(Chance chance)
+    private sealed class Link(SplitMixRandom random)
     {
-        public Chance Chance { get; } = chance;
+        public SplitMixRandom Random { get; } = random;
 
         public int Cuts { get; set; }
 

@@ -9,17 +9,17 @@ namespace Akka.Smr.Simulation.World;
 internal sealed partial class SimulatedNode
 {
     /// <summary>Handles a client request.</summary>
-    private void Asks(Attempt attempt)
+    private void OnRequest(Attempt attempt)
     {
         var request = attempt.Request;
         var waiter = _group.NextWaiter();
-        _asked.Add(waiter, attempt);
-        Waiters.Asks(waiter);
+        _requests.Add(waiter, attempt);
+        Waiters.Register(waiter);
         if (request.IsRead)
         {
-            if (Role == RoleKind.Leader && _group.Referee.IsDeposed(this))
-                _group.Coverage.Count(Met.ReadFromDeposedLeader);
-            Step(Input.ReadRequested(new[] { waiter }, request.Way == Way.LeaseRead ? ReadMode.Lease : ReadMode.ReadIndex));
+            if (Role == RoleKind.Leader && _group.Monitor.IsDeposed(this))
+                _group.Coverage.Count(CoveragePoint.ReadFromDeposedLeader);
+            Step(Input.ReadRequested(new[] { waiter }, request.Mode == RequestMode.LeaseRead ? ReadMode.Lease : ReadMode.ReadIndex));
             return;
         }
 
@@ -28,35 +28,35 @@ internal sealed partial class SimulatedNode
     }
 
     /// <summary>Requests a membership change.</summary>
-    public void AsksForChange(MembershipIntent intent)
+    public void RequestChange(MembershipIntent intent)
     {
         var waiter = _group.NextWaiter();
-        Waiters.Asks(waiter);
+        Waiters.Register(waiter);
         Step(Input.ChangeRequested(waiter, intent, force: true));
     }
 
     /// <summary>Requests a leadership transfer.</summary>
-    public void AsksForTransfer(MemberId to)
+    public void RequestTransfer(MemberId to)
     {
         var waiter = _group.NextWaiter();
-        Waiters.Asks(waiter);
+        Waiters.Register(waiter);
         Step(Input.TransferRequested(waiter, to));
     }
 
     /// <summary>Proposes a command without a session, to test whether it is committed.</summary>
-    public void Probes(ReadOnlyMemory<byte> payload)
+    public void ProposeProbe(ReadOnlyMemory<byte> payload)
     {
         var waiter = _group.NextWaiter();
-        Waiters.Asks(waiter);
+        Waiters.Register(waiter);
         _one[0] = new Proposal(waiter, EntryKind.Command, payload);
         Step(Input.Proposed(_one));
     }
 
-    private void Answers(long waiter, AnswerKind kind, ulong value, Identity leader)
+    private void Reply(long waiter, AnswerKind kind, ulong value, Identity leader)
     {
-        if (!_asked.Remove(waiter, out var asked))
+        if (!_requests.Remove(waiter, out var asked))
             return;
         var answer = new Answer(asked.Request, asked.Number, kind, value, leader == Identity.None ? -1 : (int)leader.Member.Value - 1);
-        _group.Deliver(answer, _chance);
+        _group.Deliver(answer, _random);
     }
 }

@@ -9,20 +9,20 @@ namespace Akka.Smr.Simulation.World;
 /// <summary>Executes the replica's effects. An unknown effect throws.</summary>
 internal sealed partial class SimulatedNode
 {
-    private const long Watchdog = 150 * Scene.Ms;
-    private const long DownAfterFailure = 300 * Scene.Ms;
+    private const long Watchdog = 150 * SimulationParameters.Ms;
+    private const long DownAfterFailure = 300 * SimulationParameters.Ms;
 
     // A leader is not bound to another leader.
-    private void Leads()
+    private void OnElected()
     {
         (_leaderHeardAt, _withholdsUntil) = (null, 0);
-        _contact.Begins(Clock.Local(_group.Now));
+        _contact.Reset(Clock.Local(_group.Now));
     }
 
     /// <summary>True if the replica was notified that its disk has stalled.</summary>
-    public bool IsStallTold => _isStallTold;
+    public bool IsStallReported => _isStallReported;
 
-    private bool _isStallTold;
+    private bool _isStallReported;
     private HaltReason? _haltReason;
     private string _haltDetail = "";
 
@@ -31,61 +31,61 @@ internal sealed partial class SimulatedNode
         switch (effect.Kind)
         {
             case EffectKind.Persist:
-                Persists(effect.Record);
+                Persist(effect.Record);
                 break;
             case EffectKind.Send:
-                _group.Referee.Sends(this, effect.Envelope);
+                _group.Monitor.OnSend(this, effect.Envelope);
                 _group.Network.Send(Number, (int)effect.Envelope.To.Member.Value - 1, effect.Envelope, _group.Now);
                 break;
             case EffectKind.Apply:
-                _group.Referee.Commits(this, effect.Entries.Span);
-                Waiters.HandedOut(effect.Entries.Span, effect.Waiters.Span);
-                Works(new Work(effect.Entries, null, false));
+                _group.Monitor.OnCommitted(this, effect.Entries.Span);
+                Waiters.OnApplyRequested(effect.Entries.Span, effect.Waiters.Span);
+                EnqueueWork(new Work(effect.Entries, null, false));
                 break;
             case EffectKind.TakeSnapshot:
-                Works(new Work(default, effect.Snapshot, false));
+                EnqueueWork(new Work(default, effect.Snapshot, false));
                 break;
             case EffectKind.InstallSnapshot:
-                _group.Referee.WantsInstalled(this, effect.Snapshot);
-                Waiters.Jumped(effect.Snapshot.Id.Index);
-                Works(new Work(default, effect.Snapshot, true));
+                _group.Monitor.OnInstallRequested(this, effect.Snapshot);
+                Waiters.OnSnapshotInstalled(effect.Snapshot.Id.Index);
+                EnqueueWork(new Work(default, effect.Snapshot, true));
                 break;
             case EffectKind.ReadReady:
-                Reads(effect);
+                OnReadReady(effect);
                 break;
             case EffectKind.SetTimer:
-                Arms(effect.Deadline);
+                SetTimer(effect.Deadline);
                 break;
             case EffectKind.RoleChanged:
-                _group.Referee.ChangesRole(this, effect.Role, effect.Term);
+                _group.Monitor.OnRoleChanged(this, effect.Role, effect.Term);
                 (Role, Term) = (effect.Role, effect.Term);
                 if (Role == RoleKind.Leader)
-                    Leads();
+                    OnElected();
                 break;
             case EffectKind.ConfigurationInForce:
                 (Configuration, ConfigurationIndex) = (effect.Configuration, effect.Index.Value);
-                _contact.Begins(Clock.Local(_group.Now));
+                _contact.Reset(Clock.Local(_group.Now));
                 break;
             case EffectKind.Compact:
-                Referee.Compacts(this, effect.Index.Value);
+                SafetyMonitor.OnCompact(this, effect.Index.Value);
                 Disk.DropSnapshotsBelow(effect.Index.Value);
                 break;
             case EffectKind.SendSnapshot or EffectKind.CancelSnapshot or EffectKind.StageSnapshot:
-                Couriers.Handle(effect);
+                SnapshotTransport.Handle(effect);
                 break;
             case EffectKind.LeaderReady or EffectKind.LeadershipLost:
-                _group.Referee.LeaderBecomesReady(this, effect.Kind == EffectKind.LeaderReady, effect.At);
+                _group.Monitor.LeaderBecomesReady(this, effect.Kind == EffectKind.LeaderReady, effect.At);
                 break;
             case EffectKind.Halt:
                 (_haltReason, _haltDetail) = (effect.HaltReason, effect.Detail);
                 break;
             default:
-                AnswersBy(effect);
+                HandleResponse(effect);
                 break;
         }
     }
 
-    private void AnswersBy(in Effect effect)
+    private void HandleResponse(in Effect effect)
     {
         switch (effect.Kind)
         {
@@ -99,111 +99,111 @@ internal sealed partial class SimulatedNode
 
                 break;
             case EffectKind.Refused:
-                _group.Coverage.Count(effect.Reason == RefusalReason.Overloaded ? Met.Overloaded : Met.CommandRefused);
-                if (effect.Reason == RefusalReason.Overloaded && _replica!.State.Log.Bytes > _group.Scene.Options.MaxLogBytes / 2)
-                    _group.Coverage.Count(Met.LogFull);
+                _group.Coverage.Count(effect.Reason == RefusalReason.Overloaded ? CoveragePoint.Overloaded : CoveragePoint.CommandRefused);
+                if (effect.Reason == RefusalReason.Overloaded && _replica!.State.Log.Bytes > _group.Parameters.Options.MaxLogBytes / 2)
+                    _group.Coverage.Count(CoveragePoint.LogFull);
                 foreach (var proposal in effect.Proposals.Span)
                 {
                     Waiters.Answered(proposal.Waiter, "Refused");
-                    Answers(proposal.Waiter, AnswerKind.Refused, 0, effect.Leader);
+                    Reply(proposal.Waiter, AnswerKind.Refused, 0, effect.Leader);
                 }
 
                 break;
             case EffectKind.Lost:
-                _group.Coverage.Count(Met.CommandLost);
+                _group.Coverage.Count(CoveragePoint.CommandLost);
                 Waiters.Lost(effect.Waiter, effect.At);
-                Answers(effect.Waiter, AnswerKind.Lost, 0, Identity.None);
+                Reply(effect.Waiter, AnswerKind.Lost, 0, Identity.None);
                 break;
             case EffectKind.ReadFailed:
                 foreach (var waiter in effect.Waiters.Span)
                 {
                     Waiters.Answered(waiter, "ReadFailed");
-                    Answers(waiter, AnswerKind.Refused, 0, effect.Leader);
+                    Reply(waiter, AnswerKind.Refused, 0, effect.Leader);
                 }
 
                 break;
             case EffectKind.ChangeDone:
                 Waiters.Answered(effect.Waiter, "ChangeDone");
                 if (effect.Outcome == ChangeOutcome.Succeeded)
-                    _group.Coverage.Count(Met.ChangeSucceeded);
+                    _group.Coverage.Count(CoveragePoint.ChangeSucceeded);
                 break;
             case EffectKind.TransferDone:
                 Waiters.Answered(effect.Waiter, "TransferDone");
                 if (effect.Outcome is ChangeOutcome.Succeeded or ChangeOutcome.Abandoned)
-                    _group.Coverage.Count(effect.Outcome == ChangeOutcome.Succeeded ? Met.TransferSucceeded : Met.TransferAbandoned);
+                    _group.Coverage.Count(effect.Outcome == ChangeOutcome.Succeeded ? CoveragePoint.TransferSucceeded : CoveragePoint.TransferAbandoned);
                 break;
             default:
                 throw new InvalidOperationException($"A simulated node does not know what to do for {effect.Kind}.");
         }
     }
 
-    private void Persists(StorageRecord record)
+    private void Persist(StorageRecord record)
     {
-        _group.Referee.Writes(this, record);
+        _group.Monitor.BeforeWrite(this, record);
         Disk.Begin(record);
-        _group.Referee.Wrote(this, record);
-        Schedule(HappeningKind.WatchdogDue, Watchdog, record.Number);
+        _group.Monitor.AfterWrite(this, record);
+        Schedule(SimulationEventKind.WatchdogDue, Watchdog, record.Number);
         if (!Disk.IsStalled)
-            Flushes();
+            ScheduleFlush();
     }
 
     /// <summary>Schedules the completion or failure of the record in flight.</summary>
-    private void Flushes()
+    private void ScheduleFlush()
     {
-        var kind = Disk.NextWrite == WriteFault.None ? HappeningKind.Flushed : HappeningKind.FlushFailed;
-        Schedule(kind, _chance.Between(1, _group.Scene.MaxFlush), Disk.InFlight!.Number);
+        var kind = Disk.NextWrite == WriteFault.None ? SimulationEventKind.Flushed : SimulationEventKind.FlushFailed;
+        Schedule(kind, _random.Between(1, _group.Parameters.MaxFlush), Disk.InFlight!.Number);
     }
 
-    private void DiskHappens(in Happening happening)
+    private void OnDiskEvent(in SimulationEvent simulationEvent)
     {
         // The end of a stall may have scheduled the same flush a second time.
-        if (happening.Kind is HappeningKind.Flushed or HappeningKind.FlushFailed && Disk.InFlight?.Number != happening.Number)
+        if (simulationEvent.Kind is SimulationEventKind.Flushed or SimulationEventKind.FlushFailed && Disk.InFlight?.Number != simulationEvent.Number)
             return;
-        switch (happening.Kind)
+        switch (simulationEvent.Kind)
         {
-            case HappeningKind.Flushed:
-                if (_chance.Happens(_group.Scene.LiesPerMille))
-                    Disk.Forget();
+            case SimulationEventKind.Flushed:
+                if (_random.Happens(_group.Parameters.FalseFlushesPerMille))
+                    Disk.DiscardWrite();
                 else
-                    _group.Referee.Lands(this);
-                Schedule(HappeningKind.FlushTold, _chance.Between(0, Scene.Ms / 2), happening.Number);
+                    _group.Monitor.CompleteWrite(this);
+                Schedule(SimulationEventKind.FlushReported, _random.Between(0, SimulationParameters.Ms / 2), simulationEvent.Number);
                 break;
-            case HappeningKind.FlushTold:
-                if (_isStallTold)
+            case SimulationEventKind.FlushReported:
+                if (_isStallReported)
                     Step(Input.StorageResumed());
-                _isStallTold = false;
-                _group.Referee.Tells(this);
-                Step(Input.Persisted(happening.Number));
+                _isStallReported = false;
+                _group.Monitor.OnPersisted(this);
+                Step(Input.Persisted(simulationEvent.Number));
                 break;
-            case HappeningKind.FlushFailed:
-                _group.Coverage.Count(Disk.NextWrite == WriteFault.Fails ? Met.WriteFailed : Met.WriteFailedButLanded);
+            case SimulationEventKind.FlushFailed:
+                _group.Coverage.Count(Disk.NextWrite == WriteFault.Fails ? CoveragePoint.WriteFailed : CoveragePoint.WriteFailedButLanded);
                 if (Disk.NextWrite == WriteFault.FailsButLands)
-                    _group.Referee.Lands(this);
+                    _group.Monitor.CompleteWrite(this);
                 Disk.NextWrite = WriteFault.None;
-                Step(Input.StorageFailed(happening.Number));
+                Step(Input.StorageFailed(simulationEvent.Number));
                 break;
-            case HappeningKind.WatchdogDue:
-                if (Disk.InFlight?.Number != happening.Number || _isStallTold)
+            case SimulationEventKind.WatchdogDue:
+                if (Disk.InFlight?.Number != simulationEvent.Number || _isStallReported)
                     break;
-                _isStallTold = true;
-                _group.Coverage.Count(Met.DiskStalled);
+                _isStallReported = true;
+                _group.Coverage.Count(CoveragePoint.DiskStalled);
                 Step(Input.StorageStalled());
                 break;
-            case HappeningKind.StallEnded:
+            case SimulationEventKind.StallEnded:
                 Disk.IsStalled = false;
                 if (Disk.InFlight is not null)
-                    Flushes();
+                    ScheduleFlush();
                 break;
             default:
-                throw new InvalidOperationException($"A simulated node does not know {happening.Kind}.");
+                throw new InvalidOperationException($"A simulated node does not know {simulationEvent.Kind}.");
         }
     }
 
-    private void Arms(TimeSpan deadline)
+    private void SetTimer(TimeSpan deadline)
     {
         _timer++;
         if (deadline != TimeSpan.MaxValue)
-            _group.Agenda.Add(new Happening(Math.Max(_group.Now, Clock.World(deadline.Ticks)), HappeningKind.Timer, Number, Life, _timer, null));
+            _group.Events.Add(new SimulationEvent(Math.Max(_group.Now, Clock.World(deadline.Ticks)), SimulationEventKind.Timer, Number, Incarnation, _timer, null));
         _deadline = deadline;
     }
 
@@ -214,37 +214,37 @@ internal sealed partial class SimulatedNode
     {
         Clock.Drift(_group.Now, rate);
         if (IsUp)
-            Arms(_deadline);
+            SetTimer(_deadline);
     }
 
-    private void Reads(in Effect effect)
+    private void OnReadReady(in Effect effect)
     {
         foreach (var waiter in effect.Waiters.Span)
         {
             Waiters.Answered(waiter, "ReadReady");
-            if (Doing == InputKind.ReadRequested)
-                _group.Referee.ServesAtOnce(this);
+            if (CurrentInput == InputKind.ReadRequested)
+                _group.Monitor.OnLeaseRead(this);
             if (Role != RoleKind.Leader)
-                _group.Coverage.Count(Met.ReadThroughFollower);
+                _group.Coverage.Count(CoveragePoint.ReadThroughFollower);
             if (Machine.Applied >= effect.Index.Value)
-                Serves(waiter);
+                ServeRead(waiter);
             else
                 _readsToServe.Add((effect.Index.Value, waiter));
         }
     }
 
-    private void Serves(long waiter)
+    private void ServeRead(long waiter)
     {
-        if (_asked.TryGetValue(waiter, out var asked))
-            Answers(waiter, AnswerKind.Done, Machine.Read(asked.Request.Operation.Key), Identity.None);
+        if (_requests.TryGetValue(waiter, out var asked))
+            Reply(waiter, AnswerKind.Done, Machine.Read(asked.Request.Operation.Key), Identity.None);
     }
 
     /// <summary>A failed write ends the process, which starts again from its disk; any other reason is a defect.</summary>
-    private void Halts(HaltReason reason)
+    private void OnHalt(HaltReason reason)
     {
         _haltReason = null;
         if (reason != HaltReason.StorageFailed)
-            throw new RuleBroken("Halt", $"disk {Disk.Number} stops for {reason}: {_haltDetail}");
+            throw new RuleViolationException("Halt", $"disk {Disk.Number} stops for {reason}: {_haltDetail}");
 
         // The host answers the waiters of entries released for applying. The replica must have answered all others.
         foreach (var work in _work)
@@ -254,11 +254,11 @@ internal sealed partial class SimulatedNode
         }
 
         if (Waiters.Count > 0)
-            throw new RuleBroken(nameof(WaiterBook), $"disk {Disk.Number} stops and leaves {Waiters.Count} waiters without an answer");
+            throw new RuleViolationException(nameof(WaiterBook), $"disk {Disk.Number} stops and leaves {Waiters.Count} waiters without an answer");
         Crash();
-        _group.Agenda.Add(new Happening(_group.Now + DownAfterFailure, HappeningKind.Restart, Number, 0, 0, null));
+        _group.Events.Add(new SimulationEvent(_group.Now + DownAfterFailure, SimulationEventKind.Restart, Number, 0, 0, null));
     }
 
-    private void Schedule(HappeningKind kind, long after, long number, object? body = null) =>
-        _group.Agenda.Add(new Happening(_group.Now + after, kind, Number, Life, number, body));
+    private void Schedule(SimulationEventKind kind, long after, long number, object? body = null) =>
+        _group.Events.Add(new SimulationEvent(_group.Now + after, kind, Number, Incarnation, number, body));
 }

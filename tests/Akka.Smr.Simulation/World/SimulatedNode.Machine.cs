@@ -13,20 +13,20 @@ internal sealed partial class SimulatedNode
     private readonly Queue<Work> _work = new();
     private bool _machineIsBusy;
 
-    private void Works(Work work)
+    private void EnqueueWork(Work work)
     {
         _work.Enqueue(work);
         if (_machineIsBusy)
             return;
         _machineIsBusy = true;
-        Schedule(HappeningKind.MachineTurn, _chance.Between(1, _group.Scene.MaxApply), 0);
+        Schedule(SimulationEventKind.MachineWork, _random.Between(1, _group.Parameters.MaxApply), 0);
     }
 
-    private void MachineHappens(in Happening happening)
+    private void OnMachineEvent(in SimulationEvent simulationEvent)
     {
-        if (happening.Kind == HappeningKind.SnapshotWritten)
+        if (simulationEvent.Kind == SimulationEventKind.SnapshotWritten)
         {
-            var (meta, bytes) = ((SnapshotMeta, byte[]))happening.Body!;
+            var (meta, bytes) = ((SnapshotMeta, byte[]))simulationEvent.Body!;
             Disk.Keep(meta.Transfer, bytes);
             Step(Input.SnapshotTaken(meta));
             return;
@@ -35,67 +35,67 @@ internal sealed partial class SimulatedNode
         var work = _work.Dequeue();
         _machineIsBusy = _work.Count > 0;
         if (_machineIsBusy)
-            Schedule(HappeningKind.MachineTurn, _chance.Between(1, _group.Scene.MaxApply), 0);
+            Schedule(SimulationEventKind.MachineWork, _random.Between(1, _group.Parameters.MaxApply), 0);
         if (work.Snapshot is null)
-            AppliesAll(work.Entries.Span);
+            ApplyAll(work.Entries.Span);
         else if (work.IsInstallation)
-            Installs(work.Snapshot);
+            Install(work.Snapshot);
         else
-            TakesSnapshot(work.Snapshot);
+            TakeSnapshot(work.Snapshot);
     }
 
-    private void AppliesAll(ReadOnlySpan<Entry> entries)
+    private void ApplyAll(ReadOnlySpan<Entry> entries)
     {
         foreach (var entry in entries)
         {
             var waiter = Waiters.Applied(entry.Id);
             var applied = Machine.Apply(entry);
-            _group.Referee.Applied(this, entry, applied);
+            _group.Monitor.Applied(this, entry, applied);
             if (waiter == 0)
                 continue;
             if (applied is { Kind: AnswerKind.Done, Ran: false })
-                _group.Coverage.Count(Met.ReplyFromCache);
+                _group.Coverage.Count(CoveragePoint.ReplyFromCache);
             if (applied.Kind == AnswerKind.Forgotten)
-                _group.Coverage.Count(Met.ReplyForgotten);
+                _group.Coverage.Count(CoveragePoint.ReplyForgotten);
             if (applied.Kind == AnswerKind.Stale)
-                _group.Coverage.Count(Met.StaleSequence);
-            if (_asked.TryGetValue(waiter, out var asked) && applied.Operation != 0 && applied.Operation != asked.Request.Operation.Id)
-                throw new RuleBroken(nameof(WaiterBook), $"waiter {waiter} asked for operation {asked.Request.Operation.Id} and gets the reply to {applied.Operation}");
-            Answers(waiter, applied.Kind, applied.Value, Identity.None);
+                _group.Coverage.Count(CoveragePoint.StaleSequence);
+            if (_requests.TryGetValue(waiter, out var asked) && applied.Operation != 0 && applied.Operation != asked.Request.Operation.Id)
+                throw new RuleViolationException(nameof(WaiterBook), $"waiter {waiter} asked for operation {asked.Request.Operation.Id} and gets the reply to {applied.Operation}");
+            Reply(waiter, applied.Kind, applied.Value, Identity.None);
         }
 
-        ServesReads();
+        ServeReads();
         Step(Input.Applied(entries[^1].Index));
     }
 
-    private void TakesSnapshot(SnapshotMeta meta)
+    private void TakeSnapshot(SnapshotMeta meta)
     {
         if (Machine.Applied != meta.Id.Index.Value)
-            throw new RuleBroken("SnapshotReplay", $"disk {Disk.Number} is to take a snapshot as of {meta.Id} and has applied {Machine.Applied}");
-        if (_chance.Happens(60))
+            throw new RuleViolationException("SnapshotReplay", $"disk {Disk.Number} is to take a snapshot as of {meta.Id} and has applied {Machine.Applied}");
+        if (_random.Happens(60))
         {
-            _group.Coverage.Count(Met.SnapshotFailed);
+            _group.Coverage.Count(CoveragePoint.SnapshotFailed);
             Step(Input.SnapshotNotTaken());
             return;
         }
 
         var bytes = Machine.Save();
-        _group.Referee.TakesSnapshot(this, meta, bytes);
+        _group.Monitor.OnSnapshotTaken(this, meta, bytes);
         var taken = meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
-        Schedule(HappeningKind.SnapshotWritten, _chance.Between(1, _group.Scene.MaxSnapshot), 0, (taken, bytes));
+        Schedule(SimulationEventKind.SnapshotWritten, _random.Between(1, _group.Parameters.MaxSnapshot), 0, (taken, bytes));
     }
 
-    private void Installs(SnapshotMeta meta)
+    private void Install(SnapshotMeta meta)
     {
-        var bytes = Disk.Find(meta.Transfer) ?? throw new RuleBroken("Compaction", $"disk {Disk.Number} is to install {meta} and does not have it");
-        _group.Referee.Installs(this, meta, bytes);
+        var bytes = Disk.Find(meta.Transfer) ?? throw new RuleViolationException("Compaction", $"disk {Disk.Number} is to install {meta} and does not have it");
+        _group.Monitor.OnInstall(this, meta, bytes);
         Machine.Restore(bytes, meta.Configuration.Sessions);
-        _group.Coverage.Count(Met.SnapshotInstalled);
-        ServesReads();
+        _group.Coverage.Count(CoveragePoint.SnapshotInstalled);
+        ServeReads();
         Step(Input.Applied(meta.Id.Index));
     }
 
-    private void ServesReads()
+    private void ServeReads()
     {
         for (var i = _readsToServe.Count - 1; i >= 0; i--)
         {
@@ -103,7 +103,7 @@ internal sealed partial class SimulatedNode
             if (index > Machine.Applied)
                 continue;
             _readsToServe.RemoveAt(i);
-            Serves(waiter);
+            ServeRead(waiter);
         }
     }
 

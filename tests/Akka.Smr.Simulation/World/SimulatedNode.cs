@@ -15,9 +15,9 @@ namespace Akka.Smr.Simulation.World;
 internal sealed partial class SimulatedNode
 {
     private readonly SimulatedGroup _group;
-    private readonly Chance _chance;
-    private readonly List<Happening> _backlog = [];
-    private readonly Dictionary<long, Attempt> _asked = [];
+    private readonly SplitMixRandom _random;
+    private readonly List<SimulationEvent> _backlog = [];
+    private readonly Dictionary<long, Attempt> _requests = [];
     private readonly List<(long Index, long Waiter)> _readsToServe = [];
     private readonly Proposal[] _one = new Proposal[1];
     private RaftReplica? _replica;
@@ -28,15 +28,15 @@ internal sealed partial class SimulatedNode
     private CheckQuorum _contact;
 
     /// <summary>Creates a node that is not running yet.</summary>
-    public SimulatedNode(int number, SimulatedGroup group, SimulatedDisk disk, Chance chance)
+    public SimulatedNode(int number, SimulatedGroup group, SimulatedDisk disk, SplitMixRandom random)
     {
         Number = number;
         _group = group;
-        _chance = chance;
+        _random = random;
         Disk = disk;
-        Machine = new KeyValueMachine(group.Scene);
-        Couriers = new SnapshotCouriers(this, group);
-        Clock.Drift(0, group.Scene.RateOf(number));
+        Machine = new KeyValueMachine(group.Parameters);
+        SnapshotTransport = new SimulatedSnapshotTransport(this, group);
+        Clock.Drift(0, group.Parameters.RateOf(number));
         _contact = NoContact();
     }
 
@@ -53,13 +53,13 @@ internal sealed partial class SimulatedNode
     public KeyValueMachine Machine { get; private set; }
 
     /// <summary>Transfers snapshot data.</summary>
-    public SnapshotCouriers Couriers { get; private set; }
+    public SimulatedSnapshotTransport SnapshotTransport { get; private set; }
 
     /// <summary>The waiters of the running process.</summary>
     public WaiterBook Waiters { get; } = new();
 
     /// <summary>The incarnation of the process. Events for an earlier one are ignored.</summary>
-    public long Life { get; private set; }
+    public long Incarnation { get; private set; }
 
     /// <summary>True time.</summary>
     public long WorldNow => _group.Now;
@@ -83,7 +83,7 @@ internal sealed partial class SimulatedNode
     public long ConfigurationIndex { get; private set; }
 
     /// <summary>The term in which the node last sent TimeoutNow.</summary>
-    public Term InvitedIn { get; set; }
+    public Term TimeoutNowTerm { get; set; }
 
     /// <summary>
     /// True if, by its own clock, the node has had no leader contact for so long that it may vote for another member (§4.2.3, §6.4.1).
@@ -91,7 +91,7 @@ internal sealed partial class SimulatedNode
     public bool IsFreeToVote =>
         IsUp
         && Clock.Local(_group.Now) >= _withholdsUntil
-        && !(Clock.Local(_group.Now) < _leaderHeardAt + Bound(Configuration));
+        && !(Clock.Local(_group.Now) < _leaderHeardAt + StickinessDuration(Configuration));
 
     /// <summary>
     /// True if the node voted in this term so recently that the candidate may not have announced its leadership yet (§3.4).
@@ -118,34 +118,34 @@ internal sealed partial class SimulatedNode
     public RaftReplica? Replica => _replica;
 
     /// <summary>The input of the current step.</summary>
-    public InputKind Doing { get; private set; }
+    public InputKind CurrentInput { get; private set; }
 
     /// <summary>The message of the current step.</summary>
-    public Message? Hearing { get; private set; }
+    public Message? CurrentMessage { get; private set; }
 
     /// <summary>Starts a process from what is on the disk.</summary>
     public void Start()
     {
-        Life++;
+        Incarnation++;
         var recovered = Disk.Recover();
         Role = RoleKind.Follower;
         Term = recovered.HardState.Term;
         Configuration = recovered.Snapshot?.Configuration;
         ConfigurationIndex = recovered.Snapshot?.ConfigurationIndex.Value ?? 0;
-        Machine = new KeyValueMachine(_group.Scene);
+        Machine = new KeyValueMachine(_group.Parameters);
         if (recovered.Snapshot is { } snapshot && snapshot.Id.Index > LogIndex.Zero)
-            _group.Coverage.Count(Met.RestartedFromSnapshot);
+            _group.Coverage.Count(CoveragePoint.RestartedFromSnapshot);
         _machineIsBusy = false;
         _work.Clear();
-        _isStallTold = false;
+        _isStallReported = false;
         _contact = NoContact();
-        Clock.Restart(_group.Now, _chance.Between(0, 1_000_000 * Scene.Ms));
-        _group.Referee.Starts(this, recovered);
-        var options = _group.Scene.Options with { Seed = Chance.Mix(_group.Scene.Seed, (ulong)Number) };
+        Clock.Restart(_group.Now, _random.Between(0, 1_000_000 * SimulationParameters.Ms));
+        _group.Monitor.OnStart(this, recovered);
+        var options = _group.Parameters.Options with { Seed = SplitMixRandom.Mix(_group.Parameters.Seed, (ulong)Number) };
         _replica = new RaftReplica(Disk.Identity, _group.Id, Disk.Kind, recovered, options);
-        Referee.Begins(this, _replica);
+        SafetyMonitor.OnReplicaCreated(this, _replica);
         _leaderHeardAt = null;
-        _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null ? Clock.Local(_group.Now) + Bound(_replica.Configuration) : 0;
+        _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null ? Clock.Local(_group.Now) + StickinessDuration(_replica.Configuration) : 0;
         _votedUntil = 0;
         Step(Input.StartedWithOthers());
     }
@@ -157,23 +157,23 @@ internal sealed partial class SimulatedNode
             return;
         if (Disk.InFlight is not null)
         {
-            var lands = Disk.NextWrite == WriteFault.None && _chance.Happens(400);
-            _group.Coverage.Count(lands ? Met.WriteLandedInCrash : Met.WriteLostInCrash);
+            var lands = Disk.NextWrite == WriteFault.None && _random.Happens(400);
+            _group.Coverage.Count(lands ? CoveragePoint.WriteLandedInCrash : CoveragePoint.WriteLostInCrash);
             if (lands)
-                _group.Referee.Lands(this);
+                _group.Monitor.CompleteWrite(this);
         }
 
         Disk.Crash();
         Disk.NextWrite = WriteFault.None;
-        _group.Referee.Dies(this);
+        _group.Monitor.OnCrash(this);
         _replica = null;
         Role = RoleKind.Halted;
-        Life++;
+        Incarnation++;
         _backlog.Clear();
-        _asked.Clear();
+        _requests.Clear();
         _readsToServe.Clear();
         Waiters.Clear();
-        Couriers.Clear();
+        SnapshotTransport.Clear();
     }
 
     /// <summary>Replaces the disk with an empty one, whose storage id no member knows.</summary>
@@ -195,58 +195,58 @@ internal sealed partial class SimulatedNode
         _backlog.Clear();
 
         // A runtime may process overdue timers before or after queued messages.
-        var timersFirst = _chance.Happens(500);
-        foreach (var happening in waiting)
+        var timersFirst = _random.Happens(500);
+        foreach (var simulationEvent in waiting)
         {
-            if (happening.Kind == HappeningKind.Timer == timersFirst)
-                Happens(happening);
+            if (simulationEvent.Kind == SimulationEventKind.Timer == timersFirst)
+                OnEvent(simulationEvent);
         }
 
-        foreach (var happening in waiting)
+        foreach (var simulationEvent in waiting)
         {
-            if (happening.Kind == HappeningKind.Timer != timersFirst)
-                Happens(happening);
+            if (simulationEvent.Kind == SimulationEventKind.Timer != timersFirst)
+                OnEvent(simulationEvent);
         }
     }
 
     /// <summary>Handles an event for this node.</summary>
-    public void Happens(in Happening happening)
+    public void OnEvent(in SimulationEvent simulationEvent)
     {
-        if (!IsUp || (happening.Life != 0 && happening.Life != Life))
+        if (!IsUp || (simulationEvent.Incarnation != 0 && simulationEvent.Incarnation != Incarnation))
             return;
-        if (Pauses > 0 && happening.Kind != HappeningKind.Flushed)
+        if (Pauses > 0 && simulationEvent.Kind != SimulationEventKind.Flushed)
         {
-            _backlog.Add(happening);
+            _backlog.Add(simulationEvent);
             return;
         }
 
-        switch (happening.Kind)
+        switch (simulationEvent.Kind)
         {
-            case HappeningKind.Timer:
-                if (happening.Number == _timer)
+            case SimulationEventKind.Timer:
+                if (simulationEvent.Number == _timer)
                     Step(Input.TimerFired());
                 break;
-            case HappeningKind.Message:
-                Step(Input.Received((Envelope)happening.Body!));
+            case SimulationEventKind.Message:
+                Step(Input.Received((Envelope)simulationEvent.Body!));
                 break;
-            case HappeningKind.Hint:
+            case SimulationEventKind.Hint:
                 if (Configuration?.Lease is null)
                     (_leaderHeardAt, _withholdsUntil, _votedUntil) = (null, 0, 0);
-                Step(Input.PeerHint(new MemberId(happening.Number >> 2), (PeerHintKind)(happening.Number & 3)));
+                Step(Input.PeerHint(new MemberId(simulationEvent.Number >> 2), (PeerHintKind)(simulationEvent.Number & 3)));
                 break;
-            case HappeningKind.Request:
-                Asks((Attempt)happening.Body!);
+            case SimulationEventKind.Request:
+                OnRequest((Attempt)simulationEvent.Body!);
                 break;
-            case HappeningKind.Chunk:
-            case HappeningKind.TransferTick:
-                Couriers.Happens(happening);
+            case SimulationEventKind.Chunk:
+            case SimulationEventKind.TransferTick:
+                SnapshotTransport.OnEvent(simulationEvent);
                 break;
-            case HappeningKind.MachineTurn:
-            case HappeningKind.SnapshotWritten:
-                MachineHappens(happening);
+            case SimulationEventKind.MachineWork:
+            case SimulationEventKind.SnapshotWritten:
+                OnMachineEvent(simulationEvent);
                 break;
             default:
-                DiskHappens(happening);
+                OnDiskEvent(simulationEvent);
                 break;
         }
     }
@@ -257,32 +257,32 @@ internal sealed partial class SimulatedNode
         if (_replica is null)
             return;
         _group.Steps++;
-        Doing = input.Kind;
-        Hearing = input.Kind == InputKind.Received ? input.Envelope.Body : null;
-        var isStray = Hearing is not null && Strays.IsStray(input.Envelope, _group.Id, Disk.Identity);
-        var before = Hearing is null ? default : Standing.Of(_replica);
+        CurrentInput = input.Kind;
+        CurrentMessage = input.Kind == InputKind.Received ? input.Envelope.Body : null;
+        var isStray = CurrentMessage is not null && Strays.IsStray(input.Envelope, _group.Id, Disk.Identity);
+        var before = CurrentMessage is null ? default : ObservableState.Of(_replica);
         var isBound = !IsFreeToVote;
         var wasAsleep = _replica.IsAsleep;
         var hard = _replica.State.Hard;
-        var match = Hearing is null ? null : MatchOf(input.Envelope.From);
+        var match = CurrentMessage is null ? null : MatchOf(input.Envelope.From);
         var effects = _replica.Step(input, new Instant(TimeSpan.FromTicks(Clock.Local(_group.Now)), _group.Now));
         if (isStray)
-            _group.Referee.HearsStray(this, input.Envelope, before, Standing.Of(_replica));
-        else if (Hearing is RequestVote && isBound)
-            Referee.HearsRequestWhileBound(this, input.Envelope, before.Hard, _replica.State.Hard);
-        else if (Hearing is AppendResponse or HeartbeatResponse or InstallSnapshotResponse && input.Envelope.Term == Term)
-            _contact.Hears(Majority.DiskOf(input.Envelope.From), Clock.Local(_group.Now));
-        else if (Hearing is AppendEntries or Heartbeat or InstallSnapshot && _replica.Leader == input.Envelope.From)
+            _group.Monitor.OnStrayMessage(this, input.Envelope, before, ObservableState.Of(_replica));
+        else if (CurrentMessage is RequestVote && isBound)
+            SafetyMonitor.OnVoteRequestWhileBound(this, input.Envelope, before.Hard, _replica.State.Hard);
+        else if (CurrentMessage is AppendResponse or HeartbeatResponse or InstallSnapshotResponse && input.Envelope.Term == Term)
+            _contact.OnResponse(Majority.DiskOf(input.Envelope.From), Clock.Local(_group.Now));
+        else if (CurrentMessage is AppendEntries or Heartbeat or InstallSnapshot && _replica.Leader == input.Envelope.From)
             _leaderHeardAt = Clock.Local(_group.Now);
         else if (wasAsleep && !_replica.IsAsleep)
-            Wakes();
-        Votes(hard, _replica.State.Hard);
+            OnWake();
+        TrackVote(hard, _replica.State.Hard);
         if (match is { } known && MatchOf(input.Envelope.From) is { } learned)
-            MatchMonotonic.Learns(Disk.Number, input.Envelope, known, learned);
+            MatchMonotonic.OnResponse(Disk.Number, input.Envelope, known, learned);
         _group.Trace?.Stepped(this, input, effects);
 
         // Check the commit index against the previous role first, because role changes are announced only at the end of a step.
-        _group.Referee.ClaimsCommit(this, _replica.CommitIndex.Value);
+        _group.Monitor.CheckCommitIndex(this, _replica.CommitIndex.Value);
         foreach (ref readonly var effect in effects)
         {
             if (effect.Kind == EffectKind.RoleChanged)
@@ -296,20 +296,20 @@ internal sealed partial class SimulatedNode
         }
 
         if (_haltReason is { } reason)
-            Halts(reason);
+            OnHalt(reason);
         else
-            _group.Referee.Stepped(this);
-        if (Role == RoleKind.Leader && Doing == InputKind.TimerFired && _replica is { IsAsleep: false })
-            Referee.Ticks(this, _contact, Clock.Local(_group.Now));
+            _group.Monitor.Stepped(this);
+        if (Role == RoleKind.Leader && CurrentInput == InputKind.TimerFired && _replica is { IsAsleep: false })
+            SafetyMonitor.OnLeaderTick(this, _contact, Clock.Local(_group.Now));
     }
 
     /// <summary>A quiesced member was woken. It treats the members that it has not been waiting for as contacted just now.</summary>
-    private void Wakes()
+    private void OnWake()
     {
-        _group.Coverage.Count(Role == RoleKind.Leader ? Met.LeaderWoken : Met.FollowerWoken);
+        _group.Coverage.Count(Role == RoleKind.Leader ? CoveragePoint.LeaderWoken : CoveragePoint.FollowerWoken);
         if (Role == RoleKind.Leader)
-            _contact.Begins(Clock.Local(_group.Now));
-        else if (Doing != InputKind.PeerHint || Configuration?.Lease is not null)
+            _contact.Reset(Clock.Local(_group.Now));
+        else if (CurrentInput != InputKind.PeerHint || Configuration?.Lease is not null)
             _leaderHeardAt = Clock.Local(_group.Now);
     }
 
@@ -317,21 +317,21 @@ internal sealed partial class SimulatedNode
     /// Tracks the period after a vote, which lasts for the minimum election timeout. It ends early in a later term or once the leader is
     /// known.
     /// </summary>
-    private void Votes(HardState before, HardState after)
+    private void TrackVote(HardState before, HardState after)
     {
         if (_replica!.Leader != Identity.None || (before.Term != after.Term && after.Vote == Identity.None))
             _votedUntil = 0;
         else if (before != after && after.Vote != Identity.None)
-            _votedUntil = Clock.Local(_group.Now) + _group.Scene.Options.ElectionTimeoutMin.Ticks;
+            _votedUntil = Clock.Local(_group.Now) + _group.Parameters.Options.ElectionTimeoutMin.Ticks;
     }
 
     /// <summary>
     /// Returns how long leader contact binds a member: the minimum election timeout, or the lease duration if that is longer.
     /// </summary>
-    private long Bound(RaftConfiguration? configuration) =>
-        Math.Max(_group.Scene.Options.ElectionTimeoutMin.Ticks, configuration?.Lease?.Duration.Ticks ?? 0);
+    private long StickinessDuration(RaftConfiguration? configuration) =>
+        Math.Max(_group.Parameters.Options.ElectionTimeoutMin.Ticks, configuration?.Lease?.Duration.Ticks ?? 0);
 
-    private CheckQuorum NoContact() => new((_group.Scene.Options.ElectionTimeoutMin + (3 * _group.Scene.Options.HeartbeatInterval)).Ticks);
+    private CheckQuorum NoContact() => new((_group.Parameters.Options.ElectionTimeoutMin + (3 * _group.Parameters.Options.HeartbeatInterval)).Ticks);
 
     /// <summary>Returns the leader's match index for a member, or null.</summary>
     private LogIndex? MatchOf(Identity other) => _replica?.CurrentRole is Raft.Roles.Leader leader ? leader.Followers.Find(other)?.Match : null;

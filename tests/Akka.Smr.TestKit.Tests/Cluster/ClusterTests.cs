@@ -17,11 +17,11 @@ public class ClusterTests
         }
         """);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromMinutes(3);
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_partition_that_heals_in_time_leaves_all_as_it_was(ulong seed)
+    public void Partition_that_heals_in_time_leaves_membership_unchanged(ulong seed)
     {
         var world = Formed(seed);
 
@@ -29,14 +29,14 @@ public class ClusterTests
         world.RunUntil(() => ClusterOf(world, "e").State.Unreachable.Count == 2, TimeSpan.FromSeconds(15));
         links.Heal();
 
-        world.RunUntil(() => Agree(world, Names), Patience);
+        world.RunUntil(() => Agree(world, Names), ConvergenceTimeout);
         world.RunFor(TimeSpan.FromMinutes(1));
         Assert.True(Agree(world, Names));
     }
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void One_that_slept_a_little_is_reachable_again(ulong seed)
+    public void Briefly_paused_node_becomes_reachable_again(ulong seed)
     {
         var world = Formed(seed);
 
@@ -44,12 +44,12 @@ public class ClusterTests
         world.RunFor(TimeSpan.FromSeconds(12));
         world["d"].Resume();
 
-        world.RunUntil(() => Agree(world, Names), Patience);
+        world.RunUntil(() => Agree(world, Names), ConvergenceTimeout);
     }
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void One_that_crashed_comes_back_as_a_new_incarnation(ulong seed)
+    public void Crashed_node_rejoins_as_a_new_incarnation(ulong seed)
     {
         var world = Formed(seed);
         var uid = ClusterOf(world, "d").SelfUniqueAddress.Uid;
@@ -58,16 +58,16 @@ public class ClusterTests
         world.RunFor(TimeSpan.FromSeconds(3));
         world["d"].Restart();
 
-        world.RunUntil(() => Agree(world, Names), Patience);
+        world.RunUntil(() => Agree(world, Names), ConvergenceTimeout);
         Assert.NotEqual(uid, ClusterOf(world, "d").SelfUniqueAddress.Uid);
     }
 
     [Fact]
-    public void A_run_is_decided_by_its_seed()
+    public void Same_seed_gives_the_same_run()
     {
-        Assert.Null(SimulationTrace.FirstDifference(Troubled().Trace, Troubled().Trace));
+        Assert.Null(SimulationTrace.FirstDifference(RunPartitioned().Trace, RunPartitioned().Trace));
 
-        static SimulatedWorld Troubled()
+        static SimulatedWorld RunPartitioned()
         {
             var world = Formed(7, keepsText: true);
             world.Network.Across(["a", "b"], ["c", "d", "e"]).Partition();
@@ -86,7 +86,7 @@ public class ClusterTests
         world.Network.All.Delay(Latency.Between(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(5)));
         foreach (var node in world.Nodes)
             node.Start();
-        world.RunUntil(() => Agree(world, Names), Patience);
+        world.RunUntil(() => Agree(world, Names), ConvergenceTimeout);
         return world;
     }
 

@@ -14,7 +14,7 @@ public sealed class FeedTests
     private static int FewSeeds => Soak.Seeds(regular: 2, soak: 5);
 
     [Fact]
-    public void Readers_get_every_event_once_whatever_befalls_the_nodes()
+    public void Readers_get_every_event_once_under_random_faults()
     {
         var report = SimulatedCluster.Run<Newspaper>(Soak.Seeds(regular: 3, soak: 10), cluster =>
         {
@@ -27,7 +27,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void Who_reads_while_much_is_trimmed_misses_nothing_without_being_told() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
+    public void Reader_of_a_heavily_trimmed_feed_never_misses_events_silently() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {
         cluster.StartReaders(2);
         cluster.StartNemesis();
@@ -42,7 +42,7 @@ public sealed class FeedTests
 
     /// <summary>No other node has a copy of the events, so the log must not be compacted before its events are stored.</summary>
     [Fact]
-    public void A_node_alone_keeps_all_events_on_a_bad_disk() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
+    public void Single_node_keeps_all_events_on_a_faulty_disk() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {
         cluster.StartReaders(1);
         cluster.StartNemesis(Troubles.Kills | Troubles.PowerCuts | Troubles.BadDisks);
@@ -50,10 +50,10 @@ public sealed class FeedTests
         cluster.RunFor(TimeSpan.FromSeconds(15));
     }, Quiet with { Nodes = 1 });
 
-    private static object Next(SeededRandom chance) => chance.Next(10) switch
+    private static object Next(SeededRandom random) => random.Next(10) switch
     {
         0 => new CountPrinted(),
         1 => new Print(2, 100, Fails: "The press has stopped."),
-        _ => new Print(chance.Next(4), chance.Next(5000)),
+        _ => new Print(random.Next(4), random.Next(5000)),
     };
 }

@@ -14,17 +14,17 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
-    public void An_account_keeps_its_promises_whatever_befalls_its_nodes(int nodes)
+    public void Correct_state_machine_passes_under_random_faults(int nodes)
     {
         var seeds = Soak.Seeds(regular: 3, soak: 10);
-        var report = SimulatedCluster.Run<Account>(seeds, Trouble, new SimulatedClusterSettings { Nodes = nodes });
+        var report = SimulatedCluster.Run<Account>(seeds, RunWithFaults, new SimulatedClusterSettings { Nodes = nodes });
         output.WriteLine(report.ToString());
         Assert.Equal(seeds, report.Seeds);
         Assert.True(report.Answered > 50 * seeds);
     }
 
     [Fact]
-    public void Every_fault_may_be_dealt_by_hand() => SimulatedCluster.Run<Account>(seeds: 2, cluster =>
+    public void Every_fault_can_be_injected_manually() => SimulatedCluster.Run<Account>(seeds: 2, cluster =>
     {
         var balance = 0m;
         Assert.Equal(["n1", "n2", "n3"], cluster.Nodes);
@@ -61,17 +61,17 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void What_a_snapshot_forgets_is_found() => Fails<ForgetfulAccount>(DepositsInTrouble, "ForgetfulAccount fails under seed", "DeterminismCheck.Of<ForgetfulAccount>");
+    public void State_missing_from_a_snapshot_is_detected() => Fails<ForgetfulAccount>(DepositWithFaults, "ForgetfulAccount fails under seed", "DeterminismCheck.Of<ForgetfulAccount>");
 
     [Fact]
-    public void Chance_of_its_own_is_found() => Fails<RandomAccount>(DepositsInTrouble, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
+    public void Nondeterministic_random_values_are_detected() => Fails<RandomAccount>(DepositWithFaults, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
 
     [Fact]
-    public void A_stale_read_is_found() => Fails<Account>(
-        Trouble, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") }, "which was not correct at any moment between invocation and reply");
+    public void Stale_read_is_detected() => Fails<Account>(
+        RunWithFaults, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") }, "which was not correct at any moment between invocation and reply");
 
     [Fact]
-    public void A_command_that_is_done_twice_is_found()
+    public void Command_applied_twice_is_detected()
     {
         // The group keeps two sessions for one second. After it has dropped a client's session, a retry of that client's first command
         // looks like a new command.
@@ -97,10 +97,10 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_model_may_say_what_is_right()
+    public void Replies_are_checked_against_a_custom_model()
     {
-        SimulatedCluster.Run<Account>(seeds: 2, Trouble, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
-        Fails<Account>(Trouble, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
+        SimulatedCluster.Run<Account>(seeds: 2, RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
+        Fails<Account>(RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
 
         static StateMachineModel ModelWith(decimal interest) => StateMachineModel.Of(0m, (balance, message) => message switch
         {
@@ -112,23 +112,23 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_seed_that_has_failed_fails_again_and_says_how()
+    public void Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it()
     {
         var settings = new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") };
-        var first = Failure<Account>(Trouble, settings);
+        var first = Failure<Account>(RunWithFaults, settings);
         var seed = ulong.Parse(first.Message.Split("under seed ")[1].Split(':')[0], null);
 
-        var again = Assert.Throws<SimulationException>(() => SimulatedCluster.Run<Account>(seeds: 1, Trouble, settings with { FirstSeed = seed }));
+        var again = Assert.Throws<SimulationException>(() => SimulatedCluster.Run<Account>(seeds: 1, RunWithFaults, settings with { FirstSeed = seed }));
 
         Assert.Equal(first.Message.Split('\n')[0], again.Message.Split('\n')[0]);
-        Assert.Contains($"dotnet test -e SMR_SEED={seed} --filter FullyQualifiedName~{nameof(A_seed_that_has_failed_fails_again_and_says_how)}", again.Message, StringComparison.Ordinal);
+        Assert.Contains($"dotnet test -e SMR_SEED={seed} --filter FullyQualifiedName~{nameof(Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it)}", again.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Misuse_is_refused_with_what_to_do()
+    public void Misuse_is_refused_with_an_explanation()
     {
         Refuses<ArgumentException>("must not be async", async cluster => await Task.Yield());
-        Refuses<ArgumentException>("1 to 9 nodes, but Nodes is 0", Trouble, new SimulatedClusterSettings { Nodes = 0 });
+        Refuses<ArgumentException>("1 to 9 nodes, but Nodes is 0", RunWithFaults, new SimulatedClusterSettings { Nodes = 0 });
         Refuses<SimulationException>("No call to Account was answered", static cluster => cluster.RunFor(Second));
         Refuses<SimulationException>("Account has no handler for String", static cluster => cluster.Send("hello"));
 
@@ -137,34 +137,34 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
             Assert.Contains(why, Assert.Throws<T>(() => SimulatedCluster.Run<Account>(1, script, settings)).Message, StringComparison.Ordinal);
     }
 
-    private static void Trouble(SimulatedCluster cluster)
+    private static void RunWithFaults(SimulatedCluster cluster)
     {
         cluster.StartNemesis();
-        cluster.StartClients(5, static chance => chance.Next(8) switch
+        cluster.StartClients(5, static random => random.Next(8) switch
         {
             0 => new GetBalance(),
-            1 => new Withdraw(chance.Next(1000)),
-            _ => new Deposit(chance.Next(100)),
+            1 => new Withdraw(random.Next(1000)),
+            _ => new Deposit(random.Next(100)),
         });
         cluster.RunFor(20 * Second);
     }
 
-    private static void DepositsInTrouble(SimulatedCluster cluster)
+    private static void DepositWithFaults(SimulatedCluster cluster)
     {
         cluster.StartNemesis();
-        cluster.StartClients(5, static chance => new Deposit(chance.Next(100)));
+        cluster.StartClients(5, static random => new Deposit(random.Next(100)));
         cluster.RunFor(20 * Second);
     }
 
-    private static void Fails<TMachine>(Action<SimulatedCluster> script, params string[] saying)
+    private static void Fails<TMachine>(Action<SimulatedCluster> script, params string[] fragments)
         where TMachine : StateMachineBase =>
-        Fails<TMachine>(script, new SimulatedClusterSettings(), saying);
+        Fails<TMachine>(script, new SimulatedClusterSettings(), fragments);
 
-    private static void Fails<TMachine>(Action<SimulatedCluster> script, SimulatedClusterSettings settings, params string[] saying)
+    private static void Fails<TMachine>(Action<SimulatedCluster> script, SimulatedClusterSettings settings, params string[] fragments)
         where TMachine : StateMachineBase
     {
         var message = Failure<TMachine>(script, settings).Message;
-        Assert.All(saying, said => Assert.Contains(said, message, StringComparison.Ordinal));
+        Assert.All(fragments, fragment => Assert.Contains(fragment, message, StringComparison.Ordinal));
     }
 
     private static SimulationException Failure<TMachine>(Action<SimulatedCluster> script, SimulatedClusterSettings settings, [System.Runtime.CompilerServices.CallerMemberName] string test = "")

@@ -7,7 +7,7 @@ namespace Akka.Smr.TestKit.Tests.Clusters;
 public sealed class TaskTests
 {
     [Fact]
-    public void Who_awaits_a_client_goes_on_within_the_loop() => SimulatedWorld.Run(1, world =>
+    public void Awaiting_a_client_continues_on_the_event_loop_thread() => SimulatedWorld.Run(1, world =>
     {
         var accounts = new SimulatedGroup(world, "accounts", Props.Create<Account>(), ["n1", "n2", "n3"]);
         accounts.Start();

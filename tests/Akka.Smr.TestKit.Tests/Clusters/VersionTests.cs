@@ -13,9 +13,9 @@ public sealed class VersionTests
     private static readonly Props New = Props.Create<Till>();
 
     [Fact]
-    public void The_group_changes_over_once_the_last_member_is_updated() => SimulatedWorld.Run(1, world =>
+    public void Group_switches_version_once_the_last_member_is_upgraded() => SimulatedWorld.Run(1, world =>
     {
-        var group = Found(world, Old);
+        var group = Bootstrap(world, Old);
         Assert.Equal(new Takings(10), group.Ask<Takings>("n1", new Sell(10), Soon));
 
         foreach (var member in group.Members)
@@ -33,18 +33,18 @@ public sealed class VersionTests
     });
 
     [Fact]
-    public void A_member_that_says_so_holds_it_back() => SimulatedWorld.Run(2, world =>
+    public void Version_limit_prevents_the_version_switch() => SimulatedWorld.Run(2, world =>
     {
-        var group = Found(world, New, "akka.smr.group.state-machine-version-limit = 1");
+        var group = Bootstrap(world, New, "akka.smr.group.state-machine-version-limit = 1");
         world.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(1, StatusOf(world, "n1").StateMachineVersion);
         Assert.Equal(new Takings(1), group.Ask<Takings>("n1", new SellCheaply(2), Soon));
     });
 
     [Fact]
-    public void A_member_that_is_down_is_waited_for() => SimulatedWorld.Run(3, world =>
+    public void Version_switch_waits_for_a_member_that_is_down() => SimulatedWorld.Run(3, world =>
     {
-        var group = Found(world, Old);
+        var group = Bootstrap(world, Old);
         foreach (var member in group.Members)
             world[member].Kill();
         group.Start("n1", New);
@@ -58,9 +58,9 @@ public sealed class VersionTests
     });
 
     [Fact]
-    public void A_node_that_comes_back_with_old_code_stops_and_says_so() => SimulatedWorld.Run(4, world =>
+    public void Node_restarted_with_old_code_stops_and_reports_a_fault() => SimulatedWorld.Run(4, world =>
     {
-        var group = Found(world, New);
+        var group = Bootstrap(world, New);
         group.Ask<Takings>("n1", new SellTaxed(2, 1), Soon);
         world["n3"].Kill();
         group.Start("n3", Old);
@@ -74,7 +74,7 @@ public sealed class VersionTests
     });
 
     [Fact]
-    public void All_replicas_change_over_at_one_entry_whatever_befalls_them() => SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
+    public void All_replicas_switch_version_at_the_same_entry_under_random_faults() => SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
     {
         cluster.StartNemesis();
         cluster.StartClients(4, chance => chance.Next(4) switch
@@ -86,7 +86,7 @@ public sealed class VersionTests
         cluster.RunFor(TimeSpan.FromSeconds(10));
     });
 
-    private static SimulatedGroup Found(SimulatedWorld world, Props machine, string further = "")
+    private static SimulatedGroup Bootstrap(SimulatedWorld world, Props machine, string further = "")
     {
         var group = new SimulatedGroup(world, "till", machine, ["n1", "n2", "n3"], ConfigurationFactory.ParseString(further));
         group.Start();

@@ -13,56 +13,56 @@ public sealed class DeterminismCheckTests
     private static readonly object[] Said = [.. Words.OfType<Say>()];
 
     [Fact]
-    public void A_machine_that_keeps_to_the_rules_passes() => DeterminismCheck.Of<Sound>(Words);
+    public void Deterministic_state_machine_passes() => DeterminismCheck.Of<Sound>(Words);
 
     [Fact]
-    public void A_clock_is_found() => Finds<ReadsTheClock>("gives different results in two runs", 1);
+    public void Reading_the_clock_is_detected() => Finds<ReadsTheClock>("gives different results in two runs", 1);
 
     [Fact]
-    public void A_clock_that_counts_seconds_is_found() => Finds<ReadsTheClockBySeconds>("gives different results in two runs", 1);
+    public void Reading_the_clock_in_whole_seconds_is_detected() => Finds<ReadsTheClockBySeconds>("gives different results in two runs", 1);
 
     [Fact]
-    public void New_guids_are_found() => Finds<MakesGuids>("gives different results in two runs", 1);
+    public void New_guids_are_detected() => Finds<MakesGuids>("gives different results in two runs", 1);
 
     [Fact]
-    public void The_culture_is_found()
+    public void Dependence_on_the_culture_is_detected()
     {
         var found = Finds<WritesAsItsThreadDoes>("depends on the culture", 1);
         Assert.Contains("\"1.5\" and \"1,5\"", found, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_order_of_a_set_is_found()
+    public void Dependence_on_HashSet_order_is_detected()
     {
         object[] commands = [new Say("ada"), new Say("bob"), new Say("eve"), new Forget("bob"), new Forget("ada"), new Say("ian")];
         Finds<ShowsTheOrderOfASet>("the order of a HashSet", 6, commands);
     }
 
     [Fact]
-    public void The_order_of_hash_codes_is_found() =>
+    public void Dependence_on_hash_code_order_is_detected() =>
         Finds<ShowsTheOrderOfHashCodes>("hash codes of strings", null, [.. Enumerable.Range(0, 50).Select(static i => new Say($"word {i}"))]);
 
     [Fact]
-    public void What_a_snapshot_forgets_is_found() => Finds<ForgetsInItsSnapshot>("its Snapshot omits", 2);
+    public void State_missing_from_a_snapshot_is_detected() => Finds<ForgetsInItsSnapshot>("its Snapshot omits", 2);
 
     [Fact]
-    public void A_lost_comparer_is_found()
+    public void Lost_comparer_is_detected()
     {
         var found = Finds<LosesAComparer>("the comparer of a collection", 5);
         Assert.Contains("2 and 1", found, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_state_that_is_restored_on_top_of_another_is_found() => Finds<RestoresOnTop>("does not return to its earlier state after a restore", 1);
+    public void Restore_that_does_not_clear_the_old_state_is_detected() => Finds<RestoresOnTop>("does not return to its earlier state after a restore", 1);
 
     [Fact]
-    public void A_time_zone_is_found() => Finds<KnowsItsTimeZone>("depends on the time zone", 1);
+    public void Dependence_on_the_time_zone_is_detected() => Finds<KnowsItsTimeZone>("depends on the time zone", 1);
 
     [Fact]
-    public void A_machine_may_need_arguments() => DeterminismCheck.Of(Props.Create(() => new Greets("hello", 3)), Said);
+    public void State_machine_with_constructor_arguments_can_be_checked() => DeterminismCheck.Of(Props.Create(() => new Greets("hello", 3)), Said);
 
     [Fact]
-    public void What_it_can_not_take_is_named()
+    public void Unhandled_message_type_is_reported()
     {
         var thrown = Assert.Throws<ArgumentException>(() => DeterminismCheck.Of<Sound>(new Say("hello"), "bob"));
         Assert.Contains("Sound has no handler for String", thrown.Message, StringComparison.Ordinal);

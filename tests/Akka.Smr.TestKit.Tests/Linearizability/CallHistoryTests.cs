@@ -14,15 +14,15 @@ public sealed class CallHistoryTests
         _history.Returned(one, 11);
         _history.Returned(other, 10);
         Assert.Equal(2, _history.Done);
-        Assert.Equal(Verdict.Linearizable, _history.Judge());
+        Assert.Equal(Verdict.Linearizable, _history.Check());
     }
 
     [Fact]
-    public void What_was_answered_before_is_seen_by_what_comes_after()
+    public void Read_that_misses_an_earlier_acknowledged_write_is_a_violation()
     {
         _history.Returned(_history.Invoked(1), 1);
         _history.Returned(_history.Invoked(0), 0);
-        Assert.Equal(Verdict.Violated, _history.Judge());
+        Assert.Equal(Verdict.Violated, _history.Check());
     }
 
     [Fact]
@@ -31,22 +31,22 @@ public sealed class CallHistoryTests
         _history.Invoked(5);
         _history.Returned(_history.Invoked(0), 0);
         _history.Returned(_history.Invoked(0), 5);
-        Assert.Equal(Verdict.Linearizable, _history.Judge());
+        Assert.Equal(Verdict.Linearizable, _history.Check());
 
         _history.Returned(_history.Invoked(0), 10);
-        Assert.Equal(Verdict.Violated, _history.Judge());
+        Assert.Equal(Verdict.Violated, _history.Check());
     }
 
     [Fact]
-    public void What_was_refused_has_never_happened()
+    public void Observing_a_refused_call_is_a_violation()
     {
         _history.Refused(_history.Invoked(5));
         _history.Returned(_history.Invoked(0), 5);
-        Assert.Equal(Verdict.Violated, _history.Judge());
+        Assert.Equal(Verdict.Violated, _history.Check());
     }
 
     [Fact]
-    public void Calls_of_another_history_are_turned_away()
+    public void Call_of_another_history_is_rejected()
     {
         var other = new CallHistory<int, string, int>(0, static (sum, _) => (sum, sum));
         Assert.Throws<ArgumentException>(() => _history.Refused(other.Invoked("?")));

@@ -6,55 +6,55 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 internal sealed class CounterClient : UntypedActor, IWithTimers
 {
     private readonly IActorRef _group;
-    private readonly CounterBook _book;
-    private readonly SeededRandom _chance;
+    private readonly BoundedReadChecker _checker;
+    private readonly SeededRandom _random;
     private readonly bool _forgetsBounds;
-    private readonly Func<bool> _goesOn;
-    private Action<ulong> _judge = static _ => { };
+    private readonly Func<bool> _shouldContinue;
+    private Action<ulong> _check = static _ => { };
 
-    public CounterClient(IActorRef group, CounterBook book, SeededRandom chance, bool forgetsBounds, Func<bool> goesOn)
+    public CounterClient(IActorRef group, BoundedReadChecker checker, SeededRandom random, bool forgetsBounds, Func<bool> shouldContinue)
     {
         _group = group;
-        _book = book;
-        _chance = chance;
+        _checker = checker;
+        _random = random;
         _forgetsBounds = forgetsBounds;
-        _goesOn = goesOn;
+        _shouldContinue = shouldContinue;
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Rest();
+    protected override void PreStart() => ScheduleNext();
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case "next" when _chance.Next(4) == 0:
+            case "next" when _random.Next(4) == 0:
                 _group.Tell(new StoreRaise(), Self);
                 break;
             case "next":
-                (var bound, _judge) = _book.Next(_chance);
+                (var bound, _check) = _checker.Next(_random);
                 _group.Tell(_forgetsBounds ? new SmrQuery(new StoreCounter(), ReadConsistency.Local) : new SmrBoundedQuery(new StoreCounter(), bound), Self);
                 break;
             case StoreRaised raised:
-                _book.Raised(raised);
-                Rest();
+                _checker.Raised(raised);
+                ScheduleNext();
                 break;
             case StoreReply reply:
-                _judge(reply.Value);
-                Rest();
+                _check(reply.Value);
+                ScheduleNext();
                 break;
             case Status.Failure { Cause: SmrRejectedException or SmrUnknownOutcomeException }:
-                Rest();
+                ScheduleNext();
                 break;
             default:
                 throw new InvalidOperationException($"A client was answered {message}.");
         }
     }
 
-    private void Rest()
+    private void ScheduleNext()
     {
-        if (_goesOn())
-            Timers.StartSingleTimer("next", "next", TimeSpan.FromMilliseconds(1 + _chance.Next(60)));
+        if (_shouldContinue())
+            Timers.StartSingleTimer("next", "next", TimeSpan.FromMilliseconds(1 + _random.Next(60)));
     }
 }

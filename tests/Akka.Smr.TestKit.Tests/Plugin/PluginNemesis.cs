@@ -6,7 +6,7 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 /// <summary>Injects the faults of a run, chosen by its seed.</summary>
 internal sealed class PluginNemesis(PluginWorld plugin)
 {
-    private readonly SeededRandom _chance = plugin.World.RandomOf("nemesis");
+    private readonly SeededRandom _random = plugin.World.RandomOf("nemesis");
     private readonly List<Action<SimulatedNode, string>> _deck = [];
     private readonly SimulatedWorld _world = plugin.World;
 
@@ -14,13 +14,13 @@ internal sealed class PluginNemesis(PluginWorld plugin)
     private readonly HashSet<ActorSystem> _leaving = [];
 
     /// <summary>The number of injected faults, by name.</summary>
-    public SortedDictionary<string, long> Dealt { get; } = new(StringComparer.Ordinal);
+    public SortedDictionary<string, long> Injected { get; } = new(StringComparer.Ordinal);
 
-    public TimeSpan Pause() => _chance.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+    public TimeSpan Pause() => _random.Next(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
-    public void Strike()
+    public void InjectNext()
     {
-        var node = _world.Nodes[_chance.Next(_world.Nodes.Count)];
+        var node = _world.Nodes[_random.Next(_world.Nodes.Count)];
         switch (node.State)
         {
             case NodeState.Down:
@@ -33,9 +33,9 @@ internal sealed class PluginNemesis(PluginWorld plugin)
                 // Draws without replacement: every fault is injected once before any is repeated.
                 if (_deck.Count == 0)
                     _deck.AddRange([.. Processes(), .. Network(), .. Disks(), .. Group()]);
-                var trouble = _chance.Pick(_deck);
-                _deck.Remove(trouble);
-                trouble(node, _chance.Pick(PluginWorld.Names));
+                var fault = _random.Pick(_deck);
+                _deck.Remove(fault);
+                fault(node, _random.Pick(PluginWorld.Names));
                 break;
         }
     }
@@ -61,25 +61,25 @@ internal sealed class PluginNemesis(PluginWorld plugin)
 
     private Action<SimulatedNode, string>[] Processes() =>
     [
-        (node, _) => Deal("kill", node.Kill),
-        (node, _) => Deal("kill", node.Kill),
-        (node, _) => Deal("leave", () =>
+        (node, _) => Inject("kill", node.Kill),
+        (node, _) => Inject("kill", node.Kill),
+        (node, _) => Inject("leave", () =>
         {
             node.Leave();
             _leaving.Add(node.System);
         }),
-        (node, _) => Deal("power cut", node.Crash),
-        (node, _) => Deal("pause", node.Pause),
-        (node, _) => Deal("clock jump", () => node.Clock.Jump(_chance.Next(TimeSpan.FromHours(-2), TimeSpan.FromHours(2)))),
-        (node, _) => Deal("clock drift", () => node.Clock.Drift(_chance.Next(4000) - 2000)),
+        (node, _) => Inject("power cut", node.Crash),
+        (node, _) => Inject("pause", node.Pause),
+        (node, _) => Inject("clock jump", () => node.Clock.Jump(_random.Next(TimeSpan.FromHours(-2), TimeSpan.FromHours(2)))),
+        (node, _) => Inject("clock drift", () => node.Clock.Drift(_random.Next(4000) - 2000)),
         (node, other) => Pair(node, other, () =>
         {
             if (_world[other].State == NodeState.Down)
                 return;
-            Deal("quarantine", () => node.Quarantine(_world[other]));
+            Inject("quarantine", () => node.Quarantine(_world[other]));
             plugin.Operator.ExpectQuarantine(_world[other]);
         }),
-        (_, _) => Deal("all killed", () =>
+        (_, _) => Inject("all killed", () =>
         {
             foreach (var node in _world.Nodes)
                 node.Kill();
@@ -88,27 +88,27 @@ internal sealed class PluginNemesis(PluginWorld plugin)
 
     private Action<SimulatedNode, string>[] Network() =>
     [
-        (node, _) => Deal("isolation", () => _world.Network.Around(node.Name).Partition()),
-        (node, other) => Pair(node, other, () => Deal("one-way cut", () => _world.Network.OneWay(node.Name, other).Partition())),
-        (_, _) => Deal("heal", () => _world.Network.All.Heal()),
-        (_, _) => Deal("heal", () => _world.Network.All.Heal()),
-        (node, other) => Pair(node, other, () => Deal("reset", () => _world.Network.Between(node.Name, other).Reset())),
-        (node, _) => Deal("loss", () => _world.Network.Around(node.Name).Loss(0.2)),
-        (node, _) => Deal("duplication", () => _world.Network.Around(node.Name).Duplication(0.5)),
-        (node, _) => Deal("slow network", () => _world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _chance.Next(40))))),
+        (node, _) => Inject("isolation", () => _world.Network.Around(node.Name).Partition()),
+        (node, other) => Pair(node, other, () => Inject("one-way cut", () => _world.Network.OneWay(node.Name, other).Partition())),
+        (_, _) => Inject("heal", () => _world.Network.All.Heal()),
+        (_, _) => Inject("heal", () => _world.Network.All.Heal()),
+        (node, other) => Pair(node, other, () => Inject("reset", () => _world.Network.Between(node.Name, other).Reset())),
+        (node, _) => Inject("loss", () => _world.Network.Around(node.Name).Loss(0.2)),
+        (node, _) => Inject("duplication", () => _world.Network.Around(node.Name).Duplication(0.5)),
+        (node, _) => Inject("slow network", () => _world.Network.Around(node.Name).Delay(Latency.LongTail(TimeSpan.Zero, TimeSpan.FromMilliseconds(1 + _random.Next(40))))),
     ];
 
     private Action<SimulatedNode, string>[] Disks() =>
     [
-        (node, _) => Deal("stalled disk", node.Disk.Stall),
-        (node, _) => Deal("disk goes on", node.Disk.Resume),
-        (node, _) => Deal("full disk", node.Disk.Fill),
-        (node, _) => Deal("free disk", node.Disk.Free),
-        (node, _) => Deal("failed write", () => node.Disk.FailNextWrite()),
-        (node, _) => Deal("failed write that lands", () => node.Disk.FailNextWrite(WriteFault.FailsButLands)),
-        (node, _) => Deal("write of unknown outcome", () => node.Disk.FailNextWrite(WriteFault.Unknown)),
-        (node, _) => Deal("rejected write", node.Disk.RejectNextWrite),
-        (node, _) => Deal("failed read", node.Disk.FailNextRead),
+        (node, _) => Inject("stalled disk", node.Disk.Stall),
+        (node, _) => Inject("disk goes on", node.Disk.Resume),
+        (node, _) => Inject("full disk", node.Disk.Fill),
+        (node, _) => Inject("free disk", node.Disk.Free),
+        (node, _) => Inject("failed write", () => node.Disk.FailNextWrite()),
+        (node, _) => Inject("failed write that lands", () => node.Disk.FailNextWrite(WriteFault.FailsButLands)),
+        (node, _) => Inject("write of unknown outcome", () => node.Disk.FailNextWrite(WriteFault.Unknown)),
+        (node, _) => Inject("rejected write", node.Disk.RejectNextWrite),
+        (node, _) => Inject("failed read", node.Disk.FailNextRead),
         (node, _) => Lose(node, "wiped disk", () => plugin.Operator.Wipe(node)),
         (node, _) => Lose(node, "damaged record", () => Damage(node)),
         (node, _) => Lose(node, "power cut in a write", () => Tear(node)),
@@ -126,8 +126,8 @@ internal sealed class PluginNemesis(PluginWorld plugin)
         node.Kill();
         if (node.Disk.PersistenceIds is { Count: > 0 } ids)
         {
-            var id = _chance.Pick(ids);
-            node.Disk.Damage(id, _chance.Pick(node.Disk.EventsOf(id)));
+            var id = _random.Pick(ids);
+            node.Disk.Damage(id, _random.Pick(node.Disk.EventsOf(id)));
             plugin.Operator.ExpectDamage(node);
         }
 
@@ -148,28 +148,28 @@ internal sealed class PluginNemesis(PluginWorld plugin)
             plugin.Operator.ExpectDamage(node);
     }
 
-    private void Lose(SimulatedNode node, string trouble, Action befalls)
+    private void Lose(SimulatedNode node, string fault, Action inject)
     {
         if (PluginWorld.Members.Contains(node.Name) && plugin.Operator.MayLoseDisk)
-            Deal(trouble, befalls);
+            Inject(fault, inject);
     }
 
-    private static void Pair(SimulatedNode node, string other, Action befalls)
+    private static void Pair(SimulatedNode node, string other, Action inject)
     {
         if (node.Name != other)
-            befalls();
+            inject();
     }
 
-    private void Member(SimulatedNode node, string trouble, object message)
+    private void Member(SimulatedNode node, string fault, object message)
     {
         if (PluginWorld.Members.Contains(node.Name))
-            Deal(trouble, () => plugin.TellReplica(node.Name, message));
+            Inject(fault, () => plugin.TellReplica(node.Name, message));
     }
 
-    private void Deal(string trouble, Action befalls)
+    private void Inject(string fault, Action inject)
     {
-        Dealt[trouble] = Dealt.GetValueOrDefault(trouble) + 1;
-        _world.Note(trouble);
-        befalls();
+        Injected[fault] = Injected.GetValueOrDefault(fault) + 1;
+        _world.Note(fault);
+        inject();
     }
 }

@@ -11,16 +11,16 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 internal sealed class PluginOperator(PluginWorld plugin)
 {
     // The active configuration may not be committed yet, so a second disk may be lost only once the first loss is certainly repaired.
-    private static readonly TimeSpan RestAfterLoss = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DelayAfterLoss = TimeSpan.FromSeconds(10);
 
     // A corrupt record may never be read again. The disk is replaced after this time anyway.
-    private static readonly TimeSpan PatienceWithDamage = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReplaceCorruptDiskAfter = TimeSpan.FromSeconds(5);
 
     private readonly SortedSet<string> _quarantined = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _shutOut = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _toRestart = new(StringComparer.Ordinal);
     private string? _lost;
     private bool _isWiped;
-    private bool _isStranger;
+    private bool _isUnknownMember;
     private TimeSpan _replaceAt;
     private TimeSpan _nextLoss;
 
@@ -28,10 +28,10 @@ internal sealed class PluginOperator(PluginWorld plugin)
     public int DamagesFound { get; private set; }
 
     /// <summary>The number of times that a process was notified of its quarantine.</summary>
-    public int QuarantinesHeard { get; private set; }
+    public int QuarantinesReported { get; private set; }
 
     /// <summary>Describes the first replica fault that indicates a bug. Null if there was none.</summary>
-    public string? Complaint { get; private set; }
+    public string? Violation { get; private set; }
 
     /// <summary>True if a disk may be lost now. A group of three tolerates only one loss at a time.</summary>
     public bool MayLoseDisk => _lost is null && plugin.World.Now >= _nextLoss;
@@ -39,13 +39,13 @@ internal sealed class PluginOperator(PluginWorld plugin)
     /// <summary>Restarts a member with an empty disk.</summary>
     public void Wipe(SimulatedNode node)
     {
-        (_lost, _isWiped, _isStranger) = (node.Name, true, true);
+        (_lost, _isWiped, _isUnknownMember) = (node.Name, true, true);
         plugin.Start(node, wiped: true);
     }
 
     /// <summary>Records that a member's disk was corrupted.</summary>
     public void ExpectDamage(SimulatedNode node) =>
-        (_lost, _isWiped, _replaceAt) = (node.Name, false, plugin.World.Now + PatienceWithDamage);
+        (_lost, _isWiped, _replaceAt) = (node.Name, false, plugin.World.Now + ReplaceCorruptDiskAfter);
 
     /// <summary>Records that a process was quarantined and can no longer reach all other nodes.</summary>
     public void ExpectQuarantine(SimulatedNode node) => _quarantined.Add(node.Name);
@@ -54,9 +54,9 @@ internal sealed class PluginOperator(PluginWorld plugin)
     public void Operate()
     {
         var world = plugin.World;
-        foreach (var name in _shutOut)
+        foreach (var name in _toRestart)
             plugin.Start(world[name]);
-        _shutOut.Clear();
+        _toRestart.Clear();
         if (_lost is null)
             return;
         if (!_isWiped)
@@ -79,7 +79,7 @@ internal sealed class PluginOperator(PluginWorld plugin)
     }
 
     /// <summary>Handles an event from a node's event stream.</summary>
-    public void Hear(string node, object happened)
+    public void OnEvent(string node, object happened)
     {
         switch (happened)
         {
@@ -87,21 +87,21 @@ internal sealed class PluginOperator(PluginWorld plugin)
                 MembershipChanged(node, changed);
                 break;
             case SmrReplicaRecovered when node == _lost:
-                _isStranger = false;
+                _isUnknownMember = false;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.NotAMember } when node == _lost:
-                _isStranger = true;
+                _isUnknownMember = true;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged } when plugin.World[node].Disk.IsDamaged:
                 DamagesFound++;
                 _replaceAt = plugin.World.Now;
                 break;
             case SmrReplicaFaulted { Kind: ReplicaFault.StorageDamaged or ReplicaFault.InvariantBroken or ReplicaFault.TwoGroups } faulted:
-                Complaint ??= $"{node} has stopped for no reason ({faulted.Kind}): {faulted.Detail}";
+                Violation ??= $"{node} has stopped for no reason ({faulted.Kind}): {faulted.Detail}";
                 break;
             case ThisActorSystemQuarantinedEvent:
-                QuarantinesHeard++;
-                _shutOut.Add(node);
+                QuarantinesReported++;
+                _toRestart.Add(node);
                 break;
             default:
                 break;
@@ -114,9 +114,9 @@ internal sealed class PluginOperator(PluginWorld plugin)
     /// </summary>
     private void MembershipChanged(string node, SmrMembershipChanged changed)
     {
-        if (!_isWiped || _isStranger || node != _lost || changed.Members.Count != PluginWorld.Members.Count || changed.Members.Any(member => member.Kind != "voter"))
+        if (!_isWiped || _isUnknownMember || node != _lost || changed.Members.Count != PluginWorld.Members.Count || changed.Members.Any(member => member.Kind != "voter"))
             return;
         _lost = null;
-        _nextLoss = plugin.World.Now + RestAfterLoss;
+        _nextLoss = plugin.World.Now + DelayAfterLoss;
     }
 }

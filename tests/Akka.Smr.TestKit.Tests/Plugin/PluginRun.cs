@@ -9,13 +9,13 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 /// </summary>
 internal sealed class PluginRun
 {
-    private static readonly TimeSpan Turmoil = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Convalescence = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan FaultPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromSeconds(90);
 
     private readonly PluginWorld _plugin;
     private readonly PluginNemesis _nemesis;
 
-    private PluginRun(ulong seed, PluginScene scene)
+    private PluginRun(ulong seed, PluginScenario scene)
     {
         _plugin = new PluginWorld(seed, scene);
         _nemesis = new PluginNemesis(_plugin);
@@ -28,13 +28,13 @@ internal sealed class PluginRun
     public SimulationTrace Trace => World.Trace;
 
     /// <summary>Counts, by name, of the faults that were injected, took effect or were detected, and of the checked reads.</summary>
-    public IEnumerable<KeyValuePair<string, long>> Troubles =>
+    public IEnumerable<KeyValuePair<string, long>> FaultCounts =>
     [
-        .. _nemesis.Dealt,
+        .. _nemesis.Injected,
         .. World.Faults,
-        .. _plugin.Counter.Judged,
+        .. _plugin.Counter.Checked,
         new("damage found", _plugin.Operator.DamagesFound),
-        new("quarantine heard", _plugin.Operator.QuarantinesHeard),
+        new("quarantine heard", _plugin.Operator.QuarantinesReported),
     ];
 
     private History History => _plugin.History;
@@ -43,31 +43,31 @@ internal sealed class PluginRun
 
     /// <summary>Runs a seed and checks the result.</summary>
     /// <exception cref="SimulationException">A guarantee was violated.</exception>
-    public static PluginRun Of(ulong seed, PluginScene? scene = null) => SimulatedWorld.Run(() => Play(seed, scene));
+    public static PluginRun Of(ulong seed, PluginScenario? scene = null) => SimulatedWorld.Run(() => Run(seed, scene));
 
-    private static PluginRun Play(ulong seed, PluginScene? scene)
+    private static PluginRun Run(ulong seed, PluginScenario? scene)
     {
-        var run = new PluginRun(seed, scene ?? new PluginScene());
+        var run = new PluginRun(seed, scene ?? new PluginScenario());
         try
         {
-            run.All();
+            run.Execute();
             return run;
         }
         catch (Exception failure) when (!failure.Message.StartsWith("Seed ", StringComparison.Ordinal))
         {
-            throw run.Broken($"{failure.GetType().Name}: {failure.Message}", failure);
+            throw run.Failure($"{failure.GetType().Name}: {failure.Message}", failure);
         }
     }
 
-    private void All()
+    private void Execute()
     {
         foreach (var node in World.Nodes)
             _plugin.Start(node);
         World.RunUntil(() => History.Done > 10, TimeSpan.FromSeconds(30));
-        var end = World.Now + Turmoil;
+        var end = World.Now + FaultPeriod;
         while (World.Now < end)
         {
-            _nemesis.Strike();
+            _nemesis.InjectNext();
             World.RunFor(_nemesis.Pause());
             Operate();
         }
@@ -75,26 +75,26 @@ internal sealed class PluginRun
         _nemesis.Heal();
         AwaitService();
         AwaitAgreement();
-        if (PluginJudge.Judge(_plugin) is { } wrong)
-            throw Broken(wrong);
+        if (PluginChecker.Check(_plugin) is { } wrong)
+            throw Failure(wrong);
     }
 
     private void Operate()
     {
         _plugin.Operator.Operate();
-        if (_plugin.Operator.Complaint is { } complaint)
-            throw Broken(complaint);
+        if (_plugin.Operator.Violation is { } violation)
+            throw Failure(violation);
     }
 
     /// <summary>Waits until the group serves again and every client has received a reply or has stopped.</summary>
     private void AwaitService()
     {
         var before = History.Done;
-        var deadline = World.Now + Convalescence;
+        var deadline = World.Now + RecoveryTimeout;
         while (History.Done < before + 20)
         {
             if (World.Now > deadline)
-                throw Broken($"the group does not serve after healing: {DescribeReplicas()}");
+                throw Failure($"the group does not serve after healing: {DescribeReplicas()}");
             Operate();
             World.RunFor(TimeSpan.FromMilliseconds(500));
         }
@@ -108,14 +108,14 @@ internal sealed class PluginRun
     /// <summary>Waits until all replicas are healthy and have applied the same entries.</summary>
     private void AwaitAgreement()
     {
-        var deadline = World.Now + Convalescence;
+        var deadline = World.Now + RecoveryTimeout;
         while (true)
         {
             var statuses = Statuses();
             if (statuses.All(status => status.IsHealthy && status.AppliedIndex == status.LastLogIndex && status.AppliedIndex == statuses[0].AppliedIndex))
                 return;
             if (World.Now > deadline)
-                throw Broken($"the replicas do not agree after healing: {DescribeReplicas()}");
+                throw Failure($"the replicas do not agree after healing: {DescribeReplicas()}");
             Operate();
             World.RunFor(TimeSpan.FromMilliseconds(500));
         }
@@ -129,6 +129,6 @@ internal sealed class PluginRun
     private static string Describe(GroupStatus status) =>
         $"{status.Node} {status.Role} term {status.Term} applied {status.AppliedIndex} of {status.LastLogIndex} {status.Fault}";
 
-    private SimulationException Broken(string what, Exception? cause = null) =>
+    private SimulationException Failure(string what, Exception? cause = null) =>
         new($"Seed {World.Seed} (SMR_PLUGIN_FROM={World.Seed} SMR_PLUGIN_SEEDS=1 repeats it): {what}.", cause) { Trace = Trace };
 }

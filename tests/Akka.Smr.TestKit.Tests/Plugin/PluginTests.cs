@@ -13,7 +13,7 @@ public sealed class PluginTests(ITestOutputHelper output)
     private const int SoakSeeds = 200;
 
     // Injecting a fault proves nothing unless it took effect and the responsible component detected it.
-    private static readonly string[] AllTroubles =
+    private static readonly string[] AllFaults =
     [
         "all killed", "clock drifts", "clock jumped", "connection reset", "damage found", "disk full", "disk too slow", "frame held back",
         "kill", "left in good order", "message repeated", "own writes read", "packet lost", "past state gone", "past state read", "pause", "power cut", "quarantine", "quarantine heard", "read failed", "read stalled", "recent state read",
@@ -22,36 +22,36 @@ public sealed class PluginTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    public void Whole_nodes_keep_their_promises_under_every_seed()
+    public void Complete_nodes_keep_all_guarantees_under_every_seed()
     {
         var chosen = Soak.Number("SMR_PLUGIN_SEEDS");
         var seeds = chosen ?? Soak.Seeds(RegularSeeds, SoakSeeds);
         var needsCoverage = chosen is null or >= SoakSeeds;
         var from = Environment.GetEnvironmentVariable("SMR_PLUGIN_FROM") is { Length: > 0 } first ? ulong.Parse(first, null) : 1;
-        var troubles = new SortedDictionary<string, long>(StringComparer.Ordinal);
+        var faults = new SortedDictionary<string, long>(StringComparer.Ordinal);
         var done = 0L;
         var played = 0;
 
         // A regular run continues until it has covered every fault.
-        for (; played < seeds || (needsCoverage && played < SoakSeeds && !AllTroubles.All(IsCovered)); played++)
+        for (; played < seeds || (needsCoverage && played < SoakSeeds && !AllFaults.All(IsCovered)); played++)
         {
             var run = PluginRun.Of(from + (ulong)played);
             done += run.Done;
-            foreach (var (trouble, count) in run.Troubles)
-                troubles[trouble] = troubles.GetValueOrDefault(trouble) + count;
+            foreach (var (fault, count) in run.FaultCounts)
+                faults[fault] = faults.GetValueOrDefault(fault) + count;
         }
 
-        output.WriteLine($"{played} seeds, {done} operations; {string.Join(", ", troubles.Select(pair => $"{pair.Key} {pair.Value}"))}");
+        output.WriteLine($"{played} seeds, {done} operations; {string.Join(", ", faults.Select(pair => $"{pair.Key} {pair.Value}"))}");
         if (needsCoverage)
-            Assert.DoesNotContain(AllTroubles, trouble => !IsCovered(trouble));
+            Assert.DoesNotContain(AllFaults, fault => !IsCovered(fault));
 
-        bool IsCovered(string trouble) => troubles.GetValueOrDefault(trouble) > 0;
+        bool IsCovered(string fault) => faults.GetValueOrDefault(fault) > 0;
     }
 
     [Fact]
-    public void A_seed_has_one_run()
+    public void Same_seed_gives_the_same_run()
     {
-        var (one, other) = (PluginRun.Of(3, new PluginScene { KeepsText = true }), PluginRun.Of(3, new PluginScene { KeepsText = true }));
+        var (one, other) = (PluginRun.Of(3, new PluginScenario { KeepsText = true }), PluginRun.Of(3, new PluginScenario { KeepsText = true }));
         Assert.Null(SimulationTrace.FirstDifference(one.Trace, other.Trace));
         Assert.NotEqual(one.Trace.Hash, PluginRun.Of(4).Trace.Hash);
     }
@@ -60,24 +60,24 @@ public sealed class PluginTests(ITestOutputHelper output)
     public async Task A_seed_has_the_same_run_in_another_process()
     {
         // String hash codes differ between processes, and so does everything that depends on the order of a dictionary.
-        var there = await Program.RunElsewhere("plugin", 5);
+        var there = await Program.RunInChildProcess("plugin", 5);
         Assert.Equal(Program.Describe(PluginRun.Of(5).Trace), there);
     }
 
     [Fact]
-    public void A_stale_read_is_seen() => SomeSeedFails(new PluginScene { Read = ReadConsistency.Local }, "the history of key");
+    public void Stale_read_is_detected() => SomeSeedFails(new PluginScenario { Read = ReadConsistency.Local }, "the history of key");
 
     [Fact]
-    public void A_read_older_than_its_bound_is_seen() => SomeSeedFails(new PluginScene { ClientsForgetBounds = true }, "who asked for");
+    public void Read_older_than_its_bound_is_detected() => SomeSeedFails(new PluginScenario { ClientsForgetBounds = true }, "who asked for");
 
     [Fact]
-    public void A_command_that_is_run_twice_is_seen() => SomeSeedFails(new PluginScene { ClientsRepeatBlindly = true }, "was run", "the history of key");
+    public void Command_applied_twice_is_detected() => SomeSeedFails(new PluginScenario { ClientsRepeatBlindly = true }, "was run", "the history of key");
 
     [Fact]
-    public void A_state_machine_that_differs_on_one_node_is_seen() =>
-        SomeSeedFails(new PluginScene { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) }, "do not agree", "digests differ", "the history of key");
+    public void State_machine_that_differs_on_one_node_is_detected() =>
+        SomeSeedFails(new PluginScenario { Machine = static node => Props.Create(() => new Store(node == "n2" ? 1UL : 0UL)) }, "do not agree", "digests differ", "the history of key");
 
-    private static void SomeSeedFails(PluginScene scene, params string[] verdicts)
+    private static void SomeSeedFails(PluginScenario scene, params string[] verdicts)
     {
         for (var seed = 1UL; seed <= 20; seed++)
         {

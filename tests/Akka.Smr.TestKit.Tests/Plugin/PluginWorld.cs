@@ -10,21 +10,21 @@ namespace Akka.Smr.TestKit.Tests.Plugin;
 internal sealed class PluginWorld
 {
     public const string Group = "store";
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
 
     private const int ClientsPerNode = 2;
 
-    private readonly PluginScene _scene;
+    private readonly PluginScenario _scene;
     private readonly Dictionary<string, IActorRef> _groups = [];
 
-    public PluginWorld(ulong seed, PluginScene scene)
+    public PluginWorld(ulong seed, PluginScenario scene)
     {
         _scene = scene;
         World = new SimulatedWorld(seed, scene.KeepsText);
         foreach (var name in Names)
             World.AddNode(name, ConfigurationOf(name));
         Operator = new PluginOperator(this);
-        Counter = new CounterBook(World);
+        Counter = new BoundedReadChecker(World);
     }
 
     /// <summary>The nodes with a replica.</summary>
@@ -39,7 +39,7 @@ internal sealed class PluginWorld
 
     public History History { get; } = new();
 
-    public CounterBook Counter { get; }
+    public BoundedReadChecker Counter { get; }
 
     /// <summary>If true, clients send no more requests.</summary>
     public bool IsOver { get; set; }
@@ -47,7 +47,7 @@ internal sealed class PluginWorld
     public void Start(SimulatedNode node, bool wiped = false)
     {
         var system = node.Restart(wiped);
-        var listener = system.ActorOf(Props.Create(() => new Listener(node.Name, Operator.Hear)));
+        var listener = system.ActorOf(Props.Create(() => new Listener(node.Name, Operator.OnEvent)));
         foreach (var type in (Type[])[typeof(SmrMembershipChanged), typeof(SmrReplicaFaulted), typeof(SmrReplicaRecovered), typeof(ThisActorSystemQuarantinedEvent)])
             system.EventStream.Subscribe(listener, type);
         var isMember = Members.Contains(node.Name);
@@ -59,21 +59,21 @@ internal sealed class PluginWorld
         for (var i = 0; i < ClientsPerNode; i++)
         {
             var session = $"{node.Name}-{World.Now.Ticks}-{i}";
-            var chance = World.RandomOf(session);
-            system.ActorOf(Props.Create(() => new StoreClient(group, History, chance, session, _scene.ClientsRepeatBlindly, () => !IsOver)));
+            var random = World.RandomOf(session);
+            system.ActorOf(Props.Create(() => new StoreClient(group, History, random, session, _scene.ClientsRepeatBlindly, () => !IsOver)));
         }
 
-        var luck = World.RandomOf($"{node.Name}-{World.Now.Ticks}-counter");
-        system.ActorOf(Props.Create(() => new CounterClient(group, Counter, luck, _scene.ClientsForgetBounds, () => !IsOver)));
+        var counterRandom = World.RandomOf($"{node.Name}-{World.Now.Ticks}-counter");
+        system.ActorOf(Props.Create(() => new CounterClient(group, Counter, counterRandom, _scene.ClientsForgetBounds, () => !IsOver)));
     }
 
-    public T AskGroup<T>(string node, object question) => World.RunUntil(_groups[node].Ask<T>(question), Patience);
+    public T AskGroup<T>(string node, object question) => World.RunUntil(_groups[node].Ask<T>(question), AskTimeout);
 
     /// <summary>Queries the counter as of a past log index.</summary>
     public SmrResult<StoreReply> AskPast(string node, long index) =>
-        World.RunUntil(Smr.Get(World[node].System).Client(Group).Query<StoreReply>(new StoreCounter(), new StateAt(index)), Patience);
+        World.RunUntil(Smr.Get(World[node].System).Client(Group).Query<StoreReply>(new StoreCounter(), new StateAt(index)), AskTimeout);
 
-    public T AskReplica<T>(string node, object question) => World.RunUntil(Replica(node).Ask<T>(question), Patience);
+    public T AskReplica<T>(string node, object question) => World.RunUntil(Replica(node).Ask<T>(question), AskTimeout);
 
     public void TellReplica(string node, object message) => Replica(node).Tell(message, ActorRefs.NoSender);
 
@@ -114,8 +114,8 @@ internal sealed class PluginWorld
     private static IEnumerable<Type> StoreTypes =>
         [typeof(StoreCommand), typeof(StoreFailure), typeof(StoreQuery), typeof(StoreRuns), typeof(StoreRaise), typeof(StoreRaised), typeof(StoreCounter), typeof(StoreReply), typeof(StoreRunsReply), typeof(StorePart)];
 
-    private sealed class Listener(string node, Action<string, object> heard) : UntypedActor
+    private sealed class Listener(string node, Action<string, object> onEvent) : UntypedActor
     {
-        protected override void OnReceive(object message) => heard(node, message);
+        protected override void OnReceive(object message) => onEvent(node, message);
     }
 }

@@ -16,22 +16,22 @@ public sealed class ReplacementTests
     [InlineData(4)]
     [InlineData(5)]
     [InlineData(6)]
-    public void A_disk_that_is_lost_while_it_is_being_added_is_replaced_in_its_turn(ulong seed) =>
+    public void Replacement_disk_that_is_lost_while_being_added_is_replaced_again(ulong seed) =>
         Assert.Equal(PluginWorld.Members.Count, SimulatedWorld.Run(() => MembersAfterTwoLosses(seed)));
 
     private static int MembersAfterTwoLosses(ulong seed)
     {
-        var plugin = new PluginWorld(seed, new PluginScene());
+        var plugin = new PluginWorld(seed, new PluginScenario());
         var world = plugin.World;
         foreach (var node in world.Nodes)
             plugin.Start(node);
         world.RunUntil(() => plugin.History.Done > 10, TimeSpan.FromSeconds(30));
 
         // A node with high latency catches up slowly.
-        var way = world.Network.Around("n1").Delay(Latency.Of(TimeSpan.FromMilliseconds(300)));
+        var links = world.Network.Around("n1").Delay(Latency.Of(TimeSpan.FromMilliseconds(300)));
         plugin.Operator.Wipe(world["n1"]);
         Operate(plugin, () => Status(plugin, "n2").Members.Count > PluginWorld.Members.Count);
-        way.Delay(Latency.Of(TimeSpan.FromMilliseconds(1)));
+        links.Delay(Latency.Of(TimeSpan.FromMilliseconds(1)));
         plugin.Operator.Wipe(world["n1"]);
         Operate(plugin, () => PluginWorld.Members.All(name => Status(plugin, name) is { IsHealthy: true, Members.Count: 3 }));
         return Status(plugin, "n1").Members.Count;

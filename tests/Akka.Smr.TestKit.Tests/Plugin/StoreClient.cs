@@ -13,23 +13,23 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
 
     private readonly IActorRef _group;
     private readonly History _history;
-    private readonly SeededRandom _chance;
+    private readonly SeededRandom _random;
     private readonly string _session;
     private readonly bool _repeatsBlindly;
-    private readonly Func<bool> _goesOn;
+    private readonly Func<bool> _shouldContinue;
     private Operation? _asked;
     private StoreFailure? _failure;
     private object? _message;
     private long _sequence;
 
-    public StoreClient(IActorRef group, History history, SeededRandom chance, string session, bool repeatsBlindly, Func<bool> goesOn)
+    public StoreClient(IActorRef group, History history, SeededRandom random, string session, bool repeatsBlindly, Func<bool> shouldContinue)
     {
         _group = group;
         _history = history;
-        _chance = chance;
+        _random = random;
         _session = session;
         _repeatsBlindly = repeatsBlindly;
-        _goesOn = goesOn;
+        _shouldContinue = shouldContinue;
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -57,7 +57,7 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
                 Refused();
                 break;
             case Status.Failure { Cause: SmrUnknownOutcomeException unknown }:
-                Unsure(unknown.Reason);
+                OnUnknownOutcome(unknown.Reason);
                 break;
             default:
                 throw new InvalidOperationException($"A client was answered {message}.");
@@ -68,22 +68,22 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
     private void Refused()
     {
         if (_message is SmrCommand && _asked is not null)
-            Again();
+            Retry();
         else
             Answered(Outcome.Refused, 0);
     }
 
-    private void Unsure(UnknownReason reason)
+    private void OnUnknownOutcome(UnknownReason reason)
     {
         if ((_message is SmrCommand || _repeatsBlindly) && _asked is not null && reason == UnknownReason.TimedOut)
-            Again();
+            Retry();
         else
             Answered(Outcome.Unknown, 0);
     }
 
-    private void Again()
+    private void Retry()
     {
-        if (_goesOn())
+        if (_shouldContinue())
             Later("again");
     }
 
@@ -98,16 +98,16 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
     {
         _asked = null;
         _failure = null;
-        if (_goesOn())
+        if (_shouldContinue())
             Later("next");
     }
 
-    private void Later(string what) => Timers.StartSingleTimer(what, what, TimeSpan.FromMilliseconds(1 + _chance.Next(120)));
+    private void Later(string what) => Timers.StartSingleTimer(what, what, TimeSpan.FromMilliseconds(1 + _random.Next(120)));
 
     private void Ask()
     {
-        var key = _chance.Next(Keys);
-        if (_chance.Next(40) == 0)
+        var key = _random.Next(Keys);
+        if (_random.Next(40) == 0)
         {
             _failure = new StoreFailure(_history.NextId(), key);
             _message = _failure;
@@ -117,10 +117,10 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
             var operation = new Operation
             {
                 Id = _history.NextId(),
-                Kind = (OperationKind)_chance.Next(4),
+                Kind = (OperationKind)_random.Next(4),
                 Key = key,
-                Argument = 1 + (ulong)_chance.Next(1_000_000),
-                Expected = (ulong)_chance.Next(2),
+                Argument = 1 + (ulong)_random.Next(1_000_000),
+                Expected = (ulong)_random.Next(2),
             };
             _asked = operation;
             _message = operation.Kind == OperationKind.Get
@@ -133,5 +133,5 @@ internal sealed class StoreClient : UntypedActor, IWithTimers
     }
 
     private object InSession(StoreCommand command) =>
-        _chance.Next(2) == 0 ? command : new SmrCommand(command, _session, ++_sequence);
+        _random.Next(2) == 0 ? command : new SmrCommand(command, _session, ++_sequence);
 }

@@ -18,7 +18,7 @@ public sealed class BreakerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_snapshot_store_that_is_well_again_is_used_again_after_a_second(bool isAsSimulated)
+    public void Circuit_breaker_of_a_recovered_snapshot_store_closes_after_a_second(bool isAsSimulated)
     {
         var world = new SimulatedWorld(1);
         var node = world.AddNode("n1", isAsSimulated ? SimulatedGroup.NodeSettings : SmrDefaults.Config);

@@ -21,7 +21,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void What_is_stored_is_there_after_a_restart()
+    public void Stored_events_survive_a_restart()
     {
         Store(NewLedger(), 1, 2, 3);
         _node.Restart();
@@ -51,7 +51,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void Numbers_go_on_after_all_events_were_deleted()
+    public void Sequence_numbers_continue_after_all_events_were_deleted()
     {
         var ledger = NewLedger();
         Store(ledger, 1, 2);
@@ -64,7 +64,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void Of_two_writers_of_one_id_the_second_fails()
+    public void Second_writer_of_the_same_persistence_id_fails()
     {
         var (first, second) = (NewLedger(), NewLedger());
         foreach (var ledger in new[] { first, second }) Assert.Empty(_world.RunUntil(ledger.Ask<long[]>("all"), Second));
@@ -76,7 +76,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void A_write_takes_the_time_the_disk_takes()
+    public void Write_completes_after_the_write_latency()
     {
         _node.Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(700));
         var ledger = NewLedger();
@@ -102,7 +102,7 @@ public sealed class DiskTests
     [Theory]
     [InlineData(WriteFault.Fails, new[] { 1L })]
     [InlineData(WriteFault.FailsButLands, new[] { 1L, 2L })]
-    public void A_failed_write_stops_the_actor_and_leaves_what_the_knob_says(WriteFault fault, long[] left)
+    public void Failed_write_stops_the_actor_and_is_stored_or_not_according_to_the_fault(WriteFault fault, long[] left)
     {
         var ledger = NewLedger();
         Store(ledger, 1);
@@ -135,7 +135,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void A_rejected_write_is_told_and_the_actor_lives()
+    public void Rejected_write_is_reported_and_the_actor_keeps_running()
     {
         var ledger = NewLedger();
         Store(ledger, 1);
@@ -148,7 +148,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void A_full_disk_takes_nothing_until_it_is_freed()
+    public void Full_disk_accepts_no_writes_until_it_is_freed()
     {
         Store(NewLedger(), 1);
         _node.Disk.Fill();
@@ -182,7 +182,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void A_damaged_event_is_not_what_was_written()
+    public void Corrupted_event_is_not_replayed_as_written()
     {
         Store(NewLedger(), 1111, 2222, 3333);
         _node.Disk.Damage("ledger", 2);
@@ -242,7 +242,7 @@ public sealed class DiskTests
     }
 
     [Fact]
-    public void A_killed_process_leaves_even_what_was_not_flushed()
+    public void Unflushed_writes_survive_a_process_kill()
     {
         _node.Disk.AcknowledgesUnflushed = true;
         _node.Disk.FlushLag = Latency.Of(TimeSpan.FromHours(1));

@@ -11,7 +11,7 @@ public class LoopTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Fact]
-    public void An_answer_comes_inside_the_loop_and_not_before_it_runs()
+    public void Reply_arrives_only_when_the_event_loop_runs()
     {
         var world = new SimulatedWorld(1);
         var echo = world.AddNode("n1").Start().ActorOf(Props.Create(() => new Echo()), "echo");
@@ -100,7 +100,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void Actors_that_keep_each_other_busy_for_ever_are_found_out()
+    public void Livelock_is_detected()
     {
         var world = new SimulatedWorld(1) { MaxStepsPerInstant = 1000 };
         var node = world.AddNode("n1");
@@ -113,7 +113,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void Another_thread_is_turned_away()
+    public void Access_from_another_thread_fails_the_run()
     {
         var world = new SimulatedWorld(1);
         var echo = world.AddNode("n1").Start().ActorOf(Props.Create(() => new Echo()));
@@ -128,7 +128,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void What_actors_log_stands_in_the_trace()
+    public void Log_messages_appear_in_the_trace()
     {
         var world = new SimulatedWorld(1, keepsText: true);
         var system = world.AddNode("n1", ConfigurationFactory.ParseString("akka.loglevel = INFO")).Start();
@@ -139,7 +139,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void A_coordinated_shutdown_runs_in_virtual_time_and_lets_the_node_start_anew()
+    public void Coordinated_shutdown_runs_in_virtual_time_and_the_node_can_restart()
     {
         var world = new SimulatedWorld(1);
         var node = world.AddNode("n1");
@@ -169,7 +169,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void What_a_timer_of_the_shutdown_throws_ends_the_run()
+    public void Exception_in_a_timer_during_shutdown_fails_the_run()
     {
         var world = new SimulatedWorld(1);
         var node = world.AddNode("n1");
@@ -186,7 +186,7 @@ public class LoopTests
     }
 
     [Fact]
-    public void A_node_of_the_plugin_that_is_held_up_while_it_leaves_sets_no_real_timer()
+    public void Plugin_node_paused_during_shutdown_starts_no_real_timer()
     {
         var world = new SimulatedWorld(1);
         var config = ConfigurationFactory.ParseString("""akka.smr { hand-over-timeout = 25 ms, groups.g.members = ["n9=akka.tcp://sim@n9:2552"] }""");

@@ -20,7 +20,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void Nodes_talk_by_their_names()
+    public void Nodes_are_addressed_by_their_names()
     {
         Assert.Equal("hello", Ask("n1", "n2", "hello"));
         Assert.Equal("akka.tcp://sim@n2:2552", ((ExtendedActorSystem)_world["n2"].System).Provider.DefaultAddress.ToString());
@@ -30,7 +30,7 @@ public class NetworkTests
     [InlineData("hostname = 0.0.0.0, port = 4711", "other:4711")]
     [InlineData("hostname = inside, public-hostname = outside, port = 1, public-port = 2", "outside:2")]
     [InlineData("port = 0", "other:49152")]
-    public void Nodes_are_reached_where_their_configuration_says(string transport, string address)
+    public void Nodes_are_reachable_at_their_configured_address(string transport, string address)
     {
         var config = ConfigurationFactory.ParseString($"akka.remote.dot-netty.tcp {{ {transport} }}").WithFallback(Configuration);
         _world.AddNode("other", config).Start().ActorOf(Props.Create(() => new Echo()), "echo");
@@ -52,7 +52,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void Messages_of_one_sender_keep_their_order_however_the_delays_fall()
+    public void Messages_of_one_sender_keep_their_order_under_random_delays()
     {
         _world.Network.All.Delay(Latency.Between(TimeSpan.Zero, Second)).Loss(0.05);
         var received = Collect("n2");
@@ -79,7 +79,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_partition_swallows_silently_and_what_stood_still_arrives_after_it()
+    public void Partition_holds_messages_silently_and_delivers_them_after_healing()
     {
         var received = Collect("n2");
         Ask("n1", "n2", "connect");
@@ -107,7 +107,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_partial_partition_leaves_the_bridge()
+    public void Partial_partition_leaves_a_third_node_connected_to_both_sides()
     {
         _world.Network.Between("n1", "n2").Partition();
         Assert.Equal("?", Ask("n1", "n3", "?"));
@@ -116,7 +116,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void Islands_are_cut_from_each_other_only()
+    public void Partition_between_node_sets_keeps_each_set_connected()
     {
         _world.Network.Across(["n1"], ["n2", "n3"]).Partition();
         Assert.Equal("?", Ask("n2", "n3", "?"));
@@ -127,7 +127,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_reset_is_heard_on_both_sides_and_the_gate_follows()
+    public void Connection_reset_is_seen_on_both_sides_and_gates_the_association()
     {
         var (atOne, atTwo) = (LossesSeenBy("n1"), LossesSeenBy("n2"));
 
@@ -150,7 +150,7 @@ public class NetworkTests
     [Theory]
     [InlineData(0.0, new[] { "one", "two", "three" })]
     [InlineData(1.0, new[] { "one", "two", "three", "one", "two" })]
-    public void What_had_arrived_before_a_reset_may_arrive_once_more_after_it(double probability, string[] expected)
+    public void Messages_delivered_before_a_reset_may_be_duplicated_after_it(double probability, string[] expected)
     {
         _world.Network.OneWay("n1", "n2").Duplication(probability);
         var received = Collect("n2");
@@ -164,7 +164,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void Lost_packets_cost_time_and_a_line_that_loses_everything_its_connections()
+    public void Packet_loss_adds_delay_and_total_loss_breaks_the_connection()
     {
         Ask("n1", "n2", "connect");
         var lost = LossesSeenBy("n1");
@@ -182,7 +182,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_killed_process_is_heard_of_at_once_and_a_crashed_machine_not_before_it_is_back()
+    public void Process_kill_is_noticed_at_once_and_a_machine_crash_only_after_its_restart()
     {
         var lost = LossesSeenBy("n1");
         Ask("n1", "n2", "connect");
@@ -211,7 +211,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_paused_node_takes_what_was_sent_when_it_resumes()
+    public void Paused_node_receives_pending_messages_when_it_resumes()
     {
         Ask("n1", "n2", "connect");
         var received = Collect("n2");
@@ -225,7 +225,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void A_paused_node_accepts_nobody_until_it_resumes()
+    public void Paused_node_accepts_no_connections_until_it_resumes()
     {
         _world["n2"].Pause();
         var answer = Ref("n1", "n2", "echo").Ask<string>("?");
@@ -236,7 +236,7 @@ public class NetworkTests
     }
 
     [Fact]
-    public void Who_does_not_answer_is_given_up_when_the_retransmissions_end()
+    public void Connection_to_an_unresponsive_node_fails_after_the_retransmission_timeout()
     {
         var lost = LossesSeenBy("n1");
         Ask("n1", "n2", "connect");

@@ -39,7 +39,7 @@ public class NodeTests
     }
 
     [Fact]
-    public void A_restarted_node_is_a_new_system_with_other_chance()
+    public void Restarted_node_is_a_new_actor_system_with_different_actor_uids()
     {
         var first = _node.System.ActorOf(Props.Create(() => new Echo()), "echo");
         _node.Restart();
@@ -50,7 +50,7 @@ public class NodeTests
     }
 
     [Fact]
-    public void A_paused_process_stands_still_while_its_clocks_go_on()
+    public void Paused_process_runs_nothing_while_its_clocks_advance()
     {
         var received = new List<object>();
         var collector = NewCollector(received);
@@ -99,7 +99,7 @@ public class NodeTests
     }
 
     [Fact]
-    public void The_wall_clock_jumps_and_timers_do_not_care()
+    public void Wall_clock_jump_does_not_affect_timers()
     {
         var received = new List<object>();
         var scheduler = _node.System.Scheduler;
@@ -127,7 +127,7 @@ public class NodeTests
     }
 
     [Fact]
-    public void Late_threads_let_timers_get_ahead()
+    public void Delayed_threads_let_timers_overtake_messages()
     {
         _node.DelayThreads(1, Latency.Of(Second));
         var received = new List<object>();

@@ -6,7 +6,7 @@ namespace Akka.Smr.TestKit.Tests.Runtime;
 public class RandomTests
 {
     [Fact]
-    public void The_sequence_of_a_seed_is_the_published_one_for_ever()
+    public void Sequence_of_a_seed_never_changes()
     {
         var random = new SeededRandom(0);
         Assert.Equal(11091344671253066420UL, random.NextUInt64());
@@ -33,9 +33,9 @@ public class RandomTests
     [InlineData(0.0, 0, 0)]
     [InlineData(0.25, 2300, 2700)]
     [InlineData(1.0, 10000, 10000)]
-    public void A_probability_is_met(double probability, int least, int most)
+    public void Chance_is_true_with_the_given_probability(double probability, int min, int max)
     {
         var random = new SeededRandom(7);
-        Assert.InRange(Enumerable.Range(0, 10000).Count(_ => random.Chance(probability)), least, most);
+        Assert.InRange(Enumerable.Range(0, 10000).Count(_ => random.Chance(probability)), min, max);
     }
 }

@@ -14,29 +14,29 @@ public class ReplayTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(SeedsFrom), 1)]
-    public void Five_nodes_in_upheaval_replay_event_by_event(ulong seed)
+    public void Five_nodes_under_random_faults_replay_event_by_event(ulong seed)
     {
-        var (one, other) = (Upheaval.Of(seed, keepsText: true), Upheaval.Of(seed, keepsText: true));
+        var (one, other) = (ClusterFaultRun.Of(seed, keepsText: true), ClusterFaultRun.Of(seed, keepsText: true));
 
         Assert.Null(SimulationTrace.FirstDifference(one.Trace, other.Trace));
-        Assert.Equal(5, one.MostMembers);
+        Assert.Equal(5, one.MaxMembers);
         output.WriteLine($"seed {seed}: {one.Trace.Count} events, {one.Acknowledged.Values.Sum(numbers => numbers.Count)} writes acknowledged; {string.Join(", ", one.World.Faults)}");
     }
 
     [Fact]
     public async Task Another_process_has_the_same_run()
     {
-        var there = await Program.RunElsewhere("upheaval", 4);
-        Assert.Equal(Program.Describe(Upheaval.Of(4).Trace), there);
+        var there = await Program.RunInChildProcess("upheaval", 4);
+        Assert.Equal(Program.Describe(ClusterFaultRun.Of(4).Trace), there);
     }
 
     [Fact]
-    public void Different_seeds_have_different_runs() => Assert.NotEqual(Upheaval.Of(5).Trace.Hash, Upheaval.Of(6).Trace.Hash);
+    public void Different_seeds_have_different_runs() => Assert.NotEqual(ClusterFaultRun.Of(5).Trace.Hash, ClusterFaultRun.Of(6).Trace.Hash);
 
     [Fact]
-    public void A_choice_that_does_not_come_from_the_seed_shows()
+    public void Randomness_that_does_not_come_from_the_seed_makes_traces_differ()
     {
-        static Upheaval Leaking() => Upheaval.Of(7, keepsText: true, number => Random.Shared.Next(1000) == 0 ? number + 5 : number);
+        static ClusterFaultRun Leaking() => ClusterFaultRun.Of(7, keepsText: true, number => Random.Shared.Next(1000) == 0 ? number + 5 : number);
         var difference = SimulationTrace.FirstDifference(Leaking().Trace, Leaking().Trace);
 
         Assert.NotNull(difference);
@@ -45,9 +45,9 @@ public class ReplayTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(SeedsFrom), 11)]
-    public void Nothing_that_was_acknowledged_is_lost_in_the_upheaval(ulong seed)
+    public void No_acknowledged_write_is_lost_under_random_faults(ulong seed)
     {
-        foreach (var (acknowledged, stored) in Upheaval.Of(seed).Ledgers)
+        foreach (var (acknowledged, stored) in ClusterFaultRun.Of(seed).Ledgers)
         {
             Assert.NotEmpty(acknowledged);
             Assert.Empty(acknowledged.Except(stored));

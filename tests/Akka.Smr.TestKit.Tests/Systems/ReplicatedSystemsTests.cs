@@ -8,7 +8,7 @@ namespace Akka.Smr.TestKit.Tests.Systems;
 public sealed class ReplicatedSystemsTests
 {
     [Fact]
-    public async Task A_group_outlives_its_leader_and_takes_it_back()
+    public async Task Group_survives_losing_its_leader_and_the_old_leader_rejoins()
     {
         await using var bank = await ReplicatedSystems.Start<Account>();
         Assert.Equal(new Balance(10), await bank.Ask<Balance>(new Deposit(10)));
@@ -24,7 +24,7 @@ public sealed class ReplicatedSystemsTests
     }
 
     [Fact]
-    public async Task What_was_stored_outlives_all_nodes()
+    public async Task Stored_state_survives_killing_all_nodes()
     {
         await using var bank = await ReplicatedSystems.Start<Account>();
         await bank.Ask<Balance>(new Deposit(10));
@@ -37,7 +37,7 @@ public sealed class ReplicatedSystemsTests
     }
 
     [Fact]
-    public async Task A_node_that_is_down_says_what_to_do()
+    public async Task Accessing_a_stopped_or_unknown_node_throws_with_an_explanation()
     {
         await using var bank = await ReplicatedSystems.Start<Account>(new ReplicatedSystemsSettings { Nodes = 1 });
         await bank.Leave("n1");

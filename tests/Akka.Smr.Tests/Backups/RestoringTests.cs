@@ -21,7 +21,7 @@ public sealed class RestoringTests : MachineTest
     [InlineData(false)]
     [InlineData(true)]
     [Hazard(72)]
-    public void It_has_what_the_old_group_had_sessions_too_and_a_log_that_begins_far_above(bool hasSnapshot)
+    public void Restored_group_keeps_state_and_sessions_and_starts_its_log_at_a_much_higher_index(bool hasSnapshot)
     {
         var old = StartLedger();
         old.Reply(Script.InSession("s", 1, new Add("a", 5)));
@@ -41,7 +41,7 @@ public sealed class RestoringTests : MachineTest
     }
 
     [Fact]
-    public void Nobody_is_told_that_it_is_empty()
+    public void Queries_are_refused_until_the_restore_completes()
     {
         Run(StartLedger(), 3);
         var restored = AwaitBackup(StartLedger(), Script.Last);
@@ -51,7 +51,7 @@ public sealed class RestoringTests : MachineTest
     }
 
     [Fact]
-    public void An_earlier_index_can_be_chosen()
+    public void Restore_can_stop_at_an_earlier_index()
     {
         Run(StartLedger(), 3);
         var restored = AwaitBackup(StartLedger(), Script.Last);
@@ -63,7 +63,7 @@ public sealed class RestoringTests : MachineTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void What_can_not_be_restored_is_named_and_awaited_anew(bool isDamaged)
+    public void Unusable_backup_is_reported_and_the_restore_can_be_retried(bool isDamaged)
     {
         Run(StartLedger(), 3);
         var backup = Backup(EntryId.Zero, []);
@@ -73,7 +73,7 @@ public sealed class RestoringTests : MachineTest
         var restored = AwaitBackup(StartLedger(), Script.Last);
         restored.Tell(new ApplyEntries(new[] { Part(unfit, 0, isDamaged ? 0 : 4, isLast: true) }, WantReplies: false));
         var awaited = restored.Probe.ExpectMsg<BackupAwaited>();
-        Assert.Equal(0, awaited.Taken);
+        Assert.Equal(0, awaited.ReceivedBytes);
         Assert.Contains(isDamaged ? "is corrupt" : "4 is to be restored", awaited.Fault, StringComparison.Ordinal);
         restored.Probe.ExpectMsg<EntriesApplied>();
 
@@ -82,7 +82,7 @@ public sealed class RestoringTests : MachineTest
     }
 
     [Fact]
-    public void What_was_to_happen_rests_until_it_is_released()
+    public void Restored_timers_do_not_fire_until_scheduled_work_is_resumed()
     {
         var hotel = Start(Props.Create<Hotel>());
         hotel.Apply(Script.Command(new Book("7", TimeSpan.FromSeconds(5))));
@@ -93,14 +93,14 @@ public sealed class RestoringTests : MachineTest
         restored.Apply(Next(EntryKind.TimeDue, default));
         Assert.Equal(["7 booked"], LinesOf(restored));
 
-        restored.Apply(Next(EntryKind.RestorePart, RestorePart.ReleaseAgenda));
+        restored.Apply(Next(EntryKind.RestorePart, RestorePart.ResumeMarker));
         restored.Apply(Next(EntryKind.TimeDue, default));
         Assert.Equal(2, LinesOf(restored).Count);
     }
 
     [Fact]
     [Hazard(72)]
-    public void Its_feed_begins_anew_far_above()
+    public void Restored_feed_starts_empty_at_a_much_higher_sequence_number()
     {
         var paper = Start(Props.Create<Newspaper>());
         paper.Apply(Script.Command(new Print("old", 40, 3000)));
@@ -115,7 +115,7 @@ public sealed class RestoringTests : MachineTest
     /// <summary>Bootstraps a group that waits for a restore, like a replica that has read the backup's header.</summary>
     private Replica AwaitBackup(Replica replica, long last)
     {
-        var founding = new EntryId(new LogIndex(RestoreIndexGap.BeginningBehind(last)), new Term(1));
+        var founding = new EntryId(new LogIndex(RestoreIndexGap.StartIndexAfter(last)), new Term(1));
         replica.Tell(new RestoreSnapshot(MetaOf(founding), replica.Probe.Ref));
         Assert.Equal(new BackupAwaited(0, null), replica.Probe.ExpectMsg<BackupAwaited>());
         Assert.True(replica.Probe.ExpectMsg<MachineStarted>().AwaitsBackup);

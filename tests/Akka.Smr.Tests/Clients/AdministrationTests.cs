@@ -19,9 +19,9 @@ public sealed class AdministrationTests : ProxyTest
     public AdministrationTests() => (_local, _n1) = (Replica("local"), Replica("n1"));
 
     [Fact]
-    public void Questions_go_to_this_nodes_replica()
+    public void Status_digest_and_log_requests_go_to_the_local_replica()
     {
-        var client = Client(ProxyBeside(_local, Group, _n1));
+        var client = Client(ProxyWithLocalReplica(_local, Group, _n1));
         var status = client.Status();
         Answer<GetStatus>(_local, new StatusReport(SomeStatus));
         var digest = client.Digest();
@@ -35,9 +35,9 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void On_a_node_without_a_replica_they_go_on_to_whoever_answers()
+    public void Status_request_without_a_local_replica_moves_on_to_a_replica_that_responds()
     {
-        var status = Client(Proxy(Impatient, _local, _n1)).Status();
+        var status = Client(Proxy(ShortTimeouts, _local, _n1)).Status();
         Assert.IsType<GetStatus>(_local.Next(TimeSpan.FromSeconds(5)));
         Answer<GetStatus>(_n1, new StatusReport(SomeStatus));
 
@@ -45,9 +45,9 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void One_member_is_asked_by_its_address_and_nobody_in_its_place()
+    public void Request_for_a_specific_member_goes_only_to_its_address()
     {
-        var client = Client(ProxyBeside(_local, Group, _n1));
+        var client = Client(ProxyWithLocalReplica(_local, Group, _n1));
         var member = new GroupMember("n1", _n1.Address, "voter");
         var status = client.StatusOf(member);
         Answer<GetStatus>(_n1, new StatusReport(SomeStatus));
@@ -59,19 +59,19 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public async Task A_question_that_nobody_answers_throws()
+    public async Task Unanswered_status_request_throws()
     {
-        var status = Client(ProxyBeside(_local, Impatient)).Status();
+        var status = Client(ProxyWithLocalReplica(_local, ShortTimeouts)).Status();
 
         var rejected = await Assert.ThrowsAsync<SmrRejectedException>(() => status);
         Assert.Equal(SmrRejection.Unavailable, rejected.Reason);
-        await Assert.ThrowsAsync<SmrRejectedException>(() => Client(Proxy(Impatient)).Status());
+        await Assert.ThrowsAsync<SmrRejectedException>(() => Client(Proxy(ShortTimeouts)).Status());
     }
 
     [Fact]
-    public void Changes_follow_the_leader()
+    public void Admin_commands_follow_the_leader_hint()
     {
-        var client = Client(ProxyBeside(_local, Group, _n1));
+        var client = Client(ProxyWithLocalReplica(_local, Group, _n1));
         var calls = new (Func<Task<SmrResult<bool>>> Call, object Expected)[]
         {
             (() => client.TransferLeadership("n2"), new TransferLeadership("n2")),
@@ -93,9 +93,9 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void Two_that_name_each_other_are_not_followed_for_ever()
+    public void Circular_leader_hints_are_followed_a_limited_number_of_times()
     {
-        var result = Client(ProxyBeside(_local, Group, _n1)).TransferLeadership("n2");
+        var result = Client(ProxyWithLocalReplica(_local, Group, _n1)).TransferLeadership("n2");
         var asked = 0;
         while (!result.IsCompleted && asked < 100)
         {
@@ -113,9 +113,9 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void How_a_change_ends_is_told_as_it_is()
+    public void Refused_or_interrupted_change_is_reported_as_rejected_or_unknown()
     {
-        var client = Client(ProxyBeside(_local, Group));
+        var client = Client(ProxyWithLocalReplica(_local, Group));
         var refused = client.RemoveMember("n9");
         Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "n9 is no member.", null));
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.InvalidChange, "n9 is no member."), (Within(refused).Outcome, Within(refused).Rejection, Within(refused).Detail));
@@ -130,29 +130,29 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void What_was_not_begun_for_want_of_a_leader_is_asked_again_until_there_is_one()
+    public void Change_refused_for_lack_of_a_leader_is_retried_until_there_is_one()
     {
-        var result = Client(ProxyBeside(_local, Group with { RetryInterval = TimeSpan.FromMilliseconds(20) }, _n1)).AddMember("n4", "akka.tcp://s@h:4");
+        var result = Client(ProxyWithLocalReplica(_local, Group with { RetryInterval = TimeSpan.FromMilliseconds(20) }, _n1)).AddMember("n4", "akka.tcp://s@h:4");
         for (var i = 0; i < 8; i++)
-            Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I do not lead.", null) { TryAgain = true });
-        Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I lead no more.", _n1.Address) { TryAgain = true });
+            Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I do not lead.", null) { IsRetryable = true });
+        Answer<ChangeMembership>(_local, new AdministrationDone(false, false, "I lead no more.", _n1.Address) { IsRetryable = true });
         Answer<ChangeMembership>(_n1, new AdministrationDone(true, false, "", null));
 
         Assert.True(Within(result).IsDone);
     }
 
     [Fact]
-    public void A_leader_that_this_nodes_replica_does_not_know_is_found_by_its_own_word()
+    public void Leader_unknown_to_the_local_replica_is_found_through_its_own_description()
     {
         var (follower, gone) = (Replica("n2"), Replica("n3"));
         (_n1.DescribesGroup, follower.DescribesGroup, gone.DescribesGroup) = (false, false, false);
-        var result = Client(ProxyBeside(_local, Group, follower, gone, _n1)).AddMember("n4", "akka.tcp://s@h:4");
-        Assert.IsType<ChangeMembership>(_local.Next(FakeReplica.Patience));
+        var result = Client(ProxyWithLocalReplica(_local, Group, follower, gone, _n1)).AddMember("n4", "akka.tcp://s@h:4");
+        Assert.IsType<ChangeMembership>(_local.Next(FakeReplica.WaitTimeout));
 
         (follower.Leader, _n1.Leader) = (gone.Address, _n1.Address);
-        _local.Tell(new AdministrationDone(false, false, "Nobody leads.", null) { TryAgain = true });
+        _local.Tell(new AdministrationDone(false, false, "Nobody leads.", null) { IsRetryable = true });
         foreach (var replica in new[] { follower, _n1, _n1 })
-            replica.Describe(_local.Speaker);
+            replica.Describe(_local.LastSender);
         Answer<ChangeMembership>(_n1, new AdministrationDone(true, false, "", null));
 
         Assert.True(Within(result).IsDone);
@@ -160,20 +160,20 @@ public sealed class AdministrationTests : ProxyTest
     }
 
     [Fact]
-    public void What_no_leader_was_found_for_in_time_is_certainly_not_done()
+    public void Change_that_times_out_without_a_leader_is_rejected()
     {
-        var result = Client(ProxyBeside(_local, Group with { RequestTimeout = TimeSpan.FromMilliseconds(300), RetryInterval = TimeSpan.FromMilliseconds(20) })).RemoveMember("n2");
+        var result = Client(ProxyWithLocalReplica(_local, Group with { RequestTimeout = TimeSpan.FromMilliseconds(300), RetryInterval = TimeSpan.FromMilliseconds(20) })).RemoveMember("n2");
         while (!result.IsCompleted)
         {
             if (_local.Next(TimeSpan.FromMilliseconds(20)) is not null)
-                _local.Tell(new AdministrationDone(false, false, "I do not lead.", null) { TryAgain = true });
+                _local.Tell(new AdministrationDone(false, false, "I do not lead.", null) { IsRetryable = true });
         }
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader, "I do not lead."), (Within(result).Outcome, Within(result).Rejection, Within(result).Detail));
     }
 
     [Fact]
-    public async Task A_question_that_all_refuse_is_refused_at_once_and_one_that_somebody_answers_is_answered()
+    public async Task Digest_request_fails_at_once_if_all_replicas_refuse_and_succeeds_if_one_answers()
     {
         var client = Client(Proxy(Group, _local, _n1));
         var refused = client.Digest();
@@ -190,7 +190,7 @@ public sealed class AdministrationTests : ProxyTest
     [Fact]
     public void A_change_is_sent_once_and_unknown_when_the_proxy_stops()
     {
-        var proxy = ProxyBeside(_local, Impatient with { RetryInterval = TimeSpan.FromMilliseconds(20) });
+        var proxy = ProxyWithLocalReplica(_local, ShortTimeouts with { RetryInterval = TimeSpan.FromMilliseconds(20) });
         var result = Client(proxy).RemoveMember("n2");
         Assert.IsType<ChangeMembership>(_local.Next(TimeSpan.FromSeconds(5)));
         Assert.Null(_local.Next(Soon));

@@ -17,7 +17,7 @@ public sealed class BatchingTests : ProxyTest
     public BatchingTests() => _n1 = Replica("n1");
 
     [Fact]
-    public void A_thousand_commands_told_at_once_travel_in_few_batches_and_in_order()
+    public void Burst_of_commands_is_sent_in_few_batches_and_in_order()
     {
         var proxy = Proxy(WideWindow, _n1);
         Warm(proxy);
@@ -31,7 +31,7 @@ public sealed class BatchingTests : ProxyTest
             var batch = _n1.Commands();
             batches++;
             amounts.AddRange(batch.Select(_n1.AmountOf));
-            _n1.Do(batch);
+            _n1.Complete(batch);
         }
 
         Assert.Equal(Enumerable.Range(1, 1000), amounts);
@@ -40,7 +40,7 @@ public sealed class BatchingTests : ProxyTest
     }
 
     [Fact]
-    public void Only_so_many_batches_are_on_their_way_and_one_counts_until_all_of_it_is_answered()
+    public void Inflight_batches_are_limited_and_a_batch_counts_until_it_is_fully_answered()
     {
         var proxy = Proxy(WideWindow with { MaxBatchRequests = 2, MaxInflightBatches = 2 }, _n1);
         Warm(proxy);
@@ -49,22 +49,22 @@ public sealed class BatchingTests : ProxyTest
 
         var (first, second) = (NextFull(proxy), NextFull(proxy));
         Assert.Null(_n1.Next(Soon));
-        _n1.Do([first[0]]);
-        _n1.Do([second[0]]);
+        _n1.Complete([first[0]]);
+        _n1.Complete([second[0]]);
         Assert.Null(_n1.Next(Soon));
 
-        _n1.Do([second[1]]);
+        _n1.Complete([second[1]]);
         var third = _n1.Commands();
         Assert.Null(_n1.Next(Soon));
-        _n1.Do([first[1]]);
-        _n1.Do(_n1.Commands());
-        _n1.Do(third);
+        _n1.Complete([first[1]]);
+        _n1.Complete(_n1.Commands());
+        _n1.Complete(third);
         Assert.Equal(8, ReceiveN(8).Count);
     }
 
     [Fact]
     [Hazard(51)]
-    public void A_batch_stays_below_its_bytes_unless_one_command_alone_is_larger()
+    public void Batch_stays_within_the_byte_limit_unless_a_single_command_exceeds_it()
     {
         var proxy = Proxy(WideWindow with { MaxBatchBytes = 4000, MaxInflightBatches = 1 }, _n1);
         Warm(proxy);
@@ -76,14 +76,14 @@ public sealed class BatchingTests : ProxyTest
             var batch = _n1.Commands();
             came += batch.Count;
             Assert.True(batch.Count == 1 || batch.Sum(r => r.Payload.Length) <= 4000);
-            _n1.Do(batch);
+            _n1.Complete(batch);
         }
 
         Assert.Equal(14, ReceiveN(14).Count);
     }
 
     [Fact]
-    public void Whoever_is_not_known_to_lead_is_asked_with_one_batch()
+    public void Unconfirmed_leader_receives_one_batch_at_a_time()
     {
         var proxy = Proxy(WideWindow with { MaxBatchRequests = 1 }, _n1);
         proxy.Tell(new SmrCommand(new Add(1), "s", 1), TestActor);
@@ -91,14 +91,14 @@ public sealed class BatchingTests : ProxyTest
         var first = _n1.Commands();
         Assert.Null(_n1.Next(Soon));
 
-        _n1.Do(first);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(first);
+        _n1.Complete(_n1.Commands());
         ReceiveN(2);
     }
 
     [Fact]
     [Hazard(51)]
-    public void A_command_that_is_too_large_is_refused_with_both_numbers()
+    public void Oversized_command_is_rejected_with_its_size_and_the_limit()
     {
         var result = Client(Proxy(Group with { MaxCommandBytes = 1000 }, _n1)).Execute<Total>(new Blob(new byte[2000]));
         Assert.Null(_n1.Next(Soon));
@@ -110,7 +110,7 @@ public sealed class BatchingTests : ProxyTest
 
     [Fact]
     [Hazard(51)]
-    public void The_groups_own_largest_size_counts_if_it_is_smaller()
+    public void Payload_limit_of_the_group_applies_if_it_is_smaller()
     {
         _n1.MaxPayloadBytes = 500;
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Blob(new byte[2000]));
@@ -121,7 +121,7 @@ public sealed class BatchingTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void Beyond_the_bound_requests_are_refused_and_told_when_to_come_again()
+    public void Requests_above_max_pending_requests_are_rejected_with_a_retry_delay()
     {
         var client = Client(Proxy(Group with { MaxPendingRequests = 5, MaxInflightBatches = 1 }, _n1));
         var taken = Enumerable.Range(1, 5).Select(i => client.Execute<Total>(new Add(i), "s", i)).ToArray();
@@ -133,18 +133,18 @@ public sealed class BatchingTests : ProxyTest
         {
             var batch = _n1.Commands();
             came += batch.Count;
-            _n1.Do(batch);
+            _n1.Complete(batch);
         }
 
         Assert.All(taken, result => Assert.True(Within(result).IsDone));
         var next = client.Execute<Total>(new Add(6), "s", 6);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         Assert.True(Within(next).IsDone);
     }
 
     [Fact]
     [Hazard(22)]
-    public void Beyond_the_bound_on_bytes_requests_are_refused_and_what_is_answered_makes_room()
+    public void Requests_above_max_pending_bytes_are_rejected_until_replies_free_capacity()
     {
         var client = Client(Proxy(Group with { MaxPendingBytes = 5000 }, _n1));
         var taken = client.Execute<Total>(new Blob(new byte[2000]));
@@ -161,12 +161,12 @@ public sealed class BatchingTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void What_never_left_for_a_leader_that_is_known_was_too_much_for_it()
+    public void Request_that_times_out_unsent_with_a_known_leader_is_rejected_as_overloaded()
     {
         var settings = Group with { RequestTimeout = TimeSpan.FromSeconds(4), MaxBatchRequests = 1, MaxInflightBatches = 1 };
         var client = Client(Proxy(settings, _n1));
         var served = client.Execute<Total>(new Add(1), "s", 1);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         Assert.True(Within(served).IsDone);
         var sent = client.Execute<Total>(new Add(2), "s", 2);
         var waits = client.Execute<Total>(new Add(3), "s", 3);
@@ -180,24 +180,24 @@ public sealed class BatchingTests : ProxyTest
     }
 
     [Fact]
-    public void A_caller_who_does_not_wait_is_not_answered()
+    public void Command_without_a_sender_gets_no_reply_and_causes_no_dead_letter()
     {
         var proxy = Proxy(Group, _n1);
-        var letters = CreateTestProbe();
-        Sys.EventStream.Subscribe(letters.Ref, typeof(Akka.Event.DeadLetter));
+        var deadLetters = CreateTestProbe();
+        Sys.EventStream.Subscribe(deadLetters.Ref, typeof(Akka.Event.DeadLetter));
         proxy.Tell(new Add(1), ActorRefs.NoSender);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         proxy.Tell(new Add(2), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         ExpectMsg(new Total(4));
-        Assert.False(letters.HasMessages);
+        Assert.False(deadLetters.HasMessages);
     }
 
     private void Warm(IActorRef proxy)
     {
         proxy.Tell(new Add(0), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(0));
     }
 
@@ -207,7 +207,7 @@ public sealed class BatchingTests : ProxyTest
         var batch = _n1.Commands();
         while (batch.Count < 2)
         {
-            _n1.Do(batch);
+            _n1.Complete(batch);
             ExpectMsg<Total>();
             proxy.Tell(new Add(9), TestActor);
             batch = _n1.Commands();

@@ -19,22 +19,22 @@ public sealed class BoundedQueryTests : ProxyTest
     public BoundedQueryTests() => (_local, _n1) = (Replica("local"), Replica("n1"));
 
     [Fact]
-    public void The_replica_here_is_asked_first_and_answers_by_itself()
+    public void Bounded_query_is_answered_by_the_local_replica_first()
     {
-        var result = Client(ProxyBeside(_local, Group, _n1)).Query<Total>(new Get("x"), SomeBound);
+        var result = Client(ProxyWithLocalReplica(_local, Group, _n1)).Query<Total>(new Get("x"), SomeBound);
         var batch = _local.Queries();
         _local.ReplyWith(batch.Requests.Single(), new Total(5));
 
-        Assert.True(batch.IsForNow);
+        Assert.True(batch.AnswerImmediately);
         Assert.Equal(SomeBound, batch.Requests.Single().Bound);
         Assert.Equal((new Total(5), 7), (Within(result).Value, Within(result).Index));
     }
 
     [Fact]
     [Hazard(60)]
-    public void What_it_can_not_answer_at_once_travels_as_a_linearizable_query_that_others_may_answer_by_themselves()
+    public void Query_that_the_local_replica_declines_is_resent_as_linearizable_with_its_bound()
     {
-        var proxy = ProxyBeside(_local, Attentive, _n1);
+        var proxy = ProxyWithLocalReplica(_local, ShortBackoff, _n1);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
         _local.Reply(_local.Queries().Requests, ReplyKind.TooOld);
         var again = _local.Queries();
@@ -46,25 +46,25 @@ public sealed class BoundedQueryTests : ProxyTest
         Assert.All([again, elsewhere], batch =>
         {
             // A replica that does not support bounds therefore treats it as a linearizable query and never returns stale state.
-            Assert.Equal((ReadConsistency.Linearizable, false), (batch.Consistency, batch.IsForNow));
+            Assert.Equal((ReadConsistency.Linearizable, false), (batch.Consistency, batch.AnswerImmediately));
             Assert.Equal(SomeBound, batch.Requests.Single().Bound);
         });
     }
 
     [Fact]
-    public void Queries_that_wait_for_a_leader_do_not_hold_it_up()
+    public void Queries_waiting_for_a_leader_do_not_block_a_bounded_query()
     {
-        var proxy = ProxyBeside(_local, Group, _n1);
+        var proxy = ProxyWithLocalReplica(_local, Group, _n1);
         for (var i = 0; i < Group.MaxInflightBatches; i++)
         {
             proxy.Tell(new Get("x"), ActorRefs.NoSender);
-            Assert.False(_local.Queries().IsForNow);
+            Assert.False(_local.Queries().AnswerImmediately);
         }
 
         proxy.Tell(new Get("x"), ActorRefs.NoSender);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
         var batch = _local.Queries();
-        Assert.True(batch.IsForNow);
+        Assert.True(batch.AnswerImmediately);
         _local.ReplyWith(batch.Requests.Single(), new Total(5));
         ExpectMsg(new Total(5));
     }
@@ -72,9 +72,9 @@ public sealed class BoundedQueryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.Halted)]
     [InlineData(RefusalReason.NotLeader)]
-    public void A_replica_here_that_can_not_answer_is_passed_over(RefusalReason reason)
+    public void Local_replica_that_refuses_is_skipped(RefusalReason reason)
     {
-        var proxy = ProxyBeside(_local, Group, _n1);
+        var proxy = ProxyWithLocalReplica(_local, Group, _n1);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
         _local.Refuse(_local.Queries().Requests, reason, _n1.Address);
         _local.Refuse(_local.Queries().Requests, reason, _n1.Address);
@@ -87,9 +87,9 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void A_replica_here_that_is_silent_is_passed_over_by_those_too_that_wait_behind()
+    public void Unresponsive_local_replica_is_also_skipped_by_queued_queries()
     {
-        var proxy = ProxyBeside(_local, Impatient with { MaxInflightBatches = 1, RequestTimeout = TimeSpan.FromSeconds(30) }, _n1);
+        var proxy = ProxyWithLocalReplica(_local, ShortTimeouts with { MaxInflightBatches = 1, RequestTimeout = TimeSpan.FromSeconds(30) }, _n1);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
         _local.Queries();
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);
@@ -108,18 +108,18 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void Where_no_replica_is_the_leader_is_asked_straight_away()
+    public void Bounded_query_without_a_local_replica_goes_directly_to_the_leader()
     {
         var result = Client(Proxy(Group, _n1)).Query<Total>(new Get("x"), SomeBound);
         var batch = _n1.Queries();
         _n1.ReplyWith(batch.Requests.Single(), new Total(5));
 
-        Assert.False(batch.IsForNow);
+        Assert.False(batch.AnswerImmediately);
         Assert.Equal(new Total(5), Within(result).Value);
     }
 
     [Fact]
-    public void Index_zero_asks_for_any_state()
+    public void Bound_of_index_zero_is_sent_as_a_local_read()
     {
         var result = Client(Proxy(Group, _n1)).Query<Total>(new Get("x"), ReadBound.AtLeast(0));
         var batch = _n1.Queries();
@@ -130,7 +130,7 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void An_index_beyond_the_end_of_the_log_is_refused_with_both_numbers()
+    public void Index_beyond_the_end_of_the_log_is_rejected_with_both_indexes()
     {
         var result = Client(Proxy(Group, _n1)).Query<Total>(new Get("x"), ReadBound.AtLeast(8));
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
@@ -140,9 +140,9 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void Without_a_replica_that_is_new_enough_it_says_what_was_missing()
+    public void Rejection_names_the_bound_if_no_replica_is_fresh_enough()
     {
-        var result = Client(ProxyBeside(_local, Impatient, _n1)).Query<Total>(new Get("x"), ReadBound.AtLeast(8));
+        var result = Client(ProxyWithLocalReplica(_local, ShortTimeouts, _n1)).Query<Total>(new Get("x"), ReadBound.AtLeast(8));
         _local.Reply(_local.Queries().Requests, ReplyKind.TooOld);
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.StateTooOld), (Within(result).Outcome, Within(result).Rejection));
@@ -150,7 +150,7 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void What_makes_no_sense_can_not_be_asked()
+    public void Invalid_read_bounds_throw()
     {
         Assert.Contains("The log begins at 1", Assert.Throws<ArgumentOutOfRangeException>(() => ReadBound.AtLeast(-1)).Message, StringComparison.Ordinal);
         Assert.All([TimeSpan.Zero, TimeSpan.FromSeconds(-1)], age =>
@@ -159,7 +159,7 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void Two_bounds_together_ask_for_the_newer_state_of_each()
+    public void Combined_bounds_use_the_stricter_index_and_age()
     {
         var (two, five) = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(5));
         var both = ReadBound.AtLeast(3).And(ReadBound.NoOlderThan(five)).And(ReadBound.AtLeast(9).And(ReadBound.NoOlderThan(two)));
@@ -170,7 +170,7 @@ public sealed class BoundedQueryTests : ProxyTest
     }
 
     [Fact]
-    public void Programs_that_ask_for_no_consistency_mean_what_they_always_did()
+    public void Query_with_null_or_default_consistency_uses_the_group_setting()
     {
         var client = Client(Proxy(Group with { Read = ReadConsistency.Lease }, _n1));
         foreach (var ask in (Func<Task<SmrResult<Total>>>[])[() => client.Query<Total>(new Get("x"), null), () => client.Query<Total>(new Get("x"), default, default)])

@@ -20,24 +20,24 @@ public sealed class DescriptionTests : ProxyTest
     public void Requests_wait_until_the_group_is_described()
     {
         _n1.DescribesGroup = false;
-        var proxy = Proxy(Impatient, _n1);
+        var proxy = Proxy(ShortTimeouts, _n1);
         proxy.Tell(new Add(1), TestActor);
         Assert.Null(_n1.Next(Soon));
 
         _n1.DescribesGroup = true;
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_nodes_of_the_cluster_are_asked_unless_this_one_is_a_member(bool isMember)
+    public void Cluster_nodes_are_asked_for_a_description_unless_this_node_is_a_member(bool isMember)
     {
         var local = Replica("local");
         local.DescribesGroup = false;
         local.Addresses = isMember ? [((ExtendedActorSystem)Sys).Provider.DefaultAddress.ToString()] : [];
-        var proxy = ProxyBeside(local, Group with { RetryInterval = TimeSpan.FromSeconds(1) });
+        var proxy = ProxyWithLocalReplica(local, Group with { RetryInterval = TimeSpan.FromSeconds(1) });
 
         proxy.Tell(new Akka.Smr.Clients.NodesKnown([_n1.Address]));
         local.Describe(proxy);
@@ -50,24 +50,24 @@ public sealed class DescriptionTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void What_nobody_could_describe_in_time_is_refused_with_the_reason_and_who_is_known_stays_known()
+    public void Request_without_a_timely_description_is_rejected_with_the_fault_and_replicas_stay_known()
     {
         _n1.Handled = [];
         _n1.Fault = "The replica is Stopped: its disk is damaged.";
-        var (proxy, other) = (Proxy(Impatient, _n1), Replica("n2"));
+        var (proxy, other) = (Proxy(ShortTimeouts, _n1), Replica("n2"));
         var refused = Within(Client(proxy).Execute<Total>(new Add(1)));
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (refused.Outcome, refused.Rejection));
         Assert.Contains("its disk is damaged", refused.Detail, StringComparison.Ordinal);
 
         other.Describe(proxy);
         var done = Client(proxy).Execute<Total>(new Add(1));
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         Assert.True(Within(done).IsDone);
     }
 
     [Fact]
     [Hazard(60)]
-    public void What_not_all_members_may_read_is_written_once_a_replica_says_that_they_do()
+    public void Newer_payload_format_is_used_once_a_replica_reports_that_all_members_support_it()
     {
         var proxy = Proxy(Group, _n1);
         Assert.Equal(PayloadFormatVersion.First, FormOfNext());
@@ -86,18 +86,18 @@ public sealed class DescriptionTests : ProxyTest
             proxy.Tell(new Add(1), TestActor);
             var commands = _n1.Commands();
             Assert.True(SessionCommand.TryDecode(Assert.Single(commands).Payload, out var command));
-            _n1.Do(commands);
+            _n1.Complete(commands);
             ExpectMsg<Total>();
-            return UserPayload.FormOf(command.Body);
+            return UserPayload.FormatOf(command.Body);
         }
     }
 
     [Fact]
     [Hazard(22)]
-    public void Whom_a_replica_refused_that_is_out_is_told_what_is_wrong_with_it()
+    public void Rejection_by_a_halted_replica_includes_its_fault()
     {
         _n1.Fault = "Two groups have met.";
-        var refused = Client(Proxy(Impatient, _n1)).Execute<Total>(new Add(1));
+        var refused = Client(Proxy(ShortTimeouts, _n1)).Execute<Total>(new Add(1));
         while (!refused.IsCompleted)
         {
             if (_n1.Next(TimeSpan.FromMilliseconds(20)) is CommandBatch batch)
@@ -110,7 +110,7 @@ public sealed class DescriptionTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void What_waits_for_the_description_is_bounded_too()
+    public void Requests_waiting_for_the_description_are_bounded()
     {
         _n1.DescribesGroup = false;
         var client = Client(Proxy(Group with { MaxPendingRequests = 3 }, _n1));
@@ -122,10 +122,10 @@ public sealed class DescriptionTests : ProxyTest
 
     [Fact]
     [Hazard(64)]
-    public void Members_that_have_moved_while_one_led_are_known_when_it_is_gone()
+    public void Moved_members_are_known_after_the_leader_disconnects()
     {
         var moved = Replica("moved");
-        var client = Client(Proxy(Impatient with { RequestTimeout = TimeSpan.FromSeconds(30) }, _n1));
+        var client = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromSeconds(30) }, _n1));
         DoBy(client, _n1);
         _n1.Addresses = [moved.Address];
         var known = _n1.Descriptions;
@@ -140,7 +140,7 @@ public sealed class DescriptionTests : ProxyTest
 
     [Fact]
     [Hazard(64)]
-    public void Once_a_member_is_gone_the_leader_is_asked_at_its_next_answer_who_has_moved()
+    public void Description_is_refreshed_at_the_next_leader_reply_after_a_member_disconnects()
     {
         var n2 = Replica("n2");
         var client = Client(Proxy(Group with { RetryInterval = TimeSpan.FromSeconds(25), RequestTimeout = TimeSpan.FromSeconds(60) }, _n1, n2));
@@ -159,7 +159,7 @@ public sealed class DescriptionTests : ProxyTest
     }
 
     [Fact]
-    public void A_type_that_nobody_handles_is_rejected()
+    public void Unhandled_message_type_is_rejected()
     {
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Stranger(1));
         Assert.Null(_n1.Next(Soon));
@@ -169,7 +169,7 @@ public sealed class DescriptionTests : ProxyTest
     }
 
     [Fact]
-    public void A_new_description_teaches_new_types()
+    public void New_description_adds_handled_types()
     {
         var proxy = Proxy(Group, _n1);
         var client = Client(proxy);
@@ -180,13 +180,13 @@ public sealed class DescriptionTests : ProxyTest
         _n1.Handled = [.. _n1.Handled, new HandledType(HandledType.NameOf(typeof(Stranger)), IsQuery: false)];
         _n1.Describe(proxy);
         var after = client.Execute<Total>(new Stranger(1));
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         Assert.True(Within(after).IsDone);
     }
 
     [Fact]
     [Hazard(60)]
-    public void What_the_group_has_learned_in_a_while_is_not_refused_first()
+    public void Stale_description_is_refreshed_before_an_unknown_type_is_rejected()
     {
         var client = Client(Proxy(Group with { RetryInterval = Soon / 4 }, _n1));
         Assert.Null(_n1.Next(Soon));
@@ -197,9 +197,9 @@ public sealed class DescriptionTests : ProxyTest
     }
 
     [Fact]
-    public void A_type_that_is_not_known_makes_the_proxy_ask_again()
+    public void Unknown_type_makes_the_proxy_request_a_new_description()
     {
-        var proxy = Proxy(Impatient, _n1);
+        var proxy = Proxy(ShortTimeouts, _n1);
         var client = Client(proxy);
         AwaitAssert(
             () =>
@@ -214,7 +214,7 @@ public sealed class DescriptionTests : ProxyTest
     }
 
     [Fact]
-    public void A_query_is_no_command_and_a_command_no_query()
+    public void Query_sent_as_a_command_or_command_sent_as_a_query_is_rejected()
     {
         var client = Client(Proxy(Group, _n1));
         var results = new[] { client.Execute<Total>(new Get("x")), client.Execute<Total>(new Get("x"), "s", 1), client.Query<Total>(new Add(1)) };
@@ -225,7 +225,7 @@ public sealed class DescriptionTests : ProxyTest
 
     [Fact]
     [Hazard("57b")]
-    public void What_cannot_be_serialized_is_rejected_here()
+    public void Unserializable_command_is_rejected_by_the_proxy()
     {
         var proxy = Proxy(Group, _n1);
         var result = Client(proxy).Execute<Total>(new Unserializable());
@@ -237,22 +237,22 @@ public sealed class DescriptionTests : ProxyTest
     }
 
     [Fact]
-    public void The_leader_of_the_description_is_asked_first_and_its_addresses_are_candidates()
+    public void Described_leader_is_tried_first_and_described_addresses_become_candidates()
     {
         var (n2, n3) = (Replica("n2"), Replica("n3"));
         _n1.Leader = n3.Address;
         _n1.Addresses = [_n1.Address, n2.Address, n3.Address];
-        Proxy(Attentive, _n1).Tell(new Add(1), TestActor);
+        Proxy(ShortBackoff, _n1).Tell(new Add(1), TestActor);
         Assert.Null(_n1.Next(Soon));
         n3.Refuse(n3.Commands(), RefusalReason.NotLeader);
         _n1.Refuse(_n1.Commands(), RefusalReason.NotLeader);
-        n2.Do(n2.Commands());
+        n2.Complete(n2.Commands());
 
         ExpectMsg(new Total(2));
     }
 
     [Fact]
-    public void Another_groups_description_is_not_believed()
+    public void Description_of_another_group_is_ignored()
     {
         _n1.DescribesGroup = false;
         var proxy = Proxy(Group, _n1);
@@ -262,26 +262,26 @@ public sealed class DescriptionTests : ProxyTest
         _n1.DescribesGroup = true;
         _n1.Describe(proxy);
 
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
     }
 
     [Fact]
-    public void A_description_without_types_describes_nothing_yet()
+    public void Description_without_handled_types_is_ignored()
     {
         var handled = _n1.Handled;
         _n1.Handled = [];
-        Proxy(Attentive, _n1).Tell(new Add(1), TestActor);
+        Proxy(ShortBackoff, _n1).Tell(new Add(1), TestActor);
         Assert.Null(_n1.Next(Soon));
         _n1.Handled = handled;
 
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
     }
 
     [Fact]
     [Hazard(58)]
-    public void What_no_user_sends_is_not_answered()
+    public void Protocol_and_failure_messages_get_no_reply()
     {
         var proxy = Proxy(Group, _n1);
         var unhandled = CreateTestProbe();
@@ -301,7 +301,7 @@ public sealed class DescriptionTests : ProxyTest
         while (!done.IsCompleted)
         {
             if (leader.Next(TimeSpan.FromMilliseconds(20)) is CommandBatch batch)
-                leader.Do(batch.Requests);
+                leader.Complete(batch.Requests);
         }
 
         Assert.True(Within(done).IsDone);

@@ -15,7 +15,7 @@ namespace Akka.Smr.Tests.Clients;
 internal sealed class FakeReplica
 {
     /// <summary>A timeout that is long enough for a heavily loaded machine.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(45);
 
     private readonly TestProbe _probe;
     private readonly ActorSystem _system;
@@ -26,7 +26,7 @@ internal sealed class FakeReplica
         _probe = probe;
         _system = system;
         Address = address;
-        Ref = system.ActorOf(Props.Create(() => new Doorman(this)));
+        Ref = system.ActorOf(Props.Create(() => new AutoResponder(this)));
     }
 
     public string Address { get; }
@@ -46,10 +46,10 @@ internal sealed class FakeReplica
     public ReplyKind OpeningAnswer { get; set; } = ReplyKind.Done;
 
     /// <summary>The actor that subscribed to leader notifications.</summary>
-    public IActorRef? Follower { get; private set; }
+    public IActorRef? LeaderSubscriber { get; private set; }
 
     /// <summary>The sender of the last message returned by <see cref="Next"/>.</summary>
-    public IActorRef Speaker => _proxy;
+    public IActorRef LastSender => _proxy;
 
     public int MaxPayloadBytes { get; set; }
 
@@ -73,15 +73,15 @@ internal sealed class FakeReplica
     ];
 
     /// <summary>Receives the next command batch.</summary>
-    public IReadOnlyList<Request> Commands() => Assert.IsType<CommandBatch>(Next(Patience)).Requests;
+    public IReadOnlyList<Request> Commands() => Assert.IsType<CommandBatch>(Next(WaitTimeout)).Requests;
 
     /// <summary>Receives the next query batch.</summary>
-    public QueryBatch Queries() => Assert.IsType<QueryBatch>(Next(Patience));
+    public QueryBatch Queries() => Assert.IsType<QueryBatch>(Next(WaitTimeout));
 
     /// <summary>Receives the next message that is not answered automatically, or returns null on timeout.</summary>
-    public object? Next(TimeSpan patience)
+    public object? Next(TimeSpan timeout)
     {
-        var message = _probe.ReceiveOne(patience);
+        var message = _probe.ReceiveOne(timeout);
         if (message is not null)
             _proxy = _probe.Sender;
         return message;
@@ -90,12 +90,12 @@ internal sealed class FakeReplica
     /// <summary>Sends an unsolicited group description to a proxy.</summary>
     public void Describe(IActorRef proxy)
     {
-        proxy.Tell(new GroupDescription("g", Handled, Addresses, Leader, MaxPayloadBytes) { Fault = Fault, Form = Form, WindowCommands = Window }, Ref);
+        proxy.Tell(new GroupDescription("g", Handled, Addresses, Leader, MaxPayloadBytes) { Fault = Fault, PayloadFormat = Form, WindowCommands = Window }, Ref);
         Descriptions++;
     }
 
     /// <summary>Completes the commands. The reply to an <see cref="Add"/> is twice its amount.</summary>
-    public void Do(IReadOnlyList<Request> requests, long index = 1)
+    public void Complete(IReadOnlyList<Request> requests, long index = 1)
     {
         var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Done, At(index++), RefusalReason.None, Encode(new Total(2 * AmountOf(r))))).ToArray();
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
@@ -120,7 +120,7 @@ internal sealed class FakeReplica
     /// <summary>Replies that a member does not support the commands yet.</summary>
     public void ReplyPrematurely(IReadOnlyList<Request> requests, string text)
     {
-        var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text)) { IsPremature = true }).ToArray();
+        var replies = requests.Select(r => new Reply(r.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, System.Text.Encoding.UTF8.GetBytes(text)) { IsUnsupportedByMember = true }).ToArray();
         _proxy.Tell(new ReplyBatch(replies, Address, "leader", TimeSpan.Zero), Ref);
     }
 
@@ -147,14 +147,14 @@ internal sealed class FakeReplica
     private static EntryId At(long index) => new(new LogIndex(index), new Term(3));
 
     /// <summary>Answers description and session-opening requests, and forwards other messages to the test.</summary>
-    private sealed class Doorman(FakeReplica replica) : UntypedActor
+    private sealed class AutoResponder(FakeReplica replica) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
             switch (message)
             {
                 case WatchLeaders:
-                    replica.Follower = Sender;
+                    replica.LeaderSubscriber = Sender;
                     break;
                 case DescribeGroup:
                     if (replica.DescribesGroup)

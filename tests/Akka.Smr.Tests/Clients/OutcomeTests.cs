@@ -20,17 +20,17 @@ public sealed class OutcomeTests : ProxyTest
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(4), TestActor);
 
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         Assert.Equal(new Total(8), ExpectMsg<Total>());
         Assert.Equal(proxy, LastSender);
     }
 
     [Fact]
-    public void A_client_gets_the_reply_and_its_place_in_the_log()
+    public void Client_result_contains_the_reply_and_its_log_index_and_term()
     {
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Add(4));
-        _n1.Do(_n1.Commands(), index: 17);
+        _n1.Complete(_n1.Commands(), index: 17);
 
         var done = Within(result);
         Assert.True(done.IsDone);
@@ -39,7 +39,7 @@ public sealed class OutcomeTests : ProxyTest
     }
 
     [Fact]
-    public void A_reply_of_null_is_told_as_done()
+    public void Null_reply_is_reported_as_done()
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(1), TestActor);
@@ -54,7 +54,7 @@ public sealed class OutcomeTests : ProxyTest
 
     [Fact]
     [Hazard("57a")]
-    public async Task A_null_that_comes_too_late_harms_nobody()
+    public async Task Null_reply_after_an_ask_timeout_does_not_restart_the_proxy()
     {
         var proxy = Proxy(Group, _n1);
         await Assert.ThrowsAsync<AskTimeoutException>(() => proxy.Ask<string?>(new Add(1), TimeSpan.FromMilliseconds(1)));
@@ -62,14 +62,14 @@ public sealed class OutcomeTests : ProxyTest
 
         // The proxy and its session are unchanged: the proxy was not restarted.
         proxy.Tell(new Add(2), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(4));
         Assert.Equal(1, _n1.Openings);
     }
 
     [Fact]
     [Hazard("57a")]
-    public async Task Who_asks_for_a_type_is_thrown_what_happened()
+    public async Task Typed_ask_of_a_failed_command_throws_the_failure()
     {
         var asked = Proxy(Group, _n1).Ask<Total>(new Add(1), TimeSpan.FromSeconds(10));
         _n1.Reply(_n1.Commands(), ReplyKind.Failed, "too little money", index: 9);
@@ -83,7 +83,7 @@ public sealed class OutcomeTests : ProxyTest
     [InlineData(ReplyKind.Invalid, SmrRejection.NotHandled)]
     [InlineData(ReplyKind.OutsideWindow, SmrRejection.InvalidSession)]
     [InlineData(ReplyKind.SessionTableFull, SmrRejection.TooManySessions)]
-    internal void What_was_certainly_not_run_is_rejected(ReplyKind kind, SmrRejection reason)
+    internal void Command_that_was_definitely_not_applied_is_rejected(ReplyKind kind, SmrRejection reason)
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new SmrCommand(new Add(1), "s", 1), TestActor);
@@ -94,7 +94,7 @@ public sealed class OutcomeTests : ProxyTest
 
     [Fact]
     [Hazard(65)]
-    public void What_not_every_member_can_run_yet_is_rejected_as_such_and_bytes_that_make_no_sense_are_not()
+    public void Command_not_yet_supported_by_all_members_is_NotYetHandled_and_an_unreadable_one_is_NotHandled()
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(1), TestActor);
@@ -108,7 +108,7 @@ public sealed class OutcomeTests : ProxyTest
     }
 
     [Fact]
-    public void A_group_that_takes_no_such_size_is_believed()
+    public void TooLarge_refusal_is_reported_as_a_rejection()
     {
         Proxy(Group, _n1).Tell(new Add(1), TestActor);
         _n1.Refuse(_n1.Commands(), RefusalReason.TooLarge);
@@ -121,7 +121,7 @@ public sealed class OutcomeTests : ProxyTest
     [Hazard(42)]
     [InlineData(ReplyKind.SessionExpired, UnknownReason.SessionExpired)]
     [InlineData(ReplyKind.StaleSequence, UnknownReason.StaleSequence)]
-    internal void What_a_callers_session_has_forgotten_is_unknown(ReplyKind kind, UnknownReason reason)
+    internal void Expired_session_or_stale_sequence_of_a_caller_has_an_unknown_outcome(ReplyKind kind, UnknownReason reason)
     {
         Proxy(Group, _n1).Tell(new SmrCommand(new Add(1), "s", 2), TestActor);
         _n1.Reply(_n1.Commands(), kind);
@@ -143,7 +143,7 @@ public sealed class OutcomeTests : ProxyTest
         {
             var batch = _n1.Commands();
             came += batch.Count;
-            _n1.Do([.. batch.Reverse()]);
+            _n1.Complete([.. batch.Reverse()]);
         }
 
         for (var i = 0; i < callers.Length; i++)
@@ -152,23 +152,23 @@ public sealed class OutcomeTests : ProxyTest
 
     [Fact]
     [Hazard(21)]
-    public void An_answer_that_comes_twice_is_told_once()
+    public void Duplicate_reply_is_delivered_once()
     {
         Proxy(Group, _n1).Tell(new Add(1), TestActor);
         var batch = _n1.Commands();
-        _n1.Do(batch);
+        _n1.Complete(batch);
         _n1.Reply(batch, ReplyKind.Failed, "again");
-        _n1.Do([new Request(99, EntryKind.SessionCommand, batch[0].Payload)]);
+        _n1.Complete([new Request(99, EntryKind.SessionCommand, batch[0].Payload)]);
 
         ExpectMsg<Total>();
         ExpectNoMsg(Soon);
     }
 
     [Fact]
-    public void A_reply_of_another_type_says_what_came_and_that_it_was_done()
+    public void Reply_of_an_unexpected_type_reports_both_types_and_that_the_command_was_applied()
     {
         var result = Client(Proxy(Group, _n1)).Execute<string>(new Add(1));
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         var failed = Within(result);
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.UnreadableReply), (failed.Outcome, failed.Unknown));
@@ -177,7 +177,7 @@ public sealed class OutcomeTests : ProxyTest
 
     [Fact]
     [Hazard(58)]
-    public void A_reply_that_cannot_be_read_here_says_that_it_was_done()
+    public void Unreadable_reply_reports_that_the_command_was_applied()
     {
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Add(1));
         _n1.Reply(_n1.Commands(), ReplyKind.Done, "no payload at all");
@@ -191,7 +191,7 @@ public sealed class OutcomeTests : ProxyTest
     [Hazard(51)]
     [InlineData(ReplyKind.ReplyTooLarge)]
     [InlineData(ReplyKind.ReplyForgotten)]
-    internal void A_reply_that_the_group_cannot_tell_says_that_it_was_done(ReplyKind kind)
+    internal void Oversized_or_evicted_reply_reports_that_the_command_was_applied(ReplyKind kind)
     {
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Add(1), "s", 1);
         _n1.Reply(_n1.Commands(), kind, "It was done, but.");
@@ -201,7 +201,7 @@ public sealed class OutcomeTests : ProxyTest
     }
 
     [Fact]
-    public void A_caller_who_stops_waiting_knows_nothing()
+    public void Canceled_call_has_an_unknown_outcome()
     {
         using var cancellation = new CancellationTokenSource();
         var result = Client(Proxy(Group, _n1)).Execute<Total>(new Add(1), cancellation.Token);
@@ -209,12 +209,12 @@ public sealed class OutcomeTests : ProxyTest
         cancellation.Cancel();
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.Canceled), (Within(result).Outcome, Within(result).Unknown));
-        _n1.Do(batch);
+        _n1.Complete(batch);
     }
 
     [Fact]
     [Hazard(22)]
-    public void A_proxy_that_stops_answers_everybody()
+    public void Stopping_proxy_completes_all_pending_requests()
     {
         var proxy = Proxy(Group with { MaxInflightBatches = 1 }, _n1);
         var sent = Client(proxy).Execute<Total>(new Add(1));
@@ -228,7 +228,7 @@ public sealed class OutcomeTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void Nobody_waits_for_a_proxy_that_is_gone_with_its_system()
+    public void Call_to_a_stopped_proxy_completes_when_the_system_terminates()
     {
         var proxy = Proxy(Group, _n1);
         var client = Client(proxy);

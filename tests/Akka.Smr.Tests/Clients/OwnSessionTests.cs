@@ -17,7 +17,7 @@ public sealed class OwnSessionTests : ProxyTest
     public OwnSessionTests() => (_n1, _n2) = (Replica("n1"), Replica("n2"));
 
     [Fact]
-    public void It_is_opened_once_and_numbers_start_at_one()
+    public void Proxy_session_is_opened_once_and_sequence_numbers_start_at_one()
     {
         var proxy = Proxy(Group, _n1);
         for (var i = 1; i <= 3; i++)
@@ -26,7 +26,7 @@ public sealed class OwnSessionTests : ProxyTest
             var batch = _n1.Commands();
             var command = FakeReplica.Read(batch.Single());
             Assert.Equal((1000, i, i - 1), (command.SessionId, command.Sequence, command.LowWater));
-            _n1.Do(batch);
+            _n1.Complete(batch);
             ExpectMsg(new Total(2 * i));
         }
 
@@ -35,19 +35,19 @@ public sealed class OwnSessionTests : ProxyTest
 
     [Fact]
     [Hazard(40)]
-    public void The_low_water_mark_stays_below_what_is_not_answered()
+    public void Low_water_mark_stays_below_unanswered_commands()
     {
         var proxy = Proxy(Group, _n1);
         SendOneByOne(proxy, 1, 2);
         var first = _n1.Commands();
         var second = first.Count > 1 ? [first[1]] : _n1.Commands();
-        _n1.Do(second);
+        _n1.Complete(second);
         ExpectMsg(new Total(4));
 
         proxy.Tell(new Add(3), TestActor);
         var third = _n1.Commands();
         Assert.Equal(0, FakeReplica.Read(third.Single()).LowWater);
-        _n1.Do([first[0], .. third]);
+        _n1.Complete([first[0], .. third]);
         ReceiveN(2);
 
         proxy.Tell(new Add(4), TestActor);
@@ -56,7 +56,7 @@ public sealed class OwnSessionTests : ProxyTest
 
     [Fact]
     [Hazard(40)]
-    public void Numbers_on_their_way_stay_within_the_window_and_the_rest_waits()
+    public void Inflight_sequence_numbers_stay_within_the_window_and_later_commands_wait()
     {
         var proxy = Proxy(Group with { Sessions = new SessionOptions { WindowCommands = 4 } }, _n1);
         for (var i = 1; i <= 10; i++)
@@ -69,16 +69,16 @@ public sealed class OwnSessionTests : ProxyTest
         Assert.Equal([1, 2, 3, 4], sent.Select(r => FakeReplica.Read(r).Sequence));
         Assert.Null(_n1.Next(Soon));
 
-        _n1.Do(sent[1..]);
+        _n1.Complete(sent[1..]);
         Assert.Null(_n1.Next(Soon));
-        _n1.Do(sent[..1]);
+        _n1.Complete(sent[..1]);
         var next = _n1.Commands();
         Assert.Equal([5, 6, 7, 8], next.Select(r => FakeReplica.Read(r).Sequence));
         Assert.All(next, r => Assert.Equal(4, FakeReplica.Read(r).LowWater));
     }
 
     [Fact]
-    public void The_window_is_the_one_on_which_the_group_has_agreed_and_who_exceeds_it_asks_again()
+    public void Proxy_uses_the_agreed_window_and_retries_a_command_outside_it_in_a_new_session()
     {
         _n1.Window = 2;
         var proxy = Proxy(Group, _n1);
@@ -88,15 +88,15 @@ public sealed class OwnSessionTests : ProxyTest
             sent.AddRange(_n1.Commands());
         Assert.Equal([1, 2], sent.Select(r => FakeReplica.Read(r).Sequence));
         Assert.Null(_n1.Next(Soon));
-        _n1.Do(sent);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(sent);
+        _n1.Complete(_n1.Commands());
         ReceiveN(3);
 
         // The low-water mark of a caller's session trails by half the window.
         proxy.Tell(new SmrCommand(new Add(1), "s", 9), TestActor);
         var command = _n1.Commands();
         Assert.Equal(8, FakeReplica.Read(command.Single()).LowWater);
-        _n1.Do(command);
+        _n1.Complete(command);
         ExpectMsg<Total>();
 
         // The window has shrunk. A command that was definitely not applied is retried in a new session.
@@ -104,16 +104,16 @@ public sealed class OwnSessionTests : ProxyTest
         _n1.Reply(_n1.Commands(), ReplyKind.OutsideWindow);
         var again = _n1.Commands();
         Assert.Equal((1001, 1), (FakeReplica.Read(again.Single()).SessionId, FakeReplica.Read(again.Single()).Sequence));
-        _n1.Do(again);
+        _n1.Complete(again);
         ExpectMsg(new Total(8));
     }
 
     [Fact]
-    public void An_expired_session_is_replaced_for_a_command_that_was_certainly_not_run()
+    public void Expired_session_is_replaced_if_the_command_was_definitely_not_applied()
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(1), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
 
         proxy.Tell(new Add(2), TestActor);
@@ -122,7 +122,7 @@ public sealed class OwnSessionTests : ProxyTest
 
         var command = FakeReplica.Read(again.Single());
         Assert.Equal((1001, 1, 0), (command.SessionId, command.Sequence, command.LowWater));
-        _n1.Do(again);
+        _n1.Complete(again);
         ExpectMsg(new Total(4));
         Assert.Equal(2, _n1.Openings);
     }
@@ -130,9 +130,9 @@ public sealed class OwnSessionTests : ProxyTest
     [Fact]
     public void A_command_that_was_only_refused_moves_to_the_new_session()
     {
-        var proxy = Proxy(Attentive with { MaxBatchRequests = 1 }, _n1);
+        var proxy = Proxy(ShortBackoff with { MaxBatchRequests = 1 }, _n1);
         proxy.Tell(new Add(0), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(0));
         SendOneByOne(proxy, 1, 2);
         var (one, two) = (_n1.Commands(), _n1.Commands());
@@ -143,7 +143,7 @@ public sealed class OwnSessionTests : ProxyTest
         {
             var again = _n1.Commands();
             Assert.Equal((1001, i + 1), (FakeReplica.Read(again.Single()).SessionId, FakeReplica.Read(again.Single()).Sequence));
-            _n1.Do(again);
+            _n1.Complete(again);
         }
 
         Assert.Equal([new Total(2), new Total(4)], ReceiveN(2));
@@ -151,9 +151,9 @@ public sealed class OwnSessionTests : ProxyTest
 
     [Fact]
     [Hazard(40)]
-    public void An_expired_session_leaves_a_command_unknown_that_was_sent_in_doubt()
+    public void Expired_session_makes_the_outcome_of_an_in_doubt_command_unknown()
     {
-        var result = Client(Proxy(Impatient, _n1, _n2)).Execute<Total>(new Add(1));
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(1));
         _n1.Commands();
         _n2.Reply(_n2.Commands(), ReplyKind.SessionExpired);
 
@@ -164,9 +164,9 @@ public sealed class OwnSessionTests : ProxyTest
     [Fact]
     [Hazard(40)]
     [Hazard(42)]
-    public void A_command_given_up_in_doubt_is_below_the_next_low_water_mark()
+    public void Abandoned_in_doubt_command_is_below_the_next_low_water_mark()
     {
-        var proxy = Proxy(Impatient, _n1);
+        var proxy = Proxy(ShortTimeouts, _n1);
         var client = Client(proxy);
         var lost = client.Execute<Total>(new Add(1));
         var copies = _n1.Commands();
@@ -184,12 +184,12 @@ public sealed class OwnSessionTests : ProxyTest
         table.Open(new LogIndex(1000), 0);
         Assert.Equal(SessionVerdict.Execute, table.Judge(command, new LogIndex(1001), 0, out _));
         Assert.Equal(SessionVerdict.Stale, table.Judge(late, new LogIndex(1002), 0, out _));
-        _n1.Do([request]);
+        _n1.Complete([request]);
         Assert.True(Within(next).IsDone);
     }
 
     [Fact]
-    public void A_full_table_rejects_those_who_wait_for_a_session()
+    public void Full_session_table_rejects_commands_waiting_for_a_session()
     {
         _n1.OpeningAnswer = ReplyKind.SessionTableFull;
         var client = Client(Proxy(Group, _n1));
@@ -200,16 +200,16 @@ public sealed class OwnSessionTests : ProxyTest
 
         _n1.OpeningAnswer = ReplyKind.Done;
         var later = client.Execute<Total>(new Add(3));
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         Assert.True(Within(later).IsDone);
     }
 
     [Fact]
-    public void It_is_closed_when_the_proxy_stops()
+    public void Session_is_closed_when_the_proxy_stops()
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(1), TestActor);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
         Sys.Stop(proxy);
 
@@ -219,7 +219,7 @@ public sealed class OwnSessionTests : ProxyTest
     }
 
     [Fact]
-    public void A_callers_session_goes_by_name_and_keeps_half_the_window()
+    public void Caller_session_is_identified_by_name_and_keeps_half_the_window()
     {
         var proxy = Proxy(Group with { MaxBatchRequests = 1 }, _n1);
         foreach (var (sequence, lowWater) in new[] { (1, 0), (32, 0), (33, 1), (100, 68), (34, 2) })
@@ -229,7 +229,7 @@ public sealed class OwnSessionTests : ProxyTest
             var command = FakeReplica.Read(batch.Single());
             Assert.Equal((0, sequence, lowWater), (command.SessionId, command.Sequence, command.LowWater));
             Assert.Equal("zoë", System.Text.Encoding.UTF8.GetString(command.Name.Span));
-            _n1.Do(batch);
+            _n1.Complete(batch);
             ExpectMsg<Total>();
         }
 
@@ -237,7 +237,7 @@ public sealed class OwnSessionTests : ProxyTest
     }
 
     [Fact]
-    public void A_window_of_one_still_has_room_for_a_callers_command()
+    public void Window_of_one_accepts_a_command_in_a_caller_session()
     {
         Proxy(Group with { Sessions = new SessionOptions { WindowCommands = 1 } }, _n1).Tell(new SmrCommand(new Add(1), "s", 1), TestActor);
         var command = FakeReplica.Read(_n1.Commands().Single());
@@ -246,7 +246,7 @@ public sealed class OwnSessionTests : ProxyTest
     }
 
     [Fact]
-    public void The_same_number_asked_twice_at_once_is_answered_twice()
+    public void Concurrent_calls_with_the_same_sequence_number_are_both_answered()
     {
         var client = Client(Proxy(Group, _n1));
         var results = new[] { client.Execute<Total>(new Add(1), "s", 1), client.Execute<Total>(new Add(1), "s", 1) };
@@ -254,7 +254,7 @@ public sealed class OwnSessionTests : ProxyTest
         {
             var batch = _n1.Commands();
             came += batch.Count;
-            _n1.Do(batch);
+            _n1.Complete(batch);
         }
 
         Assert.All(results, r => Assert.True(Within(r).IsDone));
@@ -265,7 +265,7 @@ public sealed class OwnSessionTests : ProxyTest
     [InlineData("s", -3)]
     [InlineData("", 1)]
     [InlineData("too long", 1)]
-    public void A_session_that_breaks_a_rule_is_rejected(string session, long sequence)
+    public void Invalid_session_name_or_sequence_number_is_rejected(string session, long sequence)
     {
         var client = Client(Proxy(Group with { Sessions = new SessionOptions { MaxNameBytes = 7 } }, _n1));
         var result = Within(client.Execute<Total>(new Add(1), session, sequence));

@@ -55,7 +55,7 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
     };
 
     /// <summary><see cref="Group"/> with short timeouts, for tests of unresponsive replicas.</summary>
-    internal static GroupSettings Impatient { get; } = Group with
+    internal static GroupSettings ShortTimeouts { get; } = Group with
     {
         RequestTimeout = TimeSpan.FromSeconds(1.5),
         RetryInterval = TimeSpan.FromMilliseconds(100),
@@ -64,7 +64,7 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
     /// <summary>
     /// <see cref="Group"/> for tests of refusals: backoff delays are short, and the retry timeout is long enough for a slow machine.
     /// </summary>
-    internal static GroupSettings Attentive { get; } = Group with { RetryInterval = TimeSpan.FromSeconds(3) };
+    internal static GroupSettings ShortBackoff { get; } = Group with { RetryInterval = TimeSpan.FromSeconds(3) };
 
     internal FakeReplica Replica(string name)
     {
@@ -74,10 +74,10 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Starts a proxy that has these replicas in its static member list and can resolve the addresses of all others.</summary>
-    internal IActorRef Proxy(GroupSettings settings, params FakeReplica[] members) => ProxyBeside(null, settings, members);
+    internal IActorRef Proxy(GroupSettings settings, params FakeReplica[] members) => ProxyWithLocalReplica(null, settings, members);
 
     /// <summary>Starts a proxy on a node that has a replica.</summary>
-    internal IActorRef ProxyBeside(FakeReplica? local, GroupSettings settings, params FakeReplica[] members)
+    internal IActorRef ProxyWithLocalReplica(FakeReplica? local, GroupSettings settings, params FakeReplica[] members)
     {
         var listed = settings with { Members = [.. members.Select(m => new MemberAddress(m.Address, m.Address))] };
         return Sys.ActorOf(GroupProxy.Props(listed, local?.Ref, address => _replicas.GetValueOrDefault(address)?.Ref, bound => bound / 2));
@@ -88,7 +88,7 @@ public abstract class ProxyTest : Akka.TestKit.Xunit2.TestKit
     /// <summary>Waits for a task with a timeout, so that a failing test does not hang.</summary>
     internal static T Within<T>(Task<T> task)
     {
-        Assert.True(task.Wait(FakeReplica.Patience), "No answer came.");
+        Assert.True(task.Wait(FakeReplica.WaitTimeout), "No answer came.");
         return task.Result;
     }
 }

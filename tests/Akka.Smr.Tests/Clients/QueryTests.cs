@@ -16,12 +16,12 @@ public sealed class QueryTests : ProxyTest
     public QueryTests() => (_local, _n1, _n2) = (Replica("local"), Replica("n1"), Replica("n2"));
 
     [Fact]
-    public void The_nearest_replica_is_asked_and_commands_find_their_leader()
+    public void Queries_go_to_the_local_replica_and_commands_to_the_leader()
     {
-        var proxy = ProxyBeside(_local, Group, _n1);
+        var proxy = ProxyWithLocalReplica(_local, Group, _n1);
         proxy.Tell(new Add(1), TestActor);
         _local.Refuse(_local.Commands(), RefusalReason.NotLeader, _n1.Address);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
 
         proxy.Tell(new Get("x"), TestActor);
@@ -30,7 +30,7 @@ public sealed class QueryTests : ProxyTest
     }
 
     [Fact]
-    public void Without_a_replica_here_the_leader_is_asked()
+    public void Query_without_a_local_replica_goes_to_the_leader()
     {
         var proxy = Proxy(Group, _n1, _n2);
         proxy.Tell(new Get("x"), TestActor);
@@ -44,7 +44,7 @@ public sealed class QueryTests : ProxyTest
     [InlineData(null, ReadConsistency.Lease)]
     [InlineData(ReadConsistency.Linearizable, ReadConsistency.Linearizable)]
     [InlineData(ReadConsistency.Local, ReadConsistency.Local)]
-    public void The_consistency_is_the_groups_unless_one_is_asked_for(ReadConsistency? asked, ReadConsistency expected)
+    public void Query_uses_the_group_consistency_unless_one_is_specified(ReadConsistency? asked, ReadConsistency expected)
     {
         var result = Client(Proxy(Group with { Read = ReadConsistency.Lease }, _n1)).Query<Total>(new Get("x"), asked);
         var batch = _n1.Queries();
@@ -55,7 +55,7 @@ public sealed class QueryTests : ProxyTest
     }
 
     [Fact]
-    public void Batches_are_of_one_consistency()
+    public void Each_query_batch_has_a_single_consistency_level()
     {
         var proxy = Proxy(Group, _n1);
         foreach (var consistency in new[] { ReadConsistency.Local, ReadConsistency.Linearizable, ReadConsistency.Local, ReadConsistency.Linearizable })
@@ -75,10 +75,10 @@ public sealed class QueryTests : ProxyTest
     }
 
     [Fact]
-    public void A_replica_here_that_is_silent_is_passed_over()
+    public void Unresponsive_local_replica_is_skipped()
     {
-        var proxy = ProxyBeside(_local, Impatient, _n1);
-        Lead(proxy);
+        var proxy = ProxyWithLocalReplica(_local, ShortTimeouts, _n1);
+        DiscoverLeader(proxy);
         proxy.Tell(new Get("x"), TestActor);
         _local.Queries();
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
@@ -89,10 +89,10 @@ public sealed class QueryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.NotLeader)]
     [InlineData(RefusalReason.Halted)]
-    public void A_replica_here_that_refuses_is_passed_over_for_a_while(RefusalReason reason)
+    public void Local_replica_that_refuses_is_skipped_temporarily(RefusalReason reason)
     {
-        var proxy = ProxyBeside(_local, Impatient, _n1);
-        Lead(proxy);
+        var proxy = ProxyWithLocalReplica(_local, ShortTimeouts, _n1);
+        DiscoverLeader(proxy);
         proxy.Tell(new Get("x"), TestActor);
         _local.Refuse(_local.Queries().Requests, reason);
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
@@ -110,10 +110,10 @@ public sealed class QueryTests : ProxyTest
     }
 
     [Fact]
-    public void A_replica_here_that_can_confirm_nothing_is_still_asked_what_needs_no_leader()
+    public void Local_replica_that_refuses_linearizable_reads_still_gets_local_reads()
     {
-        var proxy = ProxyBeside(_local, Group, _n1);
-        Lead(proxy);
+        var proxy = ProxyWithLocalReplica(_local, Group, _n1);
+        DiscoverLeader(proxy);
         proxy.Tell(new Get("x"), TestActor);
         _local.Refuse(_local.Queries().Requests, RefusalReason.NotLeader, _n1.Address);
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
@@ -125,9 +125,9 @@ public sealed class QueryTests : ProxyTest
     }
 
     [Fact]
-    public void A_replica_here_that_knows_no_leader_is_no_dead_end()
+    public void Query_moves_on_if_the_local_replica_knows_no_leader()
     {
-        var proxy = ProxyBeside(_local, Attentive, _n1);
+        var proxy = ProxyWithLocalReplica(_local, ShortBackoff, _n1);
         proxy.Tell(new Get("x"), TestActor);
         _local.Refuse(_local.Queries().Requests, RefusalReason.NotLeader);
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
@@ -139,14 +139,14 @@ public sealed class QueryTests : ProxyTest
     [Hazard(42)]
     public void A_query_without_an_answer_is_rejected_and_never_unknown()
     {
-        var result = Client(Proxy(Impatient, _n1)).Query<Total>(new Get("x"));
+        var result = Client(Proxy(ShortTimeouts, _n1)).Query<Total>(new Get("x"));
         _n1.Queries();
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (Within(result).Outcome, Within(result).Rejection));
     }
 
     [Fact]
-    public void A_query_that_fails_says_so()
+    public void Failed_query_reports_its_error()
     {
         var result = Client(Proxy(Group, _n1)).Query<Total>(new Get("x"));
         _n1.Reply(_n1.Queries().Requests, ReplyKind.Failed, "no such key");
@@ -154,11 +154,11 @@ public sealed class QueryTests : ProxyTest
         Assert.Equal((SmrOutcome.Failed, "no such key"), (Within(result).Outcome, Within(result).Detail));
     }
 
-    private void Lead(IActorRef proxy)
+    private void DiscoverLeader(IActorRef proxy)
     {
         proxy.Tell(new Add(1), TestActor);
         _local.Refuse(_local.Commands(), RefusalReason.NotLeader, _n1.Address);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
         ExpectMsg(new Total(2));
     }
 }

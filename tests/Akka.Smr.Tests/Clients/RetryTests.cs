@@ -19,7 +19,7 @@ public sealed class RetryTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void A_refusal_with_a_hint_leads_straight_to_the_leader()
+    public void Refusal_with_a_leader_hint_is_retried_on_that_leader_immediately()
     {
         Proxy(Group, _n1, _n2, _n3).Tell(new Add(3), TestActor);
         var first = _n1.Commands();
@@ -28,19 +28,19 @@ public sealed class RetryTests : ProxyTest
         var again = _n3.Commands();
         Assert.Equal(first.Single().Payload.ToArray(), again.Single().Payload.ToArray());
         Assert.NotEqual(first[0].Id, again[0].Id);
-        _n3.Do(again);
+        _n3.Complete(again);
         ExpectMsg(new Total(6));
 
         // The last known leader is tried first from now on.
         var proxy = LastSender;
         proxy.Tell(new Add(4), TestActor);
-        _n3.Do(_n3.Commands());
+        _n3.Complete(_n3.Commands());
         ExpectMsg(new Total(8));
     }
 
     [Fact]
     [Hazard(53)]
-    public void A_lost_connection_sends_elsewhere_at_once_what_was_on_its_way_there()
+    public void Lost_connection_retries_inflight_commands_on_another_replica_immediately()
     {
         var patient = Group with { RetryInterval = TimeSpan.FromSeconds(10), RequestTimeout = TimeSpan.FromSeconds(30) };
         Proxy(patient, _n1, _n2).Tell(new Add(3), TestActor);
@@ -49,31 +49,31 @@ public sealed class RetryTests : ProxyTest
         Sys.EventStream.Publish(new DisassociatedEvent(Address.Parse("akka.tcp://test@here:1"), Address.Parse(_n1.Address), false));
         var again = _n2.Commands();
         Assert.Equal(first.Single().Payload.ToArray(), again.Single().Payload.ToArray());
-        _n2.Do(again);
+        _n2.Complete(again);
 
         ExpectMsg(new Total(6));
     }
 
     [Fact]
-    public void A_leader_outside_of_the_list_is_followed_too()
+    public void Hint_to_a_leader_outside_the_member_list_is_followed()
     {
         var n9 = Replica("n9");
         Proxy(Group, _n1).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), RefusalReason.NotLeader, n9.Address);
 
-        n9.Do(n9.Commands());
+        n9.Complete(n9.Commands());
         ExpectMsg(new Total(6));
     }
 
     [Fact]
     [Hazard(22)]
-    public void Without_a_hint_the_next_one_is_asked_after_a_pause()
+    public void Refusal_without_a_hint_tries_the_next_replica_after_a_backoff()
     {
-        Proxy(Attentive, _n1, _n2, _n3).Tell(new Add(3), TestActor);
+        Proxy(ShortBackoff, _n1, _n2, _n3).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), RefusalReason.NotLeader);
         _n2.Refuse(_n2.Commands(), RefusalReason.NotLeader);
         _n3.Refuse(_n3.Commands(), RefusalReason.NotLeader);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         ExpectMsg(new Total(6));
     }
@@ -81,11 +81,11 @@ public sealed class RetryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.StorageStalled)]
     [InlineData(RefusalReason.Halted)]
-    public void A_replica_that_cannot_leads_nobody(RefusalReason reason)
+    public void Stalled_or_halted_replica_is_skipped(RefusalReason reason)
     {
-        Proxy(Attentive, _n1, _n2).Tell(new Add(3), TestActor);
+        Proxy(ShortBackoff, _n1, _n2).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), reason);
-        _n2.Do(_n2.Commands());
+        _n2.Complete(_n2.Commands());
 
         ExpectMsg(new Total(6));
     }
@@ -94,62 +94,62 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.Transferring)]
     [InlineData(RefusalReason.TermNotCommitted)]
     [InlineData(RefusalReason.Overloaded)]
-    public void A_leader_that_says_not_now_is_asked_again(RefusalReason reason)
+    public void Temporary_refusal_is_retried_on_the_same_leader(RefusalReason reason)
     {
-        Proxy(Attentive, _n1, _n2).Tell(new Add(3), TestActor);
+        Proxy(ShortBackoff, _n1, _n2).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), reason);
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         ExpectMsg(new Total(6));
     }
 
     [Fact]
     [Hazard(23)]
-    public void Silence_is_followed_by_the_same_session_and_number_elsewhere()
+    public void Unanswered_command_is_retried_elsewhere_with_the_same_session_and_sequence_number()
     {
-        Proxy(Impatient, _n1, _n2).Tell(new Add(3), TestActor);
+        Proxy(ShortTimeouts, _n1, _n2).Tell(new Add(3), TestActor);
         var lost = FakeReplica.Read(_n1.Commands().Single());
         var again = _n2.Commands();
 
         var command = FakeReplica.Read(again.Single());
         Assert.Equal((lost.SessionId, lost.Sequence), (command.SessionId, command.Sequence));
-        _n2.Do(again);
+        _n2.Complete(again);
         ExpectMsg(new Total(6));
         ExpectNoMsg(Soon);
     }
 
     [Fact]
-    public void A_late_answer_is_as_good_as_any()
+    public void Late_reply_to_an_earlier_attempt_completes_the_command()
     {
-        Proxy(Impatient, _n1, _n2).Tell(new Add(3), TestActor);
+        Proxy(ShortTimeouts, _n1, _n2).Tell(new Add(3), TestActor);
         var late = _n1.Commands();
         var again = _n2.Commands();
-        _n1.Do(late);
+        _n1.Complete(late);
         ExpectMsg(new Total(6));
 
-        _n2.Do(again);
+        _n2.Complete(again);
         ExpectNoMsg(Soon);
     }
 
     [Fact]
     [Hazard(21)]
-    public void A_command_that_a_leader_has_lost_is_sent_again()
+    public void Command_with_an_unknown_reply_is_retried()
     {
-        Proxy(Attentive, _n1, _n2).Tell(new Add(3), TestActor);
+        Proxy(ShortBackoff, _n1, _n2).Tell(new Add(3), TestActor);
         var lost = _n1.Commands();
         _n1.Reply(lost, ReplyKind.Unknown);
 
         var again = _n1.Commands();
         Assert.Equal(lost.Single().Payload.ToArray(), again.Single().Payload.ToArray());
-        _n1.Do(again);
+        _n1.Complete(again);
         ExpectMsg(new Total(6));
     }
 
     [Fact]
     [Hazard(42)]
-    public void Silence_to_the_end_is_unknown()
+    public void Command_unanswered_until_the_timeout_has_an_unknown_outcome()
     {
-        var result = Client(Proxy(Impatient, _n1)).Execute<Total>(new Add(3));
+        var result = Client(Proxy(ShortTimeouts, _n1)).Execute<Total>(new Add(3));
         _n1.Commands();
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.TimedOut), (Within(result).Outcome, Within(result).Unknown));
@@ -158,9 +158,9 @@ public sealed class RetryTests : ProxyTest
     [Fact]
     [Hazard(23)]
     [Hazard(42)]
-    public void Refusals_after_a_sending_that_was_not_answered_leave_the_doubt()
+    public void Refusals_after_an_unanswered_attempt_leave_the_outcome_unknown()
     {
-        var result = Client(Proxy(Impatient, _n1, _n2)).Execute<Total>(new Add(3));
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
         _n1.Commands();
         RefuseUntilDone(result, RefusalReason.NotLeader, _n2, _n1);
 
@@ -169,7 +169,7 @@ public sealed class RetryTests : ProxyTest
 
     [Fact]
     [Hazard(23)]
-    public void A_late_refusal_takes_its_own_sending_back_and_with_the_last_one_the_doubt()
+    public void Command_is_rejected_once_late_refusals_account_for_every_attempt()
     {
         // Long enough for one retry timeout and then for the refusals, even on a slow machine.
         var settings = Group with { RequestTimeout = TimeSpan.FromSeconds(3), RetryInterval = TimeSpan.FromSeconds(1.5) };
@@ -188,9 +188,9 @@ public sealed class RetryTests : ProxyTest
     [InlineData(ReplyKind.Invalid)]
     [InlineData(ReplyKind.OutsideWindow)]
     [InlineData(ReplyKind.SessionTableFull)]
-    internal void What_speaks_for_one_sending_says_nothing_of_another(ReplyKind kind)
+    internal void Rejection_of_a_retry_leaves_the_outcome_of_an_unanswered_attempt_unknown(ReplyKind kind)
     {
-        var result = Client(Proxy(Impatient, _n1, _n2)).Execute<Total>(new Add(3), "s", 1);
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3), "s", 1);
         _n1.Commands();
         _n2.Reply(_n2.Commands(), kind, "no");
 
@@ -201,10 +201,10 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.NotLeader, SmrRejection.NoLeader)]
     [InlineData(RefusalReason.Overloaded, SmrRejection.Overloaded)]
     [InlineData(RefusalReason.StorageStalled, SmrRejection.Unavailable)]
-    public void Refusals_to_the_end_are_a_rejection(RefusalReason reason, SmrRejection rejection)
+    public void Command_refused_until_the_timeout_is_rejected(RefusalReason reason, SmrRejection rejection)
     {
         // Long enough for three refusals on a slow machine, but no longer than the backoff after the third.
-        var result = Client(Proxy(Attentive with { RequestTimeout = Attentive.RetryInterval }, _n1, _n2)).Execute<Total>(new Add(3));
+        var result = Client(Proxy(ShortBackoff with { RequestTimeout = ShortBackoff.RetryInterval }, _n1, _n2)).Execute<Total>(new Add(3));
         RefuseUntilDone(result, reason, _n1, _n2);
 
         Assert.Equal((SmrOutcome.Rejected, rejection), (Within(result).Outcome, Within(result).Rejection));
@@ -213,32 +213,32 @@ public sealed class RetryTests : ProxyTest
 
     [Fact]
     [Hazard(22)]
-    public void A_group_of_which_nobody_answers_is_a_rejection()
+    public void Command_is_rejected_if_no_replica_responds()
     {
         _n1.DescribesGroup = false;
-        var result = Client(Proxy(Impatient, _n1)).Execute<Total>(new Add(3));
+        var result = Client(Proxy(ShortTimeouts, _n1)).Execute<Total>(new Add(3));
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (Within(result).Outcome, Within(result).Rejection));
-        Assert.Equal(SmrOutcome.Rejected, Within(Client(Proxy(Impatient)).Execute<Total>(new Add(3))).Outcome);
+        Assert.Equal(SmrOutcome.Rejected, Within(Client(Proxy(ShortTimeouts)).Execute<Total>(new Add(3))).Outcome);
     }
 
     [Fact]
-    public void A_time_to_come_again_is_respected()
+    public void RetryAfter_of_a_refusal_is_respected()
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), RefusalReason.Overloaded, retryAfter: TimeSpan.FromMilliseconds(300));
         var before = Sys.Scheduler.MonotonicClock;
-        _n1.Do(_n1.Commands());
+        _n1.Complete(_n1.Commands());
 
         Assert.True(Sys.Scheduler.MonotonicClock - before >= TimeSpan.FromMilliseconds(200));
         ExpectMsg(new Total(6));
     }
 
     [Fact]
-    public void Two_that_name_each_other_are_not_asked_without_a_pause()
+    public void Circular_leader_hints_are_retried_with_backoff()
     {
-        var result = Client(Proxy(Impatient, _n1, _n2)).Execute<Total>(new Add(3));
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
         var asked = 0;
         while (!result.IsCompleted)
         {

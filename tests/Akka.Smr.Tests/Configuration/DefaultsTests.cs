@@ -21,7 +21,7 @@ public sealed class DefaultsTests : IAsyncLifetime
     private const string Remoting = "akka.remote.default-remote-dispatcher";
     private const string Breaker = "circuit-breaker.call-timeout";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly Config AkkaDefaults = ConfigurationFactory.Default()
         .WithFallback(ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf"))
@@ -105,7 +105,7 @@ public sealed class DefaultsTests : IAsyncLifetime
 
         static IEnumerable<string> Warnings(Config own) =>
             ActorSystemValidator.Warnings(
-                own.WithFallback(SmrDefaults.Config).WithFallback(AkkaDefaults), new GroupSettings { Name = "g" }, isOnTheWire: true);
+                own.WithFallback(SmrDefaults.Config).WithFallback(AkkaDefaults), new GroupSettings { Name = "g" }, usesRemoting: true);
     }
 
     [Theory]
@@ -133,7 +133,7 @@ public sealed class DefaultsTests : IAsyncLifetime
             {{Internal}}.dedicated-thread-pool.thread-count = 1
             """);
         var cluster = Cluster.Cluster.Get(system);
-        await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(Patience);
+        await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(WaitTimeout);
         var blocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var released = new TaskCompletionSource();
         system.Dispatchers.Lookup(Internal).Schedule(() =>
@@ -144,9 +144,9 @@ public sealed class DefaultsTests : IAsyncLifetime
 
         try
         {
-            await blocked.Task.WaitAsync(Patience);
+            await blocked.Task.WaitAsync(WaitTimeout);
             foreach (var path in (string[])["/system/cluster/heartbeatReceiver", "/system/cluster/core/daemon/heartbeatSender"])
-                await system.ActorSelection(path).ResolveOne(Patience);
+                await system.ActorSelection(path).ResolveOne(WaitTimeout);
         }
         finally
         {
@@ -178,7 +178,7 @@ public sealed class DefaultsTests : IAsyncLifetime
     {
         var system = Start(own);
         var bank = Smr.Get(system).Start("bank", Props.Create<StorageTests.Adder>());
-        Assert.Equal(3, await bank.Ask<int>(new StorageTests.Add(3), Patience));
+        Assert.Equal(3, await bank.Ask<int>(new StorageTests.Add(3), WaitTimeout));
         return system.Settings.Config;
     }
 
@@ -186,7 +186,7 @@ public sealed class DefaultsTests : IAsyncLifetime
     {
         var answer = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         dispatcher.Schedule(() => answer.SetResult(question()));
-        return answer.Task.WaitAsync(Patience);
+        return answer.Task.WaitAsync(WaitTimeout);
     }
 
     private static IEnumerable<string> Leaves(HoconValue value, string path) => value.GetObject() is { } section

@@ -38,7 +38,7 @@ public class DeploymentFileTests
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void Every_file_is_told_of_in_the_readme(string file) =>
+    public void Every_file_is_mentioned_in_the_readme(string file) =>
         Assert.Contains($"`{file}`", File.ReadAllText(Path.Combine(Folder, "README.md")), StringComparison.Ordinal);
 
     [Theory]
@@ -63,7 +63,7 @@ public class DeploymentFileTests
             GroupSettingsValidator.Check(settings);
             ActorSystemValidator.Check(extended, settings, hostsReplica: true);
             JournalGuard.Check(system.Settings.Config, settings);
-            Assert.Empty(ActorSystemValidator.Warnings(system.Settings.Config, settings, isOnTheWire: true));
+            Assert.Empty(ActorSystemValidator.Warnings(system.Settings.Config, settings, usesRemoting: true));
         }
         finally
         {
@@ -72,7 +72,7 @@ public class DeploymentFileTests
     }
 
     [Fact]
-    public void Under_tls_members_are_listed_as_such()
+    public void Tls_members_use_the_ssl_protocol()
     {
         var settings = GroupSettings.Create("accounts", Read("tls.conf").WithFallback(Read("three-nodes.conf")));
         Assert.Equal(["n1", "n2", "n3"], settings.Members.Select(member => member.Name));
@@ -80,7 +80,7 @@ public class DeploymentFileTests
     }
 
     [Fact]
-    public void The_machine_is_named_in_hocon() =>
+    public void State_machine_type_is_read_from_hocon() =>
         Assert.Equal("Bank.Account, Bank", GroupSettings.Create("accounts", Read("group-in-hocon.conf")).StateMachine);
 
     private static Config Read(string file) => ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(Folder, file)));

@@ -15,7 +15,7 @@ public class ActorTests() : Akka.TestKit.Xunit2.TestKit("""
 {
     /// <summary>This is why the plugin sets the dispatcher of every actor that it creates.</summary>
     [Fact]
-    public void A_child_does_not_run_where_its_parent_does()
+    public void Child_does_not_inherit_the_dispatcher_of_its_parent()
     {
         Sys.ActorOf(Props.Create<Parent>().WithDispatcher("apart")).Tell("where?");
         Assert.Equal(Dispatchers.DefaultDispatcherId, ExpectMsg<string>());
@@ -23,7 +23,7 @@ public class ActorTests() : Akka.TestKit.Xunit2.TestKit("""
 
     /// <summary>This is why a misspelled extension name can leave a group that is declared in HOCON unstarted.</summary>
     [Fact]
-    public async Task An_extension_that_is_not_found_does_not_keep_a_system_from_starting()
+    public async Task Missing_extension_does_not_prevent_system_startup()
     {
         var system = ActorSystem.Create("contract", ConfigurationFactory.ParseString("""
             akka { stdout-loglevel = OFF, loglevel = OFF, extensions = ["Akka.Smr.NoSuchProvider, Akka.Smr"] }

@@ -19,7 +19,7 @@ public class PersistenceTests() : Akka.TestKit.Xunit2.TestKit($$"""
 
     /// <summary>This is why a record waits for the write in progress, and then includes everything that arrived in the meantime.</summary>
     [Fact]
-    public void What_is_persisted_while_one_message_is_handled_is_one_write()
+    public void Events_persisted_while_handling_one_message_form_one_write()
     {
         var journal = Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId);
         journal.Tell(new ObserveJournal(TestActor), TestActor);

@@ -24,7 +24,7 @@ public sealed class FeedActorTests : SnapshotTest
 
     [Fact]
     [Hazard(39)]
-    public void A_snapshot_waits_until_the_chunks_are_stored_that_only_the_log_could_make_again()
+    public void Snapshot_waits_until_feed_chunks_are_stored()
     {
         var feed = Open();
         Script.Rule = call => call.Record is SnapshotPiece ? StoreFault.Held : StoreFault.None;
@@ -42,10 +42,10 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     [Fact]
-    public void A_store_that_fails_fails_the_snapshot_and_not_the_feed()
+    public void Store_failure_fails_the_snapshot_but_not_the_feed()
     {
         var feed = Open();
-        Script.Rule = call => call.Act == StoreAct.Save ? StoreFault.Fails : StoreFault.None;
+        Script.Rule = call => call.Operation == StoreOperation.Save ? StoreFault.Fails : StoreFault.None;
         feed.Tell(Publish(FeedState.Empty, 20));
         feed.Tell(new StoreChunks(Meta(9)));
         Assert.Contains("the disk is full", Replica.ExpectMsg<ChunksStored>().Failure, StringComparison.Ordinal);
@@ -62,54 +62,54 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     [Fact]
-    public void When_the_log_is_run_again_nothing_is_stored_twice()
+    public void Log_replay_does_not_store_chunks_twice()
     {
-        var news = Publish(FeedState.Empty, 100);
-        Store(Open(), news);
+        var update = Publish(FeedState.Empty, 100);
+        Store(Open(), update);
         var saves = Saves();
         var feed = Open();
-        Store(feed, news);
+        Store(feed, update);
         Assert.Equal(saves, Saves());
         Assert.Equal(Enumerable.Range(1, 100), ReadAll(feed, 0));
     }
 
     [Fact]
-    public void A_member_that_has_installed_a_snapshot_fetches_what_it_lacks_and_passes_readers_on_until_then()
+    public void Replica_fetches_missing_chunks_after_a_snapshot_install_and_redirects_readers_until_then()
     {
-        var news = Publish(FeedState.Empty, 100);
+        var update = Publish(FeedState.Empty, 100);
         var other = Open(member: 2);
-        Store(other, news);
+        Store(other, update);
         var feed = Open();
-        feed.Tell(news with { Closed = [], IsRestored = true });
-        Replica.ExpectMsg(new EventsMissing(news.State.Open.First - 1));
+        feed.Tell(update with { Closed = [], IsRestored = true });
+        Replica.ExpectMsg(new EventsMissing(update.State.Open.First - 1));
         Replica.ExpectMsg<GetPeerReplicas>();
         Replica.ExpectMsg<EventsCounted>();
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3).Kind);
 
         // One peer has no chunks, one has different bytes, and one has the right chunks.
-        var (poor, liar, rich) = (CreateTestProbe(), CreateTestProbe(), Peer(other));
-        feed.Tell(new OtherReplicas([poor.Ref, liar.Ref, rich.Ref]));
-        poor.Reply(new EventsPage(poor.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
-        var asked = liar.ExpectMsg<ReadEvents>();
-        liar.Reply(new EventsPage(asked.Id, EventsAnswer.Events, 1, Publish(FeedState.Empty, EventsInChunk, fill: 7).State.Open.Events));
+        var (emptyPeer, divergedPeer, completePeer) = (CreateTestProbe(), CreateTestProbe(), Peer(other));
+        feed.Tell(new OtherReplicas([emptyPeer.Ref, divergedPeer.Ref, completePeer.Ref]));
+        emptyPeer.Reply(new EventsPage(emptyPeer.ExpectMsg<ReadEvents>().Id, EventsAnswer.NotHere, 0, default));
+        var asked = divergedPeer.ExpectMsg<ReadEvents>();
+        divergedPeer.Reply(new EventsPage(asked.Id, EventsAnswer.Events, 1, Publish(FeedState.Empty, EventsInChunk, fill: 7).State.Open.Events));
         Replica.FishForMessage(message => message is EventsMissing { Count: 0 });
-        Assert.Equal(news.Closed.Count, Script.RowsOf($"n1-a1{Chunks}").Count);
+        Assert.Equal(update.Closed.Count, Script.RowsOf($"n1-a1{Chunks}").Count);
         Assert.Equal(Enumerable.Range(1, 100), ReadAll(feed, 0));
 
         // Events published since then also survive a restart, and nothing is fetched.
-        Store(feed, Publish(news.State, 50));
+        Store(feed, Publish(update.State, 50));
         StopAndWait(feed);
         feed = Open();
-        feed.Tell(Publish(news.State, 50) with { Closed = [], IsRestored = true });
+        feed.Tell(Publish(update.State, 50) with { Closed = [], IsRestored = true });
         Assert.Equal(Enumerable.Range(1, 150), ReadAll(feed, 0));
     }
 
     [Fact]
-    public void What_is_missing_is_known_after_a_restart_though_its_list_was_not_written_at_first()
+    public void Missing_chunks_are_known_after_a_restart_even_if_the_first_save_of_their_list_failed()
     {
         var installed = Publish(FeedState.Empty, 100) with { Closed = [], IsRestored = true };
         var (feed, saves) = (Open(), 0);
-        Script.Rule = call => call.Act == StoreAct.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
+        Script.Rule = call => call.Operation == StoreOperation.Save && Interlocked.Increment(ref saves) == 1 ? StoreFault.Fails : StoreFault.None;
         feed.Tell(installed);
         Replica.FishForMessage(message => message is GetPeerReplicas);
         var later = Publish(installed.State, 50);
@@ -122,16 +122,16 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     [Fact]
-    public void A_chunk_that_nobody_has_does_not_hold_up_those_behind_it()
+    public void Unavailable_chunk_does_not_block_fetching_later_chunks()
     {
-        var news = Publish(FeedState.Empty, 200);
+        var update = Publish(FeedState.Empty, 200);
         var other = Open(member: 2);
-        Store(other, news);
+        Store(other, update);
         Script.Replace(Script.RowsOf(Chunks)[1], new SnapshotPiece(new byte[9]));
         var (replica, others) = (CreateTestProbe(), new OtherReplicas([Peer(other).Ref]));
-        var feed = Sys.ActorOf(Foster.Props(FeedActor.Props(Settings with { NodeName = "n1", RetryInterval = TimeSpan.FromMilliseconds(50) }, Member(1)), replica.Ref));
+        var feed = Sys.ActorOf(ForwardingParent.Props(FeedActor.Props(Settings with { NodeName = "n1", RetryInterval = TimeSpan.FromMilliseconds(50) }, Member(1)), replica.Ref));
 
-        feed.Tell(news with { Closed = [], IsRestored = true });
+        feed.Tell(update with { Closed = [], IsRestored = true });
         replica.FishForMessage(message =>
         {
             if (message is GetPeerReplicas)
@@ -143,12 +143,12 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     [Fact]
-    public void A_chunk_that_is_damaged_is_fetched_like_one_that_is_missing()
+    public void Corrupt_chunk_is_fetched_like_a_missing_one()
     {
-        var news = Publish(FeedState.Empty, 200);
+        var update = Publish(FeedState.Empty, 200);
         var (other, feed) = (Open(member: 2), Open());
-        Store(other, news);
-        Store(feed, news);
+        Store(other, update);
+        Store(feed, update);
         Script.Replace(Script.RowsOf($"n1-a1{Chunks}")[1], new SnapshotPiece(new byte[9]));
 
         Assert.Equal(EventsAnswer.NotHere, Read(feed, EventsInChunk).Kind);
@@ -159,34 +159,34 @@ public sealed class FeedActorTests : SnapshotTest
     }
 
     [Fact]
-    public void Who_has_all_events_waits_for_the_next_where_there_is_hope()
+    public void Caught_up_reader_waits_for_the_next_event_only_if_the_replica_is_following_the_log()
     {
         var feed = Open();
-        var news = Publish(FeedState.Empty, 3);
-        feed.Tell(news);
+        var update = Publish(FeedState.Empty, 3);
+        feed.Tell(update);
         Assert.Equal(EventsAnswer.NotHere, Read(feed, 3, isFollowing: false).Kind);
         Assert.True(Read(feed, 3) is { Kind: EventsAnswer.Events, Events.IsEmpty: true });
 
         Ask(feed, 3, TimeSpan.MaxValue);
-        Ask(feed, ReadEvents.FromFirstLeft, TimeSpan.Zero);
+        Ask(feed, ReadEvents.FromOldest, TimeSpan.Zero);
         Assert.Equal(1, _reader.ExpectMsg<EventsPage>().First);
-        feed.Tell(Publish(news.State, 1));
+        feed.Tell(Publish(update.State, 1));
         Assert.Equal(4, _reader.ExpectMsg<EventsPage>().First);
         Assert.True(Read(feed, 4, TimeSpan.FromMilliseconds(20)) is { Kind: EventsAnswer.Events, Events.IsEmpty: true });
     }
 
     [Fact]
-    public void What_is_trimmed_is_deleted_and_named_to_who_comes_too_late()
+    public void Trimmed_chunks_are_deleted_and_late_readers_get_the_first_available_event()
     {
-        var news = Publish(FeedState.Empty, 100);
+        var update = Publish(FeedState.Empty, 100);
         var feed = Open();
-        Store(feed, news);
-        var trimmed = news.State.Trim(3 * EventsInChunk);
+        Store(feed, update);
+        var trimmed = update.State.Trim(3 * EventsInChunk);
         Store(feed, new FeedUpdated(trimmed, []));
 
         Assert.True(Read(feed, 5) is { Kind: EventsAnswer.Trimmed, First: (3 * EventsInChunk) + 1 });
         AwaitCondition(() => Script.RowsOf(Chunks).Count == trimmed.Closed.Count);
-        Assert.Equal(Enumerable.Range((3 * EventsInChunk) + 1, 100 - (3 * EventsInChunk)), ReadAll(feed, ReadEvents.FromFirstLeft));
+        Assert.Equal(Enumerable.Range((3 * EventsInChunk) + 1, 100 - (3 * EventsInChunk)), ReadAll(feed, ReadEvents.FromOldest));
     }
 
     /// <summary>Creates a peer replica that serves the given feed.</summary>
@@ -201,15 +201,15 @@ public sealed class FeedActorTests : SnapshotTest
         return peer;
     }
 
-    private int Saves() => Script.Calls.Count(call => call.Act == StoreAct.Save);
+    private int Saves() => Script.Calls.Count(call => call.Operation == StoreOperation.Save);
 
     private IActorRef Open(int member = 1) =>
-        Sys.ActorOf(Foster.Props(FeedActor.Props(Settings with { NodeName = $"n{member}" }, Member(member)), Replica.Ref));
+        Sys.ActorOf(ForwardingParent.Props(FeedActor.Props(Settings with { NodeName = $"n{member}" }, Member(member)), Replica.Ref));
 
     /// <summary>Sends a feed update and waits until it is stored.</summary>
-    private void Store(IActorRef feed, FeedUpdated news)
+    private void Store(IActorRef feed, FeedUpdated update)
     {
-        feed.Tell(news);
+        feed.Tell(update);
         feed.Tell(new StoreChunks(Meta(1)));
         Replica.FishForMessage(message => message is ChunksStored { Failure: null });
     }
@@ -244,7 +244,7 @@ public sealed class FeedActorTests : SnapshotTest
     private static FeedUpdated Publish(FeedState state, int count, byte fill = 0)
     {
         var closed = new List<FilledChunk>();
-        var payload = new byte[(OpenChunk.MostBytes / EventsInChunk) - EventBytes.SizeOf(0)];
+        var payload = new byte[(OpenChunk.MaxBytes / EventsInChunk) - EventBytes.SizeOf(0)];
         payload.AsSpan().Fill(fill);
         for (var i = 0; i < count; i++)
             state = state.Add(payload, state.Last + 1, 0, closed);

@@ -7,7 +7,7 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>Base class for tests with several cluster-enabled actor systems on loopback that have not joined a cluster.</summary>
 public abstract class ClusterNodes : IAsyncLifetime
 {
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    protected static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private const string Quick = """
         akka {
@@ -30,7 +30,7 @@ public abstract class ClusterNodes : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(Patience);
+    public async Task DisposeAsync() => await Task.WhenAll(_systems.Select(system => system.Terminate())).WaitAsync(WaitTimeout);
 
     protected ActorSystem StartNode(string config = "")
     {
@@ -48,6 +48,6 @@ public abstract class ClusterNodes : IAsyncLifetime
     {
         var up = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         ClusterOf(system).RegisterOnMemberUp(() => up.SetResult());
-        return up.Task.WaitAsync(Patience);
+        return up.Task.WaitAsync(WaitTimeout);
     }
 }

@@ -18,12 +18,12 @@ public class ClusterWatchTests : ClusterNodes
 
     [Fact]
     [Hazard(54)]
-    public async Task The_oldest_nodes_with_the_role_are_told()
+    public async Task Oldest_nodes_with_the_role_are_reported_as_the_expected_members()
     {
         const string role = Unserialized + "akka.cluster.roles = [store]";
         var first = StartNode(role);
-        var told = new Heard();
-        var replica = first.ActorOf(Props.Create(() => new Listener(told)));
+        var received = new MessageLog();
+        var replica = first.ActorOf(Props.Create(() => new Listener(received)));
         first.ActorOf(ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 2, Role = "store" }, replica, replica)));
 
         var cluster = ClusterOf(first);
@@ -35,7 +35,7 @@ public class ClusterWatchTests : ClusterNodes
         var second = StartNode(role);
         ClusterOf(second).Join(cluster.SelfAddress);
 
-        var expected = await told.Next<ExpectedMembersKnown>();
+        var expected = await received.Next<ExpectedMembersKnown>();
         Assert.Equal([AddressOf(first), AddressOf(second)], expected.Members.Select(member => member.Address));
         Assert.Equal($"127.0.0.1:{cluster.SelfAddress.Port}", expected.Members[0].Name);
 
@@ -43,40 +43,40 @@ public class ClusterWatchTests : ClusterNodes
         var third = StartNode(role);
         ClusterOf(third).Join(cluster.SelfAddress);
         await UpOf(third);
-        Assert.Equal([AddressOf(first), AddressOf(second), AddressOf(third)], await AllThatTheProxyHearsOf(told, 3));
+        Assert.Equal([AddressOf(first), AddressOf(second), AddressOf(third)], await AwaitKnownNodes(received, 3));
         cluster.Down(ClusterOf(other).SelfAddress);
-        await other.WhenTerminated.WaitAsync(Patience);
-        Assert.True(told.HasNo<ExpectedMembersKnown>());
+        await other.WhenTerminated.WaitAsync(WaitTimeout);
+        Assert.True(received.HasNo<ExpectedMembersKnown>());
     }
 
     [Fact]
     [Hazard(34)]
-    public async Task Who_is_up_is_told_also_where_nobody_is_waited_for_and_told_again_when_somebody_is_gone()
+    public async Task Up_nodes_are_reported_before_the_expected_count_is_reached_and_again_after_a_node_is_downed()
     {
         const string role = Unserialized + "akka.cluster.roles = [store]";
         var first = StartNode(role);
-        var told = new Heard();
-        var replica = first.ActorOf(Props.Create(() => new Listener(told)));
+        var received = new MessageLog();
+        var replica = first.ActorOf(Props.Create(() => new Listener(received)));
         first.ActorOf(ClusterWatch.Props(new GroupStarted(new GroupSettings { Name = "g", BootstrapExpect = 7, Role = "store" }, replica, replica)));
         var cluster = ClusterOf(first);
         cluster.Join(cluster.SelfAddress);
-        await UntilUp(told, first);
+        await UntilUp(received, first);
         var other = StartNode(Unserialized);
         ClusterOf(other).Join(cluster.SelfAddress);
         await UpOf(other);
         var second = StartNode(role);
         ClusterOf(second).Join(cluster.SelfAddress);
-        await UntilUp(told, first, second);
+        await UntilUp(received, first, second);
 
         cluster.Down(ClusterOf(second).SelfAddress);
 
-        await UntilUp(told, first);
+        await UntilUp(received, first);
     }
 
-    private static async Task UntilUp(Heard told, params ActorSystem[] expected)
+    private static async Task UntilUp(MessageLog received, params ActorSystem[] expected)
     {
         var addresses = expected.Select(AddressOf).ToHashSet();
-        while (!addresses.SetEquals((await told.Next<ClusterNodesKnown>()).Up.Select(address => address.ToString())))
+        while (!addresses.SetEquals((await received.Next<ClusterNodesKnown>()).Up.Select(address => address.ToString())))
         {
             // The message is sent for every cluster event, including those that change nothing.
         }
@@ -85,18 +85,18 @@ public class ClusterWatchTests : ClusterNodes
     /// <summary>
     /// Waits until the proxy knows the given number of nodes, and checks that the expected members are not announced again.
     /// </summary>
-    private static async Task<IReadOnlyList<string>> AllThatTheProxyHearsOf(Heard told, int nodes)
+    private static async Task<IReadOnlyList<string>> AwaitKnownNodes(MessageLog received, int nodes)
     {
         while (true)
         {
-            var next = await told.Next<object>();
+            var next = await received.Next<object>();
             Assert.IsNotType<ExpectedMembersKnown>(next);
             if (next is NodesKnown known && known.Addresses.Count == nodes)
                 return known.Addresses;
         }
     }
 
-    private sealed class Heard
+    private sealed class MessageLog
     {
         private readonly System.Threading.Channels.Channel<object> _messages = System.Threading.Channels.Channel.CreateUnbounded<object>();
 
@@ -107,8 +107,8 @@ public class ClusterWatchTests : ClusterNodes
         {
             while (true)
             {
-                if (await _messages.Reader.ReadAsync().AsTask().WaitAsync(Patience) is T heard)
-                    return heard;
+                if (await _messages.Reader.ReadAsync().AsTask().WaitAsync(WaitTimeout) is T received)
+                    return received;
             }
         }
 
@@ -122,8 +122,8 @@ public class ClusterWatchTests : ClusterNodes
         }
     }
 
-    private sealed class Listener(Heard heard) : UntypedActor
+    private sealed class Listener(MessageLog received) : UntypedActor
     {
-        protected override void OnReceive(object message) => heard.Add(message);
+        protected override void OnReceive(object message) => received.Add(message);
     }
 }

@@ -16,7 +16,7 @@ namespace Akka.Smr.Tests.Groups;
 /// </summary>
 public sealed class EraserTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The connection string of a PostgreSQL test server, if one is available.</summary>
     private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
@@ -32,7 +32,7 @@ public sealed class EraserTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Stores))]
-    public async Task It_takes_all_of_one_group_and_nothing_of_another(string store)
+    public async Task Erasing_deletes_all_data_of_one_group_and_none_of_another(string store)
     {
         var (journal, snapshots) = store == "log" ? ("log", "files") : ("sql", "sql");
         var provider = store == "postgres" ? "PostgreSQL.15" : "SQLite.MS";
@@ -42,7 +42,7 @@ public sealed class EraserTests : IDisposable
             {
                 var writer = Smr.Get(system).Start(group, Props.Create<Writer>());
                 for (var i = 0; i < 10; i++)
-                    await writer.Ask<int>(new string('x', 40_000), Patience);
+                    await writer.Ask<int>(new string('x', 40_000), WaitTimeout);
                 Assert.True((await Smr.Get(system).Client(group).TakeSnapshot()).IsDone);
             }
         });
@@ -54,17 +54,17 @@ public sealed class EraserTests : IDisposable
             Smr.Get(system);
             var eraser = EraserActor.Props((ExtendedActorSystem)system, GroupSettings.Create("gone", system.Settings.Config));
             system.ActorOf(Props.Create(() => new Parent(eraser, erased)));
-            Assert.Null((await erased.Task.WaitAsync(Patience)).Failure);
+            Assert.Null((await erased.Task.WaitAsync(WaitTimeout)).Failure);
         });
 
         Assert.InRange(Stored(), before * 0.45, before * 0.55);
         await InSystem(async system =>
         {
-            Assert.Equal(11, await Smr.Get(system).Start("stays", Props.Create<Writer>()).Ask<int>("more", Patience));
+            Assert.Equal(11, await Smr.Get(system).Start("stays", Props.Create<Writer>()).Ask<int>("more", WaitTimeout));
 
             // The erased group is not reported as corrupt and does not bootstrap again.
             Smr.Get(system).Start("gone", Props.Create<Writer>());
-            using var patience = new CancellationTokenSource(Patience);
+            using var patience = new CancellationTokenSource(WaitTimeout);
             GroupStatus status;
             do
                 status = await Smr.Get(system).Client("gone").Status(patience.Token);
@@ -100,7 +100,7 @@ public sealed class EraserTests : IDisposable
             }
             finally
             {
-                await system.Terminate().WaitAsync(Patience);
+                await system.Terminate().WaitAsync(WaitTimeout);
             }
         }
     }

@@ -8,10 +8,10 @@ namespace Akka.Smr.Tests.Groups;
 public class MemberNamesTests
 {
     [Fact]
-    public void A_name_has_the_same_number_for_ever() => Assert.Equal(new MemberId(2627533594960062377), MemberNames.IdOf("n1"));
+    public void Member_id_of_a_name_is_stable() => Assert.Equal(new MemberId(2627533594960062377), MemberNames.IdOf("n1"));
 
     [Fact]
-    public void Numbers_are_positive_and_apart()
+    public void Member_ids_are_positive_and_distinct()
     {
         var numbers = new HashSet<long>();
         for (var i = 0; i < 100_000; i++)
@@ -23,9 +23,9 @@ public class MemberNamesTests
     }
 
     [Fact]
-    public void Name_and_address_share_a_line()
+    public void Name_and_address_round_trip_through_one_member_entry()
     {
-        var member = new Member(new Identity(new MemberId(1), new StorageId(2)), MemberRole.Voter, Address: MemberNames.Line("n1", "akka.tcp://s@h:1"));
+        var member = new Member(new Identity(new MemberId(1), new StorageId(2)), MemberRole.Voter, Address: MemberNames.AddressField("n1", "akka.tcp://s@h:1"));
         Assert.Equal("n1", MemberNames.NameOf(member));
         Assert.Equal("akka.tcp://s@h:1", MemberNames.AddressOf(member));
     }

@@ -14,7 +14,7 @@ public sealed class SerializedCreatorTests() : Akka.TestKit.Xunit2.TestKit("""
     """)
 {
     [Fact]
-    public async Task A_group_serves()
+    public async Task Group_works_with_serialize_creators_on()
     {
         var counter = Smr.Get(Sys).Start("counter", Props.Create(() => new Tally(new Unsendable())));
         Assert.Equal(3, await counter.Ask<int>(new Increment(3), TimeSpan.FromSeconds(30)));

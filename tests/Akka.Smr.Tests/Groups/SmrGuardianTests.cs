@@ -12,7 +12,7 @@ namespace Akka.Smr.Tests.Groups;
 public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, actor.serialize-messages = on }")
 {
     [Fact]
-    public void A_node_has_handed_over_when_all_its_replicas_say_so()
+    public void Hand_over_completes_when_all_replicas_are_ready_to_leave()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
         var (first, second) = (CreateTestProbe(), CreateTestProbe());
@@ -30,7 +30,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     }
 
     [Fact]
-    public void A_node_waits_until_its_proxies_have_answered_all_who_wait()
+    public void Hand_over_waits_for_proxies_to_complete_pending_requests()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
         var (replica, proxy) = (CreateTestProbe(), CreateTestProbe());
@@ -46,7 +46,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     }
 
     [Fact]
-    public void A_replica_that_does_not_answer_is_not_waited_for_beyond_the_limit()
+    public void Hand_over_times_out_if_a_replica_does_not_answer()
     {
         var guardian = Guardian(TimeSpan.FromMilliseconds(100));
         var replica = CreateTestProbe();
@@ -60,7 +60,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     }
 
     [Fact]
-    public void Without_replicas_there_is_nothing_to_wait_for()
+    public void Shutdown_without_replicas_completes_immediately()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
         guardian.Tell(HandOver.Instance);
@@ -70,7 +70,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     }
 
     [Fact]
-    public void A_group_that_starts_while_the_node_leaves_is_told_at_once()
+    public void Group_started_during_shutdown_is_prepared_to_leave_immediately()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
         guardian.Tell(HandOver.Instance);
@@ -82,7 +82,7 @@ public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel =
     }
 
     [Fact]
-    public void All_have_stopped_when_the_guardian_says_so()
+    public void StopGroups_stops_replicas_and_proxies()
     {
         var guardian = Guardian(TimeSpan.FromMinutes(5));
         var replica = CreateTestProbe();

@@ -31,7 +31,7 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     }
 
     [Fact]
-    public void What_was_started_here_can_be_listed()
+    public void Started_groups_are_listed()
     {
         var smr = Smr.Get(Sys);
         Assert.Empty(smr.Groups);
@@ -49,7 +49,7 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     }
 
     [Fact]
-    public void Other_settings_for_a_group_that_runs_are_refused()
+    public void Starting_a_running_group_with_different_settings_throws()
     {
         var smr = Smr.Get(Sys);
         smr.Start("accounts", Machine);
@@ -70,7 +70,7 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
         Assert.Contains("call Start or StartProxy first", Assert.Throws<InvalidOperationException>(() => Smr.Get(Sys).Client("nobody")).Message);
 
     [Fact]
-    public void What_could_not_be_started_may_be_started_better()
+    public void Failed_start_can_be_retried_with_valid_settings()
     {
         var smr = Smr.Get(Sys);
         var settings = GroupSettings.Create("accounts", Sys.Settings.Config);
@@ -93,15 +93,15 @@ public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
     [InlineData("No.Such, Assembly", "there is no type")]
     [InlineData("Akka.Smr.Tests.Groups.StartTests+Increment, Akka.Smr.Tests", "is not a state machine")]
     [InlineData("Akka.Smr.Tests.Groups.StartTests+Needy, Akka.Smr.Tests", "constructor without parameters")]
-    public async Task A_declared_machine_that_is_none_ends_the_start(string type, string complaint)
+    public async Task Invalid_state_machine_type_in_hocon_fails_startup(string type, string expectedError)
     {
         var config = ConfigurationFactory.ParseString($"akka.smr.groups.g.state-machine = \"{type}\"").WithFallback(Storage);
         var system = ActorSystem.Create("wrong", config);
         var error = Assert.ThrowsAny<Exception>(() => Smr.Get(system));
-        Assert.Contains(complaint, error.ToString());
+        Assert.Contains(expectedError, error.ToString());
         Assert.Contains("akka.smr.groups.g.state-machine", error.ToString());
         await system.Terminate();
-        Assert.Contains(complaint, Assert.ThrowsAny<Exception>(() => ActorSystem.Create("wrong", config.WithFallback("akka.extensions = [\"Akka.Smr.SmrProvider, Akka.Smr\"]"))).ToString());
+        Assert.Contains(expectedError, Assert.ThrowsAny<Exception>(() => ActorSystem.Create("wrong", config.WithFallback("akka.extensions = [\"Akka.Smr.SmrProvider, Akka.Smr\"]"))).ToString());
     }
 
     [Fact]

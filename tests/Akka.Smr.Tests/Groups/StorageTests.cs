@@ -18,7 +18,7 @@ public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
         akka.smr.group { allow-volatile-journal = on, request-timeout = 20 s }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     public StorageTests()
         : base(ConfigurationFactory.ParseString(UnrulyJournal.Config).WithFallback(Common))
@@ -29,37 +29,37 @@ public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
     [InlineData(UnrulyJournal.Hangs, Diary.IsWriting)]
     [InlineData(UnrulyJournal.Fails, "disk on fire")]
     [Hazard(67)]
-    public async Task Writes_of_the_application_that_hang_or_fail_touch_no_group(string id, string told)
+    public async Task Hanging_or_failing_application_writes_do_not_affect_groups(string id, string expectedMessage)
     {
         var counter = Smr.Get(Sys).Start("counter", Props.Create<Adder>());
-        Assert.Equal(1, await counter.Ask<int>(new Add(1), Patience));
+        Assert.Equal(1, await counter.Ask<int>(new Add(1), WaitTimeout));
         Write(id);
-        FishForMessage(message => message is string text && text == told, Patience);
+        FishForMessage(message => message is string text && text == expectedMessage, WaitTimeout);
 
-        Assert.Equal(3, await counter.Ask<int>(new Add(2), Patience));
+        Assert.Equal(3, await counter.Ask<int>(new Add(2), WaitTimeout));
         var later = Smr.Get(Sys).Start("later", Props.Create<Adder>());
-        Assert.Equal(5, await later.Ask<int>(new Add(5), Patience));
+        Assert.Equal(5, await later.Ask<int>(new Add(5), WaitTimeout));
     }
 
     [Theory]
     [InlineData(UnrulyJournal.Hangs)]
     [InlineData(UnrulyJournal.Fails)]
     [Hazard(67)]
-    public async Task A_group_whose_writes_hang_or_fail_touches_no_other(string name)
+    public async Task Hanging_or_failing_writes_of_one_group_do_not_affect_another(string name)
     {
         Smr.Get(Sys).Start(name, Props.Create<Adder>());
-        Assert.Equal(3, await Smr.Get(Sys).Start("counter", Props.Create<Adder>()).Ask<int>(new Add(3), Patience));
+        Assert.Equal(3, await Smr.Get(Sys).Start("counter", Props.Create<Adder>()).Ask<int>(new Add(3), WaitTimeout));
     }
 
     [Fact]
     [Hazard(61)]
-    public async Task What_was_acknowledged_is_there_again_though_another_persistent_actor_had_started_the_journal()
+    public async Task Acknowledged_commands_are_recovered_if_another_persistent_actor_started_the_journal_first()
     {
         var folder = Directory.CreateTempSubdirectory("smr-storage-");
         try
         {
-            await InSystem(folder, counter => counter.Ask<int>(new Add(5), Patience), expected: 5);
-            await InSystem(folder, counter => counter.Ask<int>(new Add(2), Patience), expected: 7);
+            await InSystem(folder, counter => counter.Ask<int>(new Add(5), WaitTimeout), expected: 5);
+            await InSystem(folder, counter => counter.Ask<int>(new Add(2), WaitTimeout), expected: 7);
         }
         finally
         {
@@ -68,21 +68,21 @@ public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public async Task Groups_may_share_an_instance_and_part_again()
+    public async Task Groups_can_share_a_plugin_instance_and_later_stop_sharing_it()
     {
         var folder = Directory.CreateTempSubdirectory("smr-storage-");
         try
         {
-            await InSystem(folder, counter => counter.Ask<int>(new Add(5), Patience), expected: 5, "storage-name = many");
-            await InSystem(folder, counter => counter.Ask<int>(new Add(2), Patience), expected: 7);
+            await InSystem(folder, counter => counter.Ask<int>(new Add(5), WaitTimeout), expected: 5, "storage-name = many");
+            await InSystem(folder, counter => counter.Ask<int>(new Add(2), WaitTimeout), expected: 7);
         }
         finally
         {
             folder.Delete(recursive: true);
         }
 
-        Assert.Equal(1, await StartTogether("one").Ask<int>(new Add(1), Patience));
-        Assert.Equal(2, await StartTogether("other").Ask<int>(new Add(2), Patience));
+        Assert.Equal(1, await StartTogether("one").Ask<int>(new Add(1), WaitTimeout));
+        Assert.Equal(2, await StartTogether("other").Ask<int>(new Add(2), WaitTimeout));
         Assert.Equal(["many"], Sys.Settings.Config.GetConfig("akka.persistence.smr").AsEnumerable().Select(instance => instance.Key));
     }
 
@@ -104,10 +104,10 @@ public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
         Akka.Persistence.Sql.SqlPersistence.Get(system);
         var reader = TestActor;
         system.ActorOf(Props.Create(() => new Diary("diary", reader)));
-        ExpectMsg(Diary.IsOpen, Patience);
+        ExpectMsg(Diary.IsOpen, WaitTimeout);
 
         Assert.Equal(expected, await work(Smr.Get(system).Start("counter", Props.Create<Adder>())));
-        await system.Terminate().WaitAsync(Patience);
+        await system.Terminate().WaitAsync(WaitTimeout);
     }
 
     private void Write(string id)

@@ -12,107 +12,107 @@ public sealed class FailureTests : JournalTest
     [Fact]
     [Hazard(43)]
     [Hazard(47)]
-    public void A_write_that_fails_ends_the_journal_and_the_next_life_has_what_is_on_disk()
+    public void Failed_write_stops_the_journal_and_the_next_incarnation_recovers_the_stored_records()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
-        Order(new JournalFaults { FailWrites = true });
+        InjectFaults(new JournalFaults { FailWrites = true });
 
         Tell(journal, new WriteRecord(Group, Record(2, EntryAt(1))));
 
         Assert.Contains("Record 2", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
-        ExpectEnd(journal);
-        Order(JournalFaults.None);
-        Assert.Equal(1, BeginRecovered().Recovered.State!.LastRecord);
+        ExpectStopped(journal);
+        InjectFaults(JournalFaults.None);
+        Assert.Equal(1, StartAndRecover().Recovered.State!.LastRecord);
     }
 
     [Fact]
     [Hazard(44)]
     [Hazard(47)]
-    public void A_write_that_failed_and_landed_is_there_after_all()
+    public void Write_that_was_stored_despite_failing_is_recovered()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
-        Order(new JournalFaults { FailWrites = true, StoreFailedWrites = true });
+        InjectFaults(new JournalFaults { FailWrites = true, StoreFailedWrites = true });
 
         Tell(journal, new WriteRecord(Group, Record(2, EntryAt(1))));
 
         ExpectMsg<JournalFailed>();
-        Order(JournalFaults.None);
-        Assert.Equal(2, BeginRecovered().Recovered.State!.LastRecord);
+        InjectFaults(JournalFaults.None);
+        Assert.Equal(2, StartAndRecover().Recovered.State!.LastRecord);
     }
 
     [Fact]
     [Hazard(46)]
-    public void A_rejected_write_is_never_acknowledged_and_ends_the_journal()
+    public void Rejected_write_is_never_acknowledged_and_stops_the_journal()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
-        Order(new JournalFaults { RejectWrites = true });
+        InjectFaults(new JournalFaults { RejectWrites = true });
 
         Tell(journal, new WriteRecord(Group, Record(2, EntryAt(1))));
 
         Assert.Contains("rejects record 2", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
-        ExpectEnd(journal);
+        ExpectStopped(journal);
         ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
     [Hazard(47)]
     [Hazard(48)]
-    public void A_write_that_lands_after_its_life_makes_the_first_record_of_the_next_fail()
+    public void Late_write_of_a_previous_incarnation_fails_the_first_write_of_the_next()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
         var probe = Observe();
-        Order(new JournalFaults { HangWrites = true });
+        InjectFaults(new JournalFaults { HangWrites = true });
         Tell(journal, new WriteRecord(Group, Record(2, EntryAt(1))));
         probe.ExpectMsg<JournalReached>();
-        End(journal);
+        StopJournal(journal);
 
-        var (second, recovered) = BeginRecovered();
+        var (second, recovered) = StartAndRecover();
         Assert.Equal(1, recovered.State!.LastRecord);
         Tell(second, new WriteRecord(Group, new Raft.Storage.StorageRecord(2, Hard(2), null, null, default)));
         probe.ExpectMsg<JournalReached>();
 
         // Both writes reach the store, the late one first.
-        Order(JournalFaults.None);
+        InjectFaults(JournalFaults.None);
 
         Assert.Contains("Record 2", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
-        Assert.Equal([1], BeginRecovered().Recovered.State!.Entries.Select(e => e.Index.Value));
+        Assert.Equal([1], StartAndRecover().Recovered.State!.Entries.Select(e => e.Index.Value));
     }
 
     [Fact]
     [Hazard(43)]
-    public void A_journal_that_can_not_be_read_has_failed_and_is_not_damaged()
+    public void Replay_failure_is_reported_as_a_failure_and_not_as_corruption()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
-        End(journal);
-        Order(new JournalFaults { FailReplays = true });
+        StopJournal(journal);
+        InjectFaults(new JournalFaults { FailReplays = true });
 
-        journal = Begin();
+        journal = StartJournal();
 
         Assert.Contains("unreadable", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
-        ExpectEnd(journal);
-        Order(JournalFaults.None);
-        Assert.Equal(1, BeginRecovered().Recovered.Records);
+        ExpectStopped(journal);
+        InjectFaults(JournalFaults.None);
+        Assert.Equal(1, StartAndRecover().Recovered.Records);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     [Hazard(46)]
-    public void A_disk_that_can_not_be_named_is_not_used(bool reject)
+    public void Journal_fails_if_the_storage_id_cannot_be_written(bool reject)
     {
-        Order(new JournalFaults { FailWrites = !reject, RejectWrites = reject });
-        Begin();
+        InjectFaults(new JournalFaults { FailWrites = !reject, RejectWrites = reject });
+        StartJournal();
         Assert.Contains("storage id", ExpectMsg<JournalFailed>().Detail, StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(49)]
-    public void Nothing_persists_but_what_stands_behind_the_journal()
+    public void Only_the_storage_id_and_record_actors_are_persistent_actors()
     {
         var persisting = typeof(JournalActor).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(Eventsourced)));
         Assert.Equal([typeof(StorageIdActor), typeof(RecordsActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));

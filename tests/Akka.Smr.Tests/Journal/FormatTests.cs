@@ -31,18 +31,18 @@ public sealed class FormatTests : JournalTest
 
     [Fact]
     [Hazard(61)]
-    public void A_disk_of_format_one_goes_on_and_holds_both()
+    public void Format_one_journal_accepts_new_records_and_recovers_both_formats()
     {
-        var (journal, former) = BeginRecovered();
+        var (journal, former) = StartAndRecover();
         Assert.Equal((4, 12L), (former.Records, former.State!.LastRecord));
         Assert.Equal((6, 2), (former.State.Snapshot!.Id.Index.Value, former.State.HardState.Term.Value));
         Assert.Equal([7, 8], former.State.Entries.Select(e => e.Index.Value));
 
         Tell(journal, new WriteRecord(former.Group!.Value, Record(13, EntryAt(9, term: 2))));
         Assert.Equal(13, ExpectMsg<RecordWritten>().Number);
-        End(journal);
+        StopJournal(journal);
 
-        var (_, mixed) = BeginRecovered();
+        var (_, mixed) = StartAndRecover();
         Assert.Equal(former.Storage, mixed.Storage);
         Assert.Equal(5, mixed.Records);
         Assert.Equal([7, 8, 9], mixed.State!.Entries.Select(e => e.Index.Value));

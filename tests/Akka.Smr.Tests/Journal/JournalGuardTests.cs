@@ -33,7 +33,7 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     [InlineData("repair-by-discard-old")]
     [InlineData("off")]
     [Hazard(50)]
-    public void A_journal_that_repairs_by_dropping_is_refused(string mode) => Assert.StartsWith(
+    public void Replay_filter_mode_other_than_fail_is_refused(string mode) => Assert.StartsWith(
         $"own.replay-filter.mode is '{mode}'",
         Assert.Throws<ConfigurationException>(() => JournalGuard.CheckReplayFilter($"own.replay-filter.mode = {mode}", "own")).Message);
 
@@ -42,7 +42,7 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     [InlineData("akka.persistence.journal.faithless")]
     [Hazard(45)]
     [Hazard(56)]
-    public void A_journal_that_forgets_is_refused_unless_allowed(string id)
+    public void Volatile_journal_is_refused_unless_allowed(string id)
     {
         var settings = Settings with { JournalPluginId = id };
         Refused("", settings, "akka.smr.groups.bank.allow-volatile-journal");
@@ -62,7 +62,7 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     [Theory]
     [InlineData("akka.persistence.snapshot-store.inmem")]
     [InlineData("akka.persistence.snapshot-store.faithless")]
-    public void A_snapshot_store_that_forgets_is_refused_unless_allowed(string id)
+    public void Volatile_snapshot_store_is_refused_unless_allowed(string id)
     {
         var settings = Settings with { SnapshotPluginId = id };
         Refused("", settings, "akka.smr.groups.bank.snapshot-plugin-id");
@@ -70,7 +70,7 @@ public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void What_is_named_must_be_there()
+    public void Missing_plugin_configuration_is_refused()
     {
         Refused("", Settings with { JournalPluginId = "akka.persistence.journal.nowhere" }, "akka.smr.groups.bank.journal-plugin-id");
         Refused("akka.persistence.journal.plugin = nowhere", Settings, "akka.persistence.journal.plugin");

@@ -15,7 +15,7 @@ public sealed class JournalReplayTests
 
     [Fact]
     [Hazard(39)]
-    public void Whatever_was_deleted_legally_is_not_missed()
+    public void Trimmed_journal_recovers_the_same_state()
     {
         var cut = 0;
         for (var seed = 0; seed < Histories; seed++)
@@ -36,7 +36,7 @@ public sealed class JournalReplayTests
 
     [Fact]
     [Hazard("44a")]
-    public void A_record_that_is_missing_from_the_middle_is_noticed()
+    public void Record_missing_from_the_middle_is_detected()
     {
         for (var seed = 0; seed < Histories; seed++)
         {
@@ -53,7 +53,7 @@ public sealed class JournalReplayTests
 
     [Fact]
     [Hazard(48)]
-    public void A_write_that_lands_when_its_place_was_deleted_does_no_harm()
+    public void Late_write_into_a_trimmed_range_is_ignored()
     {
         var cut = 0;
         for (var seed = 0; seed < Histories; seed++)
@@ -62,7 +62,7 @@ public sealed class JournalReplayTests
             history.WriteRecord();
             var given = history.Kept[0];
             history.WriteAndTrim(40);
-            var kept = history.Kept.Select(stored => stored with { Life = stored.Life + 1 }).ToList();
+            var kept = history.Kept.Select(stored => stored with { Incarnation = stored.Incarnation + 1 }).ToList();
             if (kept[0].Record.Number < 3)
                 continue;
 
@@ -72,7 +72,7 @@ public sealed class JournalReplayTests
             // The late write does not hide missing records.
             var whole = kept.SkipWhile(stored => stored.Record.Number <= history.Declared).ToList();
             if (whole.Count > 0)
-                Damaged("records in between are missing", [given, .. whole]);
+                AssertCorrupt("records in between are missing", [given, .. whole]);
         }
 
         Assert.InRange(cut, Histories / 4, Histories);
@@ -80,7 +80,7 @@ public sealed class JournalReplayTests
 
     [Fact]
     [Hazard("44a")]
-    public void Records_that_are_missing_from_the_start_are_noticed()
+    public void Records_missing_from_the_start_are_detected()
     {
         for (var seed = 0; seed < Histories; seed++)
         {
@@ -96,7 +96,7 @@ public sealed class JournalReplayTests
 
     [Fact]
     [Hazard(50)]
-    public void Records_of_another_disk_group_or_life_are_noticed()
+    public void Records_of_another_storage_group_or_incarnation_are_detected()
     {
         var history = new RecordHistory(1);
         history.WriteAndTrim(0);
@@ -105,17 +105,17 @@ public sealed class JournalReplayTests
         var first = history.Kept[0];
         var second = history.Kept[1];
 
-        Damaged("copied", first, second with { Self = second.Self with { Storage = new StorageId(99) } });
-        Damaged("copied", first, second with { Self = second.Self with { Member = new MemberId(99) } });
-        Damaged("belongs to group", first, second with { Group = second.Group with { Epoch = 2 } });
-        Damaged("two writers", first with { Life = 9 }, second);
-        Damaged("two writers", first, second, second);
+        AssertCorrupt("copied", first, second with { Self = second.Self with { Storage = new StorageId(99) } });
+        AssertCorrupt("copied", first, second with { Self = second.Self with { Member = new MemberId(99) } });
+        AssertCorrupt("belongs to group", first, second with { Group = second.Group with { Epoch = 2 } });
+        AssertCorrupt("two writers", first with { Incarnation = 9 }, second);
+        AssertCorrupt("two writers", first, second, second);
     }
 
     [Fact]
     public void Without_records_there_is_no_state() => Assert.Null(new JournalReplay(RecordHistory.Self).Finish());
 
-    private static void Damaged(string what, params StoredRecord[] records)
+    private static void AssertCorrupt(string what, params StoredRecord[] records)
     {
         var damage = Assert.Throws<CorruptJournalException>(() => Recover(records));
         Assert.Contains(what, damage.Message, StringComparison.Ordinal);

@@ -40,7 +40,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
 
     private readonly TestProbe _errors;
     private readonly Dictionary<IActorRef, IActorRef> _recorders = [];
-    private int _lives;
+    private int _incarnations;
 
     protected JournalTest(string config = "")
         : base(ConfigurationFactory.ParseString(config)
@@ -72,19 +72,19 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     private protected static StorageRecord First() => new(1, Hard(1), Snapshot(0), null, default);
 
     /// <summary>Starts a new incarnation of the journal, under a parent that forwards its messages to the test.</summary>
-    private protected IActorRef Begin()
+    private protected IActorRef StartJournal()
     {
-        var life = ++_lives;
+        var incarnation = ++_incarnations;
         var settings = Settings;
-        var parent = Sys.ActorOf(Props.Create(() => new Parent(TestActor, settings)), $"replica-{life}");
+        var parent = Sys.ActorOf(Props.Create(() => new Parent(TestActor, settings)), $"replica-{incarnation}");
         var asker = CreateTestProbe();
-        parent.Tell(Parent.WhoIsIt, asker.Ref);
+        parent.Tell(Parent.GetJournal, asker.Ref);
         return asker.ExpectMsg<IActorRef>();
     }
 
-    private protected (IActorRef Journal, JournalRecovered Recovered) BeginRecovered()
+    private protected (IActorRef Journal, JournalRecovered Recovered) StartAndRecover()
     {
-        var journal = Begin();
+        var journal = StartJournal();
         var recovered = ExpectMsg<JournalRecovered>(TimeSpan.FromSeconds(10));
         _recorders.Add(journal, recovered.Recorder);
         return (journal, recovered);
@@ -107,7 +107,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         Assert.NotNull(probe.ExpectMsg<ActorIdentity>().Subject);
     }
 
-    private protected void End(IActorRef journal)
+    private protected void StopJournal(IActorRef journal)
     {
         Watch(journal);
         Sys.Stop(journal);
@@ -115,15 +115,15 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Expects the journal to stop by itself.</summary>
-    private protected void ExpectEnd(IActorRef journal)
+    private protected void ExpectStopped(IActorRef journal)
     {
         Watch(journal);
         ExpectTerminated(journal);
     }
 
-    private protected void Order(JournalFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
+    private protected void InjectFaults(JournalFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
 
-    private protected void Order(StoreFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
+    private protected void InjectFaults(StoreFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
 
     private protected TestProbe Observe()
     {
@@ -150,7 +150,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
         Assert.True(unexpected is null, $"An error was logged that no test expected: {unexpected}");
     }
 
-    private void Order(IActorRef plugin, object order)
+    private void InjectFaults(IActorRef plugin, object order)
     {
         var probe = CreateTestProbe();
         plugin.Tell(order, probe.Ref);
@@ -159,7 +159,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
 
     private sealed class Parent(IActorRef test, GroupSettings settings) : UntypedActor
     {
-        public const string WhoIsIt = "who is it?";
+        public const string GetJournal = "who is it?";
 
         private IActorRef _journal = ActorRefs.Nobody;
 
@@ -167,7 +167,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit2.TestKit
 
         protected override void OnReceive(object message)
         {
-            if (message is WhoIsIt)
+            if (message is GetJournal)
                 Sender.Tell(_journal);
             else
                 test.Forward(message);

@@ -20,21 +20,21 @@ public sealed class PluginInstancesTests
         """;
 
     [Fact]
-    public async Task They_have_the_configuration_of_the_plugins_and_names_of_their_own() => await InSystem("", system =>
+    public async Task Instances_inherit_the_plugin_configuration_and_have_their_own_ids() => await InSystem("", system =>
     {
-        var own = Give(system, "a.b");
+        var own = CreateInstances(system, "a.b");
         Assert.Equal(("akka.persistence.smr.a~b.journal", "akka.persistence.smr.a~b.snapshot-store"), (own.JournalPluginId, own.SnapshotPluginId));
         Assert.Equal("fail", system.Settings.Config.GetString(own.JournalPluginId + ".replay-filter.mode"));
-        Assert.Equal(own.JournalPluginId, Give(system, "a.b").JournalPluginId);
+        Assert.Equal(own.JournalPluginId, CreateInstances(system, "a.b").JournalPluginId);
         return Task.CompletedTask;
     });
 
     [Fact]
-    public async Task What_is_set_for_one_of_them_is_judged_like_the_plugins() =>
+    public async Task Instance_overrides_are_validated_like_plugin_settings() =>
         await InSystem("akka.persistence.smr.bank.journal.replay-filter.mode = warn", system =>
         {
-            Assert.Contains("akka.persistence.smr.bank.journal.replay-filter.mode", Assert.Throws<ConfigurationException>(() => Give(system, "bank")).Message, StringComparison.Ordinal);
-            Give(system, "other");
+            Assert.Contains("akka.persistence.smr.bank.journal.replay-filter.mode", Assert.Throws<ConfigurationException>(() => CreateInstances(system, "bank")).Message, StringComparison.Ordinal);
+            CreateInstances(system, "other");
             return Task.CompletedTask;
         });
 
@@ -43,25 +43,25 @@ public sealed class PluginInstancesTests
     [InlineData("akka.persistence.journal.log.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.smr.bank.journal.plugin-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
     [InlineData("akka.persistence.log.dispatcher.executor = fork-join-executor", "akka.persistence.log.dispatcher")]
-    public async Task The_embedded_journal_runs_beside_replicas_unless_the_user_says_where(string said, string dispatcher) => await InSystem(said, system =>
+    public async Task Embedded_journal_runs_on_the_replica_threads_unless_a_dispatcher_is_configured(string config, string dispatcher) => await InSystem(config, system =>
     {
         system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig.WithFallback("akka.persistence.journal.log.replay-filter.mode = fail"));
         Smr.Get(system);
-        var own = PluginInstances.Give((ExtendedActorSystem)system, new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true, JournalPluginId = "akka.persistence.journal.log" });
+        var own = PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true, JournalPluginId = "akka.persistence.journal.log" });
 
         Assert.Equal(dispatcher, system.Settings.Config.GetString($"{own.JournalPluginId}.plugin-dispatcher"));
         return Task.CompletedTask;
     });
 
     [Fact]
-    public async Task A_proxy_of_a_journal_elsewhere_goes_by_its_own_name() => await InSystem("""
+    public async Task Journal_proxy_keeps_its_plugin_id() => await InSystem("""
         akka.persistence.journal {
           plugin = "akka.persistence.journal.proxy"
           proxy { start-target-journal = on, target-journal-plugin = "akka.persistence.journal.inmem" }
         }
         """, system =>
         {
-            Assert.Equal("akka.persistence.journal.proxy", Give(system, "bank").JournalPluginId);
+            Assert.Equal("akka.persistence.journal.proxy", CreateInstances(system, "bank").JournalPluginId);
             return Task.CompletedTask;
         });
 
@@ -76,7 +76,7 @@ public sealed class PluginInstancesTests
         });
 
     [Fact]
-    public async Task Event_adapters_that_tag_everything_do_no_harm() =>
+    public async Task Event_adapters_that_tag_all_events_are_accepted() =>
         await InSystem(Adapted(typeof(Tagging)), async system =>
             Assert.Equal(3, await Smr.Get(system).Start("bank", Props.Create<StorageTests.Adder>()).Ask<int>(new StorageTests.Add(3), TimeSpan.FromSeconds(30))));
 
@@ -87,8 +87,8 @@ public sealed class PluginInstancesTests
         }
         """;
 
-    private static GroupSettings Give(ActorSystem system, string name) =>
-        PluginInstances.Give((ExtendedActorSystem)system, new GroupSettings { Name = name, NodeName = "n1", AllowVolatileJournal = true });
+    private static GroupSettings CreateInstances(ActorSystem system, string name) =>
+        PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, new GroupSettings { Name = name, NodeName = "n1", AllowVolatileJournal = true });
 
     private static async Task InSystem(string config, Func<ActorSystem, Task> work)
     {

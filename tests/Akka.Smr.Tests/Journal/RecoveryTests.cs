@@ -6,9 +6,9 @@ namespace Akka.Smr.Tests.Journal;
 public sealed class RecoveryTests : JournalTest
 {
     [Fact]
-    public void A_disk_that_was_never_written_to_gets_a_name_and_holds_nothing()
+    public void Empty_storage_gets_a_storage_id_and_has_no_state()
     {
-        var (_, recovered) = BeginRecovered();
+        var (_, recovered) = StartAndRecover();
 
         Assert.NotEqual(0, recovered.Storage.Value);
         Assert.Null(recovered.State);
@@ -17,23 +17,23 @@ public sealed class RecoveryTests : JournalTest
     }
 
     [Fact]
-    public void Its_name_is_the_same_for_ever()
+    public void Storage_id_is_stable_across_restarts()
     {
-        var (journal, first) = BeginRecovered();
-        End(journal);
+        var (journal, first) = StartAndRecover();
+        StopJournal(journal);
 
-        Assert.Equal(first.Storage, BeginRecovered().Recovered.Storage);
+        Assert.Equal(first.Storage, StartAndRecover().Recovered.Storage);
     }
 
     [Fact]
-    public void What_was_written_is_there_again()
+    public void Written_records_are_recovered()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
         Write(journal, Record(2, Entries(1, 3)));
-        End(journal);
+        StopJournal(journal);
 
-        var (_, recovered) = BeginRecovered();
+        var (_, recovered) = StartAndRecover();
 
         Assert.Equal(2, recovered.Records);
         Assert.Equal(Group, recovered.Group);

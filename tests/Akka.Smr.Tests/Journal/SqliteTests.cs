@@ -35,10 +35,10 @@ public sealed class SqliteTests : JournalTest
     }
 
     [Fact]
-    public void What_was_written_is_there_again()
+    public void Written_records_are_recovered()
     {
         WriteFive();
-        var recovered = BeginRecovered().Recovered;
+        var recovered = StartAndRecover().Recovered;
         Assert.Equal(5, recovered.Records);
         Assert.Equal([1, 2, 3, 4], recovered.State!.Entries.Select(e => e.Index.Value));
         Assert.All(recovered.State.Entries, entry => Assert.True(entry.IsSound));
@@ -57,17 +57,17 @@ public sealed class SqliteTests : JournalTest
         "SELECT 0, 'smr:bank:n1', 1, 0, message, identifier, manifest, writer_uuid FROM journal WHERE {0} AND sequence_number = 1", "not a storage id")]
     [Hazard(44)]
     [Hazard("44a")]
-    public void Damage_is_found_and_told(string damage, string told)
+    public void Corruption_is_detected_and_reported(string damage, string expectedText)
     {
         WriteFive();
         Execute("journal.db", string.Format(System.Globalization.CultureInfo.InvariantCulture, damage, Records));
 
-        var journal = Begin();
+        var journal = StartJournal();
 
         var detail = ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10)).Detail;
-        Assert.Contains(told, detail, StringComparison.Ordinal);
+        Assert.Contains(expectedText, detail, StringComparison.Ordinal);
         Assert.Contains("add it again", detail, StringComparison.Ordinal);
-        ExpectEnd(journal);
+        ExpectStopped(journal);
     }
 
     [Theory]
@@ -76,37 +76,37 @@ public sealed class SqliteTests : JournalTest
     [InlineData("UPDATE journal SET manifest = 'No.Such, Assembly' WHERE {0} AND sequence_number = 4", "No.Such")]
     [InlineData("UPDATE journal SET message = CAST(x'736D7203' || substr(message, 5) AS BLOB) WHERE {0} AND sequence_number = 4", "newer version")]
     [Hazard(62)]
-    public void What_another_configuration_or_version_can_read_is_not_called_damaged(string change, string told)
+    public void Record_readable_by_another_configuration_or_version_is_not_reported_as_corrupt(string change, string expectedText)
     {
         WriteFive();
         Execute("journal.db", string.Format(System.Globalization.CultureInfo.InvariantCulture, change, Records));
 
-        var journal = Begin();
+        var journal = StartJournal();
 
         var detail = ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10)).Detail;
-        Assert.Contains(told, detail, StringComparison.Ordinal);
+        Assert.Contains(expectedText, detail, StringComparison.Ordinal);
         Assert.Contains("Keep it", detail, StringComparison.Ordinal);
-        ExpectEnd(journal);
+        ExpectStopped(journal);
     }
 
     [Fact]
     [Hazard("44a")]
-    public void A_damaged_mark_is_damage()
+    public void Corrupt_high_water_mark_is_reported_as_corruption()
     {
         WriteFive();
         Execute("snapshots.db", "UPDATE snapshot SET snapshot = zeroblob(30)");
-        Begin();
+        StartJournal();
         ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10));
     }
 
     [Fact]
     [Hazard(32)]
-    public void A_wiped_disk_has_another_name()
+    public void Wiped_journal_gets_a_new_storage_id()
     {
         var storage = WriteFive();
         Execute("journal.db", "DELETE FROM journal");
 
-        var recovered = BeginRecovered().Recovered;
+        var recovered = StartAndRecover().Recovered;
 
         Assert.NotEqual(storage, recovered.Storage);
         Assert.Null(recovered.State);
@@ -114,24 +114,24 @@ public sealed class SqliteTests : JournalTest
 
     [Fact]
     [Hazard(50)]
-    public void A_journal_copied_from_another_member_is_not_taken()
+    public void Journal_copied_from_another_member_is_refused()
     {
         WriteFive();
         Execute("journal.db", "UPDATE journal SET persistence_id = replace(persistence_id, ':n1', ':n2')");
         Settings = Settings with { NodeName = "n2" };
 
-        Begin();
+        StartJournal();
 
         Assert.Contains("belongs to member", ExpectMsg<JournalDamaged>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(50)]
-    public void Of_two_writers_one_fails()
+    public void One_of_two_concurrent_writers_fails()
     {
         WriteFive();
-        var (first, _) = BeginRecovered();
-        var (second, _) = BeginRecovered();
+        var (first, _) = StartAndRecover();
+        var (second, _) = StartAndRecover();
         Write(second, Record(6, EntryAt(5)));
 
         Tell(first, new WriteRecord(Group, Record(6, EntryAt(5, term: 2))));
@@ -152,15 +152,15 @@ public sealed class SqliteTests : JournalTest
 
     private Raft.Membership.StorageId WriteFive()
     {
-        var (journal, recovered) = BeginRecovered();
+        var (journal, recovered) = StartAndRecover();
         Write(journal, First());
         for (var number = 2; number <= 5; number++)
             Write(journal, Record(number, EntryAt(number - 1)));
-        End(journal);
+        StopJournal(journal);
 
         // A stopping journal saves a mark without waiting. The next incarnation waits for a mark that covers all records.
-        var (again, _) = BeginRecovered();
-        End(again);
+        var (again, _) = StartAndRecover();
+        StopJournal(again);
         return recovered.Storage;
     }
 

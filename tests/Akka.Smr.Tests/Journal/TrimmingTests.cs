@@ -16,10 +16,10 @@ public sealed class TrimmingTests : JournalTest
 
     [Fact]
     [Hazard("54a")]
-    public void Records_go_in_steps_and_a_write_waits_for_one_step_at_most()
+    public void Records_are_deleted_in_steps_and_a_write_waits_for_at_most_one_step()
     {
         var (journal, probe) = BeginWithTenRecordsAndASnapshot();
-        Order(new JournalFaults { HangDeletions = true });
+        InjectFaults(new JournalFaults { HangDeletions = true });
         Tell(journal, new TrimJournal(new LogIndex(9)));
         Write(journal, Record(12, EntryAt(10)));
         Assert.Equal(("write", 12), Next(probe));
@@ -28,16 +28,16 @@ public sealed class TrimmingTests : JournalTest
         // Nothing is written during a deletion. The waiting write then runs before the next deletion step.
         Tell(journal, new WriteRecord(Group, Record(13, EntryAt(11))));
         AwaitArrival(journal);
-        Order(JournalFaults.None);
+        InjectFaults(JournalFaults.None);
 
         Assert.Equal(("write", 13), Next(probe));
         Assert.Equal(("delete", 6), Next(probe));
         Assert.Equal(("delete", 9), Next(probe));
         Assert.Equal(("delete", 10), Next(probe));
         Assert.Equal(13, ExpectMsg<RecordWritten>().Number);
-        End(journal);
+        StopJournal(journal);
 
-        var (_, recovered) = BeginRecovered();
+        var (_, recovered) = StartAndRecover();
         Assert.Equal(3, recovered.Records);
         Assert.Equal(9, recovered.State!.Snapshot!.Id.Index.Value);
         Assert.Equal([10, 11], recovered.State.Entries.Select(e => e.Index.Value));
@@ -46,35 +46,35 @@ public sealed class TrimmingTests : JournalTest
 
     [Fact]
     [Hazard(39)]
-    public void Nothing_is_deleted_before_a_durable_record_says_that_it_may_be_missing()
+    public void Nothing_is_deleted_before_a_durable_record_declares_the_deletion()
     {
         var (journal, probe) = BeginWithTenRecordsAndASnapshot();
         Tell(journal, new TrimJournal(new LogIndex(9)));
         AwaitArrival(journal);
-        End(journal);
+        StopJournal(journal);
         probe.ExpectNoMsg(TimeSpan.Zero);
 
-        Assert.Equal(11, BeginRecovered().Recovered.Records);
+        Assert.Equal(11, StartAndRecover().Recovered.Records);
     }
 
     [Fact]
-    public void What_a_life_left_over_the_next_one_deletes()
+    public void Next_incarnation_finishes_an_interrupted_deletion()
     {
         var (journal, probe) = BeginWithTenRecordsAndASnapshot();
-        Order(new JournalFaults { HangDeletions = true });
+        InjectFaults(new JournalFaults { HangDeletions = true });
         Tell(journal, new TrimJournal(new LogIndex(9)));
         Write(journal, Record(12, EntryAt(10)));
         probe.FishForMessage(message => message is JournalReached { What: "delete" });
-        End(journal);
-        Order(JournalFaults.None);
+        StopJournal(journal);
+        InjectFaults(JournalFaults.None);
 
-        BeginRecovered();
+        StartAndRecover();
 
         probe.FishForMessage(message => message is JournalReached { What: "delete", SequenceNr: 10 });
     }
 
     [Fact]
-    public void Records_with_entries_above_the_snapshot_stay()
+    public void Records_with_entries_after_the_snapshot_are_kept()
     {
         var (journal, probe) = BeginWithTenRecordsAndASnapshot();
         Tell(journal, new TrimJournal(new LogIndex(2)));
@@ -83,15 +83,15 @@ public sealed class TrimmingTests : JournalTest
         Assert.Equal(("delete", 3), Next(probe));
         Write(journal, Record(13, EntryAt(11)));
         Assert.Equal(("write", 13), Next(probe));
-        End(journal);
+        StopJournal(journal);
         probe.ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
-    public void A_deletion_that_fails_harms_nothing()
+    public void Failed_deletion_does_not_affect_writes()
     {
         var (journal, _) = BeginWithTenRecordsAndASnapshot();
-        Order(new JournalFaults { FailDeletions = true });
+        InjectFaults(new JournalFaults { FailDeletions = true });
         Tell(journal, new TrimJournal(new LogIndex(9)));
 
         EventFilter.Warning(contains: "could not be deleted").ExpectOne(() => Write(journal, Record(12, EntryAt(10))));
@@ -100,7 +100,7 @@ public sealed class TrimmingTests : JournalTest
     }
 
     [Fact]
-    public void A_snapshot_is_due_by_the_number_of_records()
+    public void Record_count_triggers_a_snapshot_request()
     {
         Settings = Settings with { SnapshotAfterRecords = 20 };
         var (journal, _) = BeginWithTenRecordsAndASnapshot();
@@ -110,10 +110,10 @@ public sealed class TrimmingTests : JournalTest
 
         Assert.Equal(31, ExpectMsg<RecordWritten>().Number);
         Assert.Equal(20, ExpectMsg<JournalGrown>().Records);
-        End(journal);
+        StopJournal(journal);
 
         // The next incarnation reports it again.
-        BeginRecovered();
+        StartAndRecover();
         Assert.Equal(20, ExpectMsg<JournalGrown>().Records);
     }
 
@@ -126,7 +126,7 @@ public sealed class TrimmingTests : JournalTest
     /// <summary>Records 1 to 10 hold the bootstrap and entries 1 to 9. Record 11 points to a snapshot that covers them all.</summary>
     private (IActorRef Journal, TestProbe Probe) BeginWithTenRecordsAndASnapshot()
     {
-        var (journal, _) = BeginRecovered();
+        var (journal, _) = StartAndRecover();
         Write(journal, First());
         for (var number = 2; number <= 10; number++)
             Write(journal, Record(number, EntryAt(number - 1)));

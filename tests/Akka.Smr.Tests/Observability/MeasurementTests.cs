@@ -19,13 +19,13 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     akka.smr { node-name = measured, group { allow-volatile-journal = on, request-timeout = 20 s } }
     """)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task Every_instrument_speaks()
+    public async Task Every_instrument_records_measurements()
     {
         var group = $"g-{Guid.NewGuid():N}";
-        using var meter = new Listening(group);
+        using var meter = new MeterRecorder(group);
         var client = Serve(group);
         Assert.True((await client.Execute<int>(new Add(7))).IsDone);
         Assert.True((await client.Query<int>(new Get())).IsDone);
@@ -56,15 +56,15 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     }
 
     [Fact]
-    public void A_replica_among_others_measures_what_it_sends_drops_and_stands_for()
+    public void Replica_metrics_record_replicated_bytes_drops_and_elections()
     {
         var group = $"g-{Guid.NewGuid():N}";
-        using var meter = new Listening(group);
+        using var meter = new MeterRecorder(group);
         using (var replica = SmrMetrics.ForReplica(group, "n1"))
         {
             replica.Replicated(10);
             replica.Drop("foreign-group");
-            replica.Stood();
+            replica.ElectionStarted();
             replica.Role = ReplicaRole.Candidate;
             meter.Observe();
         }
@@ -76,28 +76,28 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     }
 
     [Fact]
-    public async Task Who_is_refused_at_the_door_is_counted_too()
+    public async Task Request_rejected_by_client_validation_is_counted()
     {
         var group = $"g-{Guid.NewGuid():N}";
-        using var meter = new Listening(group);
+        using var meter = new MeterRecorder(group);
         Assert.Equal(SmrRejection.InvalidSession, (await Serve(group).Execute<int>(new Add(1), "session", 0)).Rejection);
         Assert.Equal(1, meter.Sum("smr.requests", "smr.reason=InvalidSession"));
     }
 
     [Fact]
-    public async Task What_has_stopped_is_shown_no_more()
+    public async Task Stopped_group_reports_no_gauges()
     {
         var group = $"g-{Guid.NewGuid():N}";
-        using var meter = new Listening(group);
+        using var meter = new MeterRecorder(group);
         Assert.True((await Serve(group).Execute<int>(new Add(7))).IsDone);
-        await Sys.Terminate().WaitAsync(Patience);
+        await Sys.Terminate().WaitAsync(WaitTimeout);
         meter.Observe();
         Assert.Equal(0, meter.Count("smr.replica.role"));
         Assert.Equal(0, meter.Count("smr.proxy.pending"));
     }
 
     [Fact]
-    public async Task A_request_is_a_span_and_so_is_its_application()
+    public async Task Request_and_apply_each_produce_a_span()
     {
         var group = $"g-{Guid.NewGuid():N}";
         var spans = new ConcurrentQueue<Activity>();
@@ -122,18 +122,18 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     }
 
     [Fact]
-    public async Task Events_tell_who_leads_who_belongs_and_what_was_saved()
+    public async Task Role_membership_and_snapshot_events_are_published()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(SmrEvent));
         var client = Serve("told");
         Assert.True((await client.Execute<int>(new Add(7))).IsDone);
         Assert.True((await client.TakeSnapshot()).IsDone);
 
-        var members = (SmrMembershipChanged)FishForMessage(message => message is SmrMembershipChanged, Patience);
+        var members = (SmrMembershipChanged)FishForMessage(message => message is SmrMembershipChanged, WaitTimeout);
         Assert.Equal("measured", Assert.Single(members.Members).Name);
-        var led = (SmrRoleChanged)FishForMessage(message => message is SmrRoleChanged { Role: "Leader" }, Patience);
+        var led = (SmrRoleChanged)FishForMessage(message => message is SmrRoleChanged { Role: "Leader" }, WaitTimeout);
         Assert.Equal(("told", "measured"), (led.Group, led.Leader));
-        var saved = (SmrSnapshotTaken)FishForMessage(message => message is SmrSnapshotTaken, Patience);
+        var saved = (SmrSnapshotTaken)FishForMessage(message => message is SmrSnapshotTaken, WaitTimeout);
         Assert.InRange(saved.Index, 2, 100);
     }
 
@@ -160,20 +160,20 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
     }
 
     /// <summary>Records the measurements of one group only, because other tests use the meter concurrently.</summary>
-    private sealed class Listening : IDisposable
+    private sealed class MeterRecorder : IDisposable
     {
         private readonly MeterListener _listener = new();
-        private readonly ConcurrentQueue<(string Instrument, double Value, string[] Tags)> _heard = new();
+        private readonly ConcurrentQueue<(string Instrument, double Value, string[] Tags)> _measurements = new();
 
-        public Listening(string group)
+        public MeterRecorder(string group)
         {
             _listener.InstrumentPublished = (instrument, listener) =>
             {
                 if (instrument.Meter.Name == "Akka.Smr")
                     listener.EnableMeasurementEvents(instrument);
             };
-            _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Hear(group, instrument, value, tags));
-            _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Hear(group, instrument, value, tags));
+            _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => OnMeasurement(group, instrument, value, tags));
+            _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => OnMeasurement(group, instrument, value, tags));
             _listener.Start();
         }
 
@@ -188,15 +188,15 @@ public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
         public void Dispose() => _listener.Dispose();
 
         private IEnumerable<double> Of(string instrument, params string[] tags) =>
-            from heard in _heard
-            where heard.Instrument == instrument && tags.All(heard.Tags.Contains)
-            select heard.Value;
+            from measurement in _measurements
+            where measurement.Instrument == instrument && tags.All(measurement.Tags.Contains)
+            select measurement.Value;
 
-        private void Hear(string group, Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+        private void OnMeasurement(string group, Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
         {
             string[] texts = [.. tags.ToArray().Select(tag => $"{tag.Key}={tag.Value}")];
             if (texts.Contains($"smr.group={group}"))
-                _heard.Enqueue((instrument.Name, value, texts));
+                _measurements.Enqueue((instrument.Name, value, texts));
         }
     }
 }

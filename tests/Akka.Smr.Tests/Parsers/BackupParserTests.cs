@@ -20,7 +20,7 @@ public sealed class BackupParserTests
         let last = new LogIndex(snapshot.Id.Index.Value + entries.Length)
         select new Backup(new BackupHeader(snapshot with { Length = state.Length }, last, times[0], times[1]), state, entries);
 
-    private static readonly Gen<BackupCursor> Places = Gen.Select(
+    private static readonly Gen<BackupCursor> Cursors = Gen.Select(
         CoreValues.Snapshots, CoreValues.EntryIds, Gen.Int, Natural,
         static (snapshot, last, piece, entry) => new BackupCursor(snapshot, last, piece, new LogIndex(entry)));
 
@@ -31,7 +31,7 @@ public sealed class BackupParserTests
     public void Backup_round_trips() => ForAll(Backups, static backup => Structure.AssertEqual(backup, Backup.Read(Seal(Content(backup)))));
 
     [Fact]
-    public void Damaged_backup_is_refused() => DetectsDamage(
+    public void Corrupt_backup_is_refused() => DetectsDamage(
         Backups.Select(static backup => Seal(Content(backup))), static bytes => Backup.Read(bytes), static e => e is InvalidDataException);
 
     [Fact]
@@ -46,22 +46,22 @@ public sealed class BackupParserTests
     }
 
     [Fact]
-    public void Damaged_header_never_starts_a_restored_log_at_or_before_the_old_one() => ToleratesDamage<InvalidDataException>(
+    public void Corrupt_header_never_starts_a_restored_log_at_or_before_the_old_one() => ToleratesDamage<InvalidDataException>(
         Backups.Select(static backup => backup.Header.Encode()),
         static bytes =>
         {
             var last = BackupHeader.Read(bytes, out _).Last.Value;
-            Assert.True(RestoreIndexGap.BeginningBehind(last) > last);
+            Assert.True(RestoreIndexGap.StartIndexAfter(last) > last);
         },
         weight: 5);
 
     [Fact]
-    public void Backup_place_round_trips() =>
-        ForAll(Places, static place => Structure.AssertEqual(place, BackupCursor.TryDecode(place.Encode())));
+    public void Backup_cursor_round_trips() =>
+        ForAll(Cursors, static cursor => Structure.AssertEqual(cursor, BackupCursor.TryDecode(cursor.Encode())));
 
     [Fact]
-    public void Damaged_backup_place_never_throws() =>
-        NeverThrows(Places.Select(static place => place.Encode()), static bytes => BackupCursor.TryDecode(bytes));
+    public void Corrupt_backup_cursor_never_throws() =>
+        NeverThrows(Cursors.Select(static cursor => cursor.Encode()), static bytes => BackupCursor.TryDecode(bytes));
 
     [Fact]
     public void Restore_part_round_trips() => ForAll(Parts, static part =>
@@ -71,7 +71,7 @@ public sealed class BackupParserTests
     });
 
     [Fact]
-    public void Damaged_restore_part_never_throws() =>
+    public void Corrupt_restore_part_never_throws() =>
         NeverThrows(Parts.Select(static part => part.Encode()), static bytes => RestorePart.TryDecode(bytes, out _));
 
     private static byte[] Content(Backup backup) =>

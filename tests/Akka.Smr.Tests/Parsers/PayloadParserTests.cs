@@ -15,7 +15,7 @@ namespace Akka.Smr.Tests.Parsers;
 /// <summary>Property tests of the payloads of log entries.</summary>
 public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
 {
-    private static readonly Gen<EffectResult> Answers = Gen.Select(
+    private static readonly Gen<EffectResult> EffectResults = Gen.Select(
         Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) => new EffectResult(new WorkId(index, ordinal), command));
 
     private static readonly Gen<DateTime> Times =
@@ -33,19 +33,19 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
         ForAll(Messages, message => Structure.AssertEqual(message, UserPayload.Decode(Sys.Serialization, Encode(message))));
 
     [Fact]
-    public void Damaged_user_payload_can_be_described() =>
+    public void Corrupt_user_payload_can_be_described() =>
         NeverThrows(Messages.Select(Encode), static bytes => UserPayload.Describe(bytes));
 
     [Fact]
-    public void Damaged_user_payload_is_read_or_refused() => ToleratesDamage(
+    public void Corrupt_user_payload_is_read_or_refused() => ToleratesDamage(
         Messages.Select(Encode),
         bytes => UserPayload.Decode(Sys.Serialization, bytes),
         static failure => failure is InvalidDataException or SerializationException || IsFromSerializer(failure));
 
     [Fact]
-    public void Call_answer_round_trips() => ForAll(Answers, static answer =>
+    public void Effect_result_round_trips() => ForAll(EffectResults, static answer =>
     {
-        Assert.True(EffectResult.TryDecode(EffectResult.Encode(answer.Call, answer.Command.Span), out var read));
+        Assert.True(EffectResult.TryDecode(EffectResult.Encode(answer.EffectId, answer.Command.Span), out var read));
         Structure.AssertEqual(answer, read);
     });
 
@@ -58,7 +58,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
     });
 
     [Fact]
-    public void Damaged_fixed_size_payloads_never_throw() => NeverThrows(Bytes, static bytes =>
+    public void Corrupt_fixed_size_payloads_never_throw() => NeverThrows(Bytes, static bytes =>
     {
         Assert.Equal(bytes.Length > EffectResult.HeaderBytes, EffectResult.TryDecode(bytes, out _));
         Assert.Equal(bytes.Length == sizeof(long), SessionClosing.TryDecode(bytes, out _));
@@ -70,7 +70,7 @@ public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
         ForAll(Times, static time => Assert.Equal(time.ToBinary(), LocalTime.Read(LocalTime.Write(time)).ToBinary()));
 
     [Fact]
-    public void Damaged_date_text_is_read_or_refused() => ToleratesDamage<FormatException>(
+    public void Corrupt_date_text_is_read_or_refused() => ToleratesDamage<FormatException>(
         Times.Select(static time => Encoding.UTF8.GetBytes(LocalTime.Write(time))), static bytes =>
             LocalTime.Read(Encoding.UTF8.GetString(bytes)));
 

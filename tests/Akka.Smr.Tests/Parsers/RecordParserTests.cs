@@ -45,7 +45,7 @@ public sealed class RecordParserTests
     public void Protobuf_fields_round_trip() => ForAll(Fields, static fields => Structure.AssertEqual(fields, ReadFields(Write(fields))));
 
     [Fact]
-    public void Damaged_protobuf_fields_are_read_or_refused() =>
+    public void Corrupt_protobuf_fields_are_read_or_refused() =>
         ToleratesDamage<SerializationException>(Fields.Select(static fields => Write(fields)), static bytes => ReadFields(bytes));
 
     [Fact]
@@ -53,15 +53,15 @@ public sealed class RecordParserTests
         Records, static record => Structure.AssertEqual(record, ((JournalRecord)StorageEnvelope.Read(JournalRecord.ToStore(record))).Read()));
 
     [Fact]
-    public void Stored_form_round_trips() =>
+    public void Storage_envelope_round_trips() =>
         ForAll(Stored, static message => Structure.AssertEqual(message, StorageEnvelope.Read(StorageEnvelope.Write(message))));
 
     [Fact]
-    public void Damaged_stored_form_is_read_or_refused() => ToleratesDamage<SerializationException>(
+    public void Corrupt_storage_envelope_is_read_or_refused() => ToleratesDamage<SerializationException>(
         Stored.Select(StorageEnvelope.Write), static bytes => (StorageEnvelope.Read(bytes) as JournalRecord)?.Read());
 
     [Fact]
-    public void Damaged_journal_record_is_refused() => DetectsDamage(
+    public void Corrupt_journal_record_is_refused() => DetectsDamage(
         Records.Select(JournalRecord.ToStore),
         static bytes => _ = (StorageEnvelope.Read(bytes) as JournalRecord ?? throw new SerializationException("It has another form.")).Read(),
         static failure => failure is SerializationException);

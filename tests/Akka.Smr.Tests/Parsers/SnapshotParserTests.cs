@@ -20,15 +20,15 @@ public sealed class SnapshotParserTests
         CoreValues.EntryIds, Gen.Long.Array[2], Bytes, Gen.Bool, Gen.Int[1, 3], Gen.Long[0, 1].Array[2],
         static (at, times, chain, hasAgenda, version, lost) => new SnapshotHeader(new Position(at, times[0], times[1]), chain)
         {
-            HasAgenda = hasAgenda,
+            HasScheduledWork = hasAgenda,
             MachineVersion = version,
-            Lost = new RestoreIndexGap(lost[0], lost[1]),
+            IndexGap = new RestoreIndexGap(lost[0], lost[1]),
         });
 
     private static readonly Gen<Outcome> Outcomes =
         Gen.Select(Gen.Enum<ReplyKind>(), CoreValues.EntryIds, Bytes, static (kind, at, payload) => new Outcome(kind, at, payload));
 
-    private static readonly Gen<(bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls)> Agendas =
+    private static readonly Gen<(bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls)> ScheduledWorkStates =
         from isResting in Gen.Bool
         from timers in Gen.Select(Text, Gen.Long, Natural, Natural, Bytes).Array[0, 3]
         from calls in Gen.Select(Natural, Bytes).Array[0, 3]
@@ -36,7 +36,7 @@ public sealed class SnapshotParserTests
             isResting,
             timers.Select(static (t, i) =>
                 new PendingTimer(t.Item1 + i, t.Item2, t.Item3, new WorkId(t.Item4, i), t.Item5)).Order().ToArray(),
-            calls.Select(static (c, i) => new PendingEffect(new WorkId(c.Item1, i), c.Item2)).OrderBy(static call => call.Origin).ToArray());
+            calls.Select(static (c, i) => new PendingEffect(new WorkId(c.Item1, i), c.Item2)).OrderBy(static call => call.Id).ToArray());
 
     private static readonly Gen<(byte[] Payload, long Time)[]> Events = Gen.Select(Bytes, Gen.Long).Array[0, 4];
 
@@ -56,7 +56,7 @@ public sealed class SnapshotParserTests
             Assert.Equal(input.Item1, ReadFrames(Frame(input.Item1), input.Item2)));
 
     [Fact]
-    public void Damaged_frames_are_read_or_refused() =>
+    public void Corrupt_frames_are_read_or_refused() =>
         ToleratesDamage<InvalidDataException>(Bytes.Array[0, 5].Select(Frame), static bytes => ReadFrames(bytes, pieceBytes: 7));
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class SnapshotParserTests
         ForAll(Headers, static header => Structure.AssertEqual(header, SnapshotHeader.Decode(header.Encode())));
 
     [Fact]
-    public void Damaged_header_is_read_or_refused() =>
+    public void Corrupt_header_is_read_or_refused() =>
         ToleratesDamage<InvalidDataException>(Headers.Select(static header => header.Encode()), static bytes =>
             SnapshotHeader.Decode(bytes));
 
@@ -73,15 +73,15 @@ public sealed class SnapshotParserTests
         ForAll(Outcomes, static outcome => Structure.AssertEqual(outcome, RecordedOutcome.Decode(RecordedOutcome.Encode(outcome))));
 
     [Fact]
-    public void Damaged_recorded_outcome_is_read_or_refused() => ToleratesDamage<InvalidDataException>(
+    public void Corrupt_recorded_outcome_is_read_or_refused() => ToleratesDamage<InvalidDataException>(
         Outcomes.Select(static outcome => RecordedOutcome.Encode(outcome)), static bytes => RecordedOutcome.Decode(bytes));
 
     [Fact]
-    public void Agenda_round_trips() => ForAll(Agendas, static agenda => Structure.AssertEqual(agenda, ReadAgenda(Write(agenda))));
+    public void Scheduled_work_round_trips() => ForAll(ScheduledWorkStates, static work => Structure.AssertEqual(work, ReadScheduledWork(Write(work))));
 
     [Fact]
-    public void Damaged_agenda_is_read_or_refused() =>
-        ToleratesDamage<InvalidDataException>(Agendas.Select(static agenda => Write(agenda)), static bytes => ReadAgenda(bytes));
+    public void Corrupt_scheduled_work_is_read_or_refused() =>
+        ToleratesDamage<InvalidDataException>(ScheduledWorkStates.Select(static work => Write(work)), static bytes => ReadScheduledWork(bytes));
 
     [Fact]
     public void Events_round_trip() => ForAll(Events, static events =>
@@ -94,7 +94,7 @@ public sealed class SnapshotParserTests
     });
 
     [Fact]
-    public void Damaged_events_are_read_or_refused() => ToleratesDamage<InvalidDataException>(
+    public void Corrupt_events_are_read_or_refused() => ToleratesDamage<InvalidDataException>(
         Events.Select(static events => Write(events)), static bytes => EventBytes.Count(EventBytes.Slice(bytes, 1, 40)));
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class SnapshotParserTests
     });
 
     [Fact]
-    public void Damaged_feed_is_read_or_refused() => ToleratesDamage(
+    public void Corrupt_feed_is_read_or_refused() => ToleratesDamage(
         Feeds.Select(static feed => Write(feed)), static bytes => ReadFeed(bytes),
         static failure => failure is InvalidDataException or SerializationException, weight: 10);
 
@@ -128,19 +128,19 @@ public sealed class SnapshotParserTests
         return reader.IsEnded ? [.. frames] : throw new InvalidDataException("The end mark is missing.");
     }
 
-    private static byte[] Write((bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls) agenda)
+    private static byte[] Write((bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls) work)
     {
-        var (book, bytes) = (new TimerQueue(), new ArrayBufferWriter<byte>());
-        foreach (var timer in agenda.Timers)
-            book.Put(timer);
-        ScheduledWorkCodec.Write(agenda.IsResting, book, agenda.Calls, bytes);
+        var (queue, bytes) = (new TimerQueue(), new ArrayBufferWriter<byte>());
+        foreach (var timer in work.Timers)
+            queue.Put(timer);
+        ScheduledWorkCodec.Write(work.IsResting, queue, work.Calls, bytes);
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static (bool, PendingTimer[], PendingEffect[]) ReadAgenda(byte[] bytes)
+    private static (bool, PendingTimer[], PendingEffect[]) ReadScheduledWork(byte[] bytes)
     {
-        var (book, calls) = (new TimerQueue(), new SortedDictionary<WorkId, PendingEffect>());
-        return (ScheduledWorkCodec.Read(bytes, book, calls), [.. book.ByDue], [.. calls.Values]);
+        var (queue, calls) = (new TimerQueue(), new SortedDictionary<WorkId, PendingEffect>());
+        return (ScheduledWorkCodec.Read(bytes, queue, calls), [.. queue.ByDue], [.. calls.Values]);
     }
 
     private static byte[] Write((byte[] Payload, long Time)[] events) => [.. events.SelectMany(static one =>

@@ -15,24 +15,24 @@ public sealed class AdministrationTests : PeeredTest
 {
     [Fact]
     [Hazard(11)]
-    public void Leadership_goes_to_the_member_that_was_named()
+    public void Leadership_is_transferred_to_the_named_member()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         var asker = Tell(replica, new TransferLeadership("n2"));
 
         N2.FishBody<TimeoutNow>(_ => true);
-        N2.Say(3, new RequestVote(new EntryId(new LogIndex(1), new Term(2)), Force: true));
+        N2.Send(3, new RequestVote(new EntryId(new LogIndex(1), new Term(2)), Force: true));
         N2.FishBody<RequestVoteResponse>(vote => vote.Granted);
-        N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
+        N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
         Assert.True(Answer(asker).Succeeded);
-        Until(replica, status => status.Leader == "n2");
+        AwaitStatus(replica, status => status.Leader == "n2");
     }
 
     [Fact]
-    public void Leadership_that_nobody_takes_is_kept_and_the_transfer_given_up()
+    public void Leadership_transfer_times_out_if_the_target_does_not_take_over()
     {
-        var (replica, _) = BeginReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(100) } });
+        var (replica, _) = StartReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(100) } });
         var answer = Answer(Tell(replica, new TransferLeadership("n2")));
         Assert.False(answer.Succeeded);
         Assert.NotEmpty(answer.Error);
@@ -42,18 +42,18 @@ public sealed class AdministrationTests : PeeredTest
     [Theory]
     [InlineData("nobody", "the new leader must be a voter that has caught up")]
     [InlineData("n1", "")]
-    public void Leadership_for_whom_it_is_not_is_refused_or_stays(string to, string words)
+    public void Transfer_to_an_unknown_member_or_to_the_leader_itself_keeps_the_leader(string to, string words)
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         var answer = Answer(Tell(replica, new TransferLeadership(to)));
         Assert.Contains(words, answer.Error, StringComparison.Ordinal);
         Assert.Equal("Leader", Status(replica).Role);
     }
 
     [Fact]
-    public void A_node_that_leaves_waits_until_its_replica_has_handed_over_or_can_not()
+    public void Leaving_node_waits_until_the_leadership_transfer_completes_or_times_out()
     {
-        var (replica, _) = BeginReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(300) } });
+        var (replica, _) = StartReadyLeader(Settings with { Raft = Settings.Raft with { LeadershipTransferTimeout = TimeSpan.FromMilliseconds(300) } });
         var node = Tell(replica, PrepareToLeave.Instance);
 
         N2.FishBody<TimeoutNow>(_ => true);
@@ -62,8 +62,8 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     [Fact]
-    public void The_only_member_has_nobody_to_hand_over_to_and_the_node_leaves() =>
-        Tell(BeginAlone(), PrepareToLeave.Instance).ExpectMsg<ReadyToLeave>(TimeSpan.FromSeconds(20));
+    public void Only_member_is_ready_to_leave_without_a_transfer() =>
+        Tell(StartSingleMember(), PrepareToLeave.Instance).ExpectMsg<ReadyToLeave>(TimeSpan.FromSeconds(20));
 
     [Theory]
     [InlineData(MembershipStep.Add, "n4", "nowhere", "needs a name and the address of its node")]
@@ -72,9 +72,9 @@ public sealed class AdministrationTests : PeeredTest
     [InlineData(MembershipStep.Promote, "n4", "", "No member is called n4")]
     [InlineData(MembershipStep.Remove, "n4", "", "No member is called n4")]
     [InlineData(MembershipStep.Remove, "n1", "", "a group must have one to seven voters")]
-    internal void What_can_not_be_done_to_a_group_of_one_is_refused_with_a_sentence(MembershipStep step, string name, string address, string words)
+    internal void Invalid_change_of_a_single_member_group_is_refused_with_a_reason(MembershipStep step, string name, string address, string words)
     {
-        var replica = BeginAlone(Alone with { RequestTimeout = TimeSpan.FromMilliseconds(300) });
+        var replica = StartSingleMember(SingleMember with { RequestTimeout = TimeSpan.FromMilliseconds(300) });
         var answer = Answer(Tell(replica, new ChangeMembership(step, name, address)));
         Assert.False(answer.Succeeded || answer.IsUnknown);
         Assert.Contains(words, answer.Error, StringComparison.Ordinal);
@@ -82,9 +82,9 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     [Fact]
-    public void A_lease_that_no_heartbeat_could_renew_is_refused_with_a_sentence()
+    public void Lease_too_short_to_be_renewed_by_heartbeats_is_refused()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         var answer = Answer(Tell(replica, new ChangeLease(new LeaseTerms(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(10)))));
         Assert.False(answer.Succeeded || answer.IsUnknown);
         Assert.Contains("raft.heartbeat-interval", answer.Error, StringComparison.Ordinal);
@@ -92,10 +92,10 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     [Fact]
-    public void A_group_is_founded_under_the_lease_of_its_settings_and_may_give_it_up()
+    public void Group_bootstraps_with_the_configured_lease_and_can_disable_it()
     {
         var terms = new LeaseTerms(TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(100));
-        var replica = BeginAlone(Alone with { Lease = terms });
+        var replica = StartSingleMember(SingleMember with { Lease = terms });
         Assert.Equal(terms, Status(replica).Lease);
 
         Assert.True(Answer(Tell(replica, new ChangeLease(null))).Succeeded);
@@ -104,9 +104,9 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     [Fact]
-    public void Priorities_are_changed_and_told()
+    public void Priority_change_is_validated_and_shown_in_the_status()
     {
-        var replica = BeginAlone(Alone with { Members = [new MemberAddress("n1", OwnAddress) { Priority = 1 }] });
+        var replica = StartSingleMember(SingleMember with { Members = [new MemberAddress("n1", OwnAddress) { Priority = 1 }] });
         Assert.Equal(1, Assert.Single(Status(replica).Members).Priority);
         Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.ChangePriority, "n1", "") { Priority = 3 })).Succeeded);
         Assert.Equal(3, Assert.Single(Status(replica).Members).Priority);
@@ -119,13 +119,13 @@ public sealed class AdministrationTests : PeeredTest
     [InlineData(MemberKind.Witness, MembershipStep.Add, "has started as a witness")]
     [InlineData(MemberKind.Witness, MembershipStep.AddLearner, "has started as a witness")]
     [InlineData(MemberKind.Full, MembershipStep.AddWitness, "has started as a full member")]
-    internal void Who_is_something_else_than_it_is_added_as_is_refused_with_a_sentence(MemberKind kind, MembershipStep step, string words)
+    internal void Adding_a_node_as_the_wrong_member_kind_is_refused(MemberKind kind, MembershipStep step, string words)
     {
-        var (replica, _) = BeginReadyLeader();
-        var asker = Tell(replica, new ChangeMembership(step, "n3", N3.Place));
+        var (replica, _) = StartReadyLeader();
+        var asker = Tell(replica, new ChangeMembership(step, "n3", N3.NodeAddress));
         N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N3.Tell(new BootstrapHello(Name, N3.Member with { Kind = kind }, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member with { Kind = kind }, MayBootstrap: false, Group: default));
 
         Assert.Contains(words, Answer(asker).Error, StringComparison.Ordinal);
         Assert.Equal(1, Status(replica).LastLogIndex);
@@ -133,10 +133,10 @@ public sealed class AdministrationTests : PeeredTest
 
     [Fact]
     [Hazard(40)]
-    public void A_group_agrees_on_the_limits_of_sessions_when_it_is_founded_and_on_others_later()
+    public void Session_limits_are_set_at_bootstrap_and_can_be_changed_later()
     {
         var founded = new SessionOptions { WindowCommands = 8 };
-        var replica = BeginAlone(Alone with { Sessions = founded });
+        var replica = StartSingleMember(SingleMember with { Sessions = founded });
         Assert.Equal(founded, Status(replica).Sessions);
         Assert.Equal(8, Ask<GroupDescription>(replica, new DescribeGroup(Name)).WindowCommands);
 
@@ -148,16 +148,16 @@ public sealed class AdministrationTests : PeeredTest
 
         // The log and the snapshot take precedence over later node settings.
         Assert.True(Answer(Tell(replica, DemandSnapshot.Instance)).Succeeded);
-        End(replica);
-        replica = BeginAlone(Alone with { Sessions = new SessionOptions() });
+        StopReplica(replica);
+        replica = StartSingleMember(SingleMember with { Sessions = new SessionOptions() });
         Assert.Equal(other, Status(replica).Sessions);
         Assert.Equal(ReplyKind.OutsideWindow, ReplyToSession(replica, sequence: 3, then: 4));
     }
 
     [Fact]
-    public void Limits_of_sessions_that_the_settings_would_not_allow_are_refused_by_their_keys()
+    public void Invalid_session_limits_are_refused_with_the_setting_key()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         var answer = Answer(Tell(replica, new ChangeSessions(new SessionOptions { WindowCommands = 0 })));
         Assert.Contains("sessions.window-commands = 0: it must be between 1 and 65536", answer.Error, StringComparison.Ordinal);
         answer = Answer(Tell(replica, new ChangeSessions(new SessionOptions { MaxNameBytes = 100 })));
@@ -167,67 +167,67 @@ public sealed class AdministrationTests : PeeredTest
 
     [Fact]
     [Hazard(60)]
-    public void A_group_that_was_founded_without_limits_of_sessions_takes_its_leaders_once_all_read_them()
+    public void Group_without_session_limits_adopts_those_of_the_leader_once_all_members_support_them()
     {
         var limits = new SessionOptions { WindowCommands = 99 };
-        var (replica, _) = BeginReadyLeader(Settings with { Sessions = limits });
+        var (replica, _) = StartReadyLeader(Settings with { Sessions = limits });
         var refused = Answer(Tell(replica, new ChangeSessions(limits)));
         Assert.Contains("not all members have confirmed that they can read session limits", refused.Error, StringComparison.Ordinal);
 
         foreach (var (peer, version) in new[] { (N2, 3), (N3, 2) })
-            AnswerBeat(peer, version);
+            AnswerHeartbeat(peer, version);
         Assert.Null(Status(replica).Sessions);
-        AnswerBeat(N3, 3);
+        AnswerHeartbeat(N3, 3);
 
-        Until(replica, status => status.Sessions == limits);
+        AwaitStatus(replica, status => status.Sessions == limits);
     }
 
     [Fact]
-    public void Who_is_to_be_added_is_asked_again_until_it_answers()
+    public void Identity_request_to_a_new_member_is_retried_until_it_answers()
     {
-        var (replica, _) = BeginReadyLeader();
-        Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place));
+        var (replica, _) = StartReadyLeader();
+        Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.NodeAddress));
         N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
         N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, Group: default));
 
-        Until(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 2);
     }
 
     [Theory]
     [Hazard(34)]
     [InlineData("99999999-2222-3333-4444-555555555555", 0)]
     [InlineData("11111111-2222-3333-4444-555555555555", 1)]
-    public void Who_belongs_to_another_group_is_not_added_and_the_operator_hears_of_both_groups_at_once(string id, int epoch)
+    public void Adding_a_member_of_another_group_is_refused_with_both_group_ids(string id, int epoch)
     {
-        var (replica, _) = BeginReadyLeader();
-        var asker = Tell(replica, new ChangeMembership(MembershipStep.AddLearner, "n3", N3.Place));
+        var (replica, _) = StartReadyLeader();
+        var asker = Tell(replica, new ChangeMembership(MembershipStep.AddLearner, "n3", N3.NodeAddress));
         N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
         var theirs = new GroupId(new Guid(id), epoch);
 
-        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, theirs));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, theirs));
 
         var answer = Answer(asker);
-        Assert.Equal((false, false, false), (answer.Succeeded, answer.IsUnknown, answer.TryAgain));
+        Assert.Equal((false, false, false), (answer.Succeeded, answer.IsUnknown, answer.IsRetryable));
         Assert.Contains($"n3 belongs to another group of this name, {theirs}, but this group is {GroupId}.", answer.Error, StringComparison.Ordinal);
         Assert.Contains("wipe its disk, start it with bootstrap = join, and add it again", answer.Error, StringComparison.Ordinal);
         Assert.Equal((1, true), (Status(replica).LastLogIndex, Status(replica).IsHealthy));
     }
 
     [Fact]
-    public void Who_leads_a_group_of_its_own_says_so_when_it_is_asked_who_it_is()
+    public void Leader_of_its_own_group_reports_its_group_id_when_asked_for_its_identity()
     {
-        var replica = BeginAlone();
-        var introduction = Ask<BootstrapHello>(replica, new GetIdentity(Name));
-        Assert.NotEqual(Guid.Empty, introduction.Group.Id);
-        Assert.False(introduction.MayFound);
+        var replica = StartSingleMember();
+        var hello = Ask<BootstrapHello>(replica, new GetIdentity(Name));
+        Assert.NotEqual(Guid.Empty, hello.Group.Id);
+        Assert.False(hello.MayBootstrap);
     }
 
     [Fact]
-    public void Two_may_not_add_the_same_member_at_once()
+    public void Concurrent_addition_of_the_same_member_is_refused()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Tell(replica, new ChangeMembership(MembershipStep.Add, "n4", "akka.tcp://s@127.0.0.1:1"));
         var second = Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n4", "akka.tcp://s@127.0.0.1:1")));
         Assert.Contains("being added already", second.Error, StringComparison.Ordinal);
@@ -235,13 +235,13 @@ public sealed class AdministrationTests : PeeredTest
 
     [Fact]
     [Hazard(23)]
-    public void A_change_under_way_when_leadership_is_lost_has_an_unknown_outcome()
+    public void Change_in_progress_when_leadership_is_lost_has_an_unknown_outcome()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         var asker = Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", ""));
-        Until(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 2);
 
-        N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
+        N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
         var answer = Answer(asker);
         Assert.True(answer.IsUnknown);
@@ -250,32 +250,32 @@ public sealed class AdministrationTests : PeeredTest
 
     [Fact]
     [Hazard(23)]
-    public void A_member_that_was_to_be_added_when_leadership_is_lost_was_certainly_not_and_may_be_by_the_next_leader()
+    public void Addition_not_yet_proposed_when_leadership_is_lost_is_refused_as_retryable()
     {
-        var (replica, _) = BeginReadyLeader();
-        var asker = Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place));
+        var (replica, _) = StartReadyLeader();
+        var asker = Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.NodeAddress));
         N3.Probe.FishForMessage(message => message is GetIdentity, TimeSpan.FromSeconds(20));
 
-        N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
+        N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
         var answer = Answer(asker);
-        Assert.Equal((false, false, true), (answer.Succeeded, answer.IsUnknown, answer.TryAgain));
-        Assert.Equal(("Leadership was lost before the change began, so the change was not made.", N2.Place), (answer.Error, answer.Leader));
+        Assert.Equal((false, false, true), (answer.Succeeded, answer.IsUnknown, answer.IsRetryable));
+        Assert.Equal(("Leadership was lost before the change began, so the change was not made.", N2.NodeAddress), (answer.Error, answer.Leader));
 
         // A late reply changes nothing, and the requester is not answered twice.
-        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, Group: default));
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, Group: default));
         Assert.Equal(1, Status(replica).LastLogIndex);
-        Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.Place))).TryAgain);
+        Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.NodeAddress))).IsRetryable);
         Assert.False(asker.HasMessages);
     }
 
     [Fact]
     [Hazard(27)]
-    public void A_change_during_another_one_is_refused_and_says_so()
+    public void Change_during_another_change_is_refused()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", ""));
-        Until(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 2);
 
         var second = Answer(Tell(replica, new ChangeMembership(MembershipStep.Remove, "n2", "")));
 
@@ -283,10 +283,10 @@ public sealed class AdministrationTests : PeeredTest
     }
 
     /// <summary>Answers the leader's next heartbeat as a member that supports the given version.</summary>
-    private static void AnswerBeat(Peer peer, int version)
+    private static void AnswerHeartbeat(Peer peer, int version)
     {
         var beat = peer.FishBody<Heartbeat>(beat => beat.Round > 0);
-        peer.Say(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, version));
+        peer.Send(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, version));
     }
 
     /// <summary>Runs two commands in a named session and returns the reply kind of the second.</summary>
@@ -302,10 +302,10 @@ public sealed class AdministrationTests : PeeredTest
         }
     }
 
-    private TestProbe Tell(IActorRef replica, object order)
+    private TestProbe Tell(IActorRef replica, object request)
     {
         var asker = CreateTestProbe();
-        replica.Tell(order, asker.Ref);
+        replica.Tell(request, asker.Ref);
         return asker;
     }
 

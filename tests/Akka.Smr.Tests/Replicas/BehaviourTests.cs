@@ -18,36 +18,36 @@ namespace Akka.Smr.Tests.Replicas;
 public sealed class BehaviourTests() : PeeredTest(Unserialized)
 {
     [Fact]
-    public void Recovering()
+    public void Recovering_replica_refuses_all_requests()
     {
-        End(BeginAlone());
-        Order(new JournalFaults { HangReplays = true });
-        var replica = Begin(Alone);
+        StopReplica(StartSingleMember());
+        InjectFaults(new JournalFaults { HangReplays = true });
+        var replica = StartReplica(SingleMember);
 
         RefusesEverything(replica, "Recovering");
 
-        Order(JournalFaults.None);
-        UntilServing(replica);
+        InjectFaults(JournalFaults.None);
+        AwaitServing(replica);
     }
 
     [Fact]
-    public void Founding_and_nobody_comes()
+    public void Bootstrapping_replica_refuses_all_requests()
     {
-        var replica = Begin(Settings);
-        Until(replica, status => status.Role == "Founding");
+        var replica = StartReplica(Settings);
+        AwaitStatus(replica, status => status.Role == "Founding");
         RefusesEverything(replica, "Founding");
     }
 
     [Fact]
-    public void Resting()
+    public void Replica_waiting_to_restart_refuses_all_requests()
     {
         ExpectError("disk on fire");
-        var replica = BeginAlone(Alone with { JournalRestartInterval = TimeSpan.FromMinutes(1) });
+        var replica = StartSingleMember(SingleMember with { JournalRestartInterval = TimeSpan.FromMinutes(1) });
         Execute(replica, new Pay(1));
         var before = Status(replica);
-        Order(new JournalFaults { FailWrites = true });
+        InjectFaults(new JournalFaults { FailWrites = true });
         Send(replica, new Pay(1));
-        var resting = Until(replica, status => status.Role == "Resting");
+        var resting = AwaitStatus(replica, status => status.Role == "Resting");
 
         RefusesEverything(replica, "Resting");
         Assert.Contains("disk on fire", resting.Fault, StringComparison.Ordinal);
@@ -60,40 +60,40 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
 
     [Fact]
     [Hazard("53a")]
-    public void Stopped_since_a_member_has_quarantined_the_system_and_silent()
+    public void Replica_quarantined_by_a_member_stops_and_sends_nothing()
     {
         ExpectError("must be restarted");
-        var replica = BeginFollower();
-        ShutOutBy("akka.tcp://client@127.0.0.1:1");
+        var replica = StartFollower();
+        QuarantineBy("akka.tcp://client@127.0.0.1:1");
         Assert.Equal(new Total(0), Value<Total>(Read(replica, new GetTotal(), ReadConsistency.Local)));
         Assert.True(Status(replica).IsHealthy);
 
-        ShutOutBy(N2.Place);
+        QuarantineBy(N2.NodeAddress);
         Assert.Equal(ReplicaFault.Quarantined, Event<SmrReplicaFaulted>().Kind);
 
         RefusesEverything(replica, "Stopped");
-        N2.Beat(1, round: 2);
-        N2.Say(3, new RequestVote(EntryId.Zero, Force: true));
+        N2.SendHeartbeat(1, round: 2);
+        N2.Send(3, new RequestVote(EntryId.Zero, Force: true));
         N2.Append(1, EntryId.Zero, 0);
         Assert.Equal(ReplicaFault.Quarantined, N2.ExpectSilence().FaultKind);
     }
 
     [Fact]
     [Hazard(23)]
-    public void Follower()
+    public void Follower_redirects_commands_and_answers_local_requests()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
 
         var proxy = CreateTestProbe();
         replica.Tell(new CommandBatch([Command(new Pay(1)), Command(new Pay(2))]), proxy.Ref);
         var refused = proxy.ExpectMsg<ReplyBatch>();
         Assert.All(refused.Replies, reply => Assert.Equal((ReplyKind.Refused, RefusalReason.NotLeader), (reply.Kind, reply.Reason)));
-        Assert.Equal((N2.Place, "n2"), (refused.Leader, refused.LeaderName));
+        Assert.Equal((N2.NodeAddress, "n2"), (refused.Leader, refused.LeaderName));
         Assert.Equal(0, Status(replica).LastLogIndex);
 
         Assert.Equal(new Total(0), Value<Total>(Read(replica, new GetTotal(), ReadConsistency.Local)));
-        AnswersOperators(replica, done => Assert.Equal((false, N2.Place), (done.Succeeded, done.Leader)));
-        Assert.Equal(N2.Place, Ask<GroupDescription>(replica, new DescribeGroup(Name)).Leader);
+        AnswersOperators(replica, done => Assert.Equal((false, N2.NodeAddress), (done.Succeeded, done.Leader)));
+        Assert.Equal(N2.NodeAddress, Ask<GroupDescription>(replica, new DescribeGroup(Name)).Leader);
         Ask<DigestAnswer>(replica, GetDigest.Instance);
         Assert.Empty(Ask<LogDescription>(replica, new GetLog(new LogIndex(1), new LogIndex(9))).Lines);
         Ask<ReadyToLeave>(replica, PrepareToLeave.Instance);
@@ -101,14 +101,14 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
 
     [Fact]
     [Hazard(23)]
-    public void Leader_that_is_deposed_says_unknown_of_what_it_had_appended_and_no_of_the_rest()
+    public void Deposed_leader_replies_unknown_to_appended_commands_and_refuses_new_ones()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         var appended = Send(replica, new Pay(1));
-        Until(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 2);
 
-        N2.Say(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
-        Until(replica, status => status is { Role: "Follower", Term: 3 });
+        N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
+        AwaitStatus(replica, status => status is { Role: "Follower", Term: 3 });
         var refused = ReplyTo(Send(replica, new Pay(2)));
         Assert.Equal((ReplyKind.Refused, RefusalReason.NotLeader), (refused.Kind, refused.Reason));
 
@@ -118,22 +118,22 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
     }
 
     [Fact]
-    public void Every_message_kind_is_taken_in_every_role()
+    public void Every_message_kind_is_tolerated_in_every_role()
     {
-        var replica = BeginFollower();
-        SayEverything(term: 1);
-        N2.Say(1, new TimeoutNow());
-        Until(replica, status => status.Role == "Candidate");
-        SayEverything(term: 2);
-        N2.Say(2, new RequestVoteResponse(true));
-        Until(replica, status => status.Role == "Leader");
-        SayEverything(term: 2);
+        var replica = StartFollower();
+        SendAllMessageKinds(term: 1);
+        N2.Send(1, new TimeoutNow());
+        AwaitStatus(replica, status => status.Role == "Candidate");
+        SendAllMessageKinds(term: 2);
+        N2.Send(2, new RequestVoteResponse(true));
+        AwaitStatus(replica, status => status.Role == "Leader");
+        SendAllMessageKinds(term: 2);
 
         Assert.Equal("Leader", Status(replica).Role);
     }
 
     /// <summary>Sends messages that cannot change the replica's role, from a member that is not the leader.</summary>
-    private void SayEverything(long term)
+    private void SendAllMessageKinds(long term)
     {
         foreach (var body in new Message[]
         {
@@ -142,7 +142,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
             new HeartbeatResponse(3, 99, new LogIndex(99), 0, 1), new ReadIndexRequest(1, 1, false), new ReadIndexResponse(1, 1, true, new LogIndex(7)),
             new InstallSnapshotResponse(3, default, true, new LogIndex(99)),
         })
-            N3.Say(term, body);
+            N3.Send(term, body);
     }
 
     private void RefusesEverything(IActorRef replica, string role)
@@ -176,7 +176,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         return batch.Replies;
     }
 
-    private void ShutOutBy(string node) =>
+    private void QuarantineBy(string node) =>
         Sys.EventStream.Publish(new ThisActorSystemQuarantinedEvent(Address.Parse(OwnAddress), Address.Parse(node)));
 
     private void AnswersOperators(IActorRef replica, Action<AdministrationDone> check)
@@ -187,9 +187,9 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
             AnswersWith(replica, new ChangeMembership(step, "n4", "akka.tcp://s@127.0.0.1:1"), check);
     }
 
-    private void AnswersWith(IActorRef replica, object order, Action<AdministrationDone> check)
+    private void AnswersWith(IActorRef replica, object request, Action<AdministrationDone> check)
     {
-        var done = Ask<AdministrationDone>(replica, order);
+        var done = Ask<AdministrationDone>(replica, request);
         Assert.False(done.Succeeded || done.IsUnknown);
         check(done);
     }

@@ -13,7 +13,7 @@ namespace Akka.Smr.Tests.Replicas;
 public sealed class DivergenceTests : PeeredTest
 {
     [Fact]
-    public void A_replica_whose_machine_is_not_deterministic_stops_when_two_others_agree()
+    public void Diverged_replica_stops_when_two_other_members_agree()
     {
         ExpectError("The state machine is not deterministic");
         ExpectError("out (Diverged)");
@@ -24,13 +24,13 @@ public sealed class DivergenceTests : PeeredTest
         N3.Tell(others with { Member = "n3" });
 
         Assert.Equal("n1", Event<SmrDiverged>(diverged => diverged.Member == "n1").Member);
-        var status = Until(replica, seen => seen.Role == "Stopped");
+        var status = AwaitStatus(replica, seen => seen.Role == "Stopped");
         Assert.Equal(ReplicaFault.Diverged, status.FaultKind);
         Assert.Equal(ReplyKind.Refused, Read(replica, new GetTotal(), ReadConsistency.Local).Kind);
     }
 
     [Fact]
-    public void Another_member_that_differs_is_named_and_the_others_go_on()
+    public void Divergence_of_another_member_is_reported_and_the_replica_stays_healthy()
     {
         ExpectError("the state of member n3 differs");
         AllowError("the state of member n1 differs");
@@ -44,7 +44,7 @@ public sealed class DivergenceTests : PeeredTest
     }
 
     [Fact]
-    public void Digests_of_other_indexes_or_of_nobody_are_not_compared()
+    public void Digests_of_other_indexes_or_unknown_members_are_ignored()
     {
         var (report, replica) = BeginAndApply();
         foreach (var member in new[] { "n2", "n3" })
@@ -60,7 +60,7 @@ public sealed class DivergenceTests : PeeredTest
 
     private (DigestReport Report, Akka.Actor.IActorRef Replica) BeginAndApply()
     {
-        var replica = BeginFollower(Settings with { DigestIntervalEntries = 10 });
+        var replica = StartFollower(Settings with { DigestIntervalEntries = 10 });
         var pay = UserPayload.Encode(Sys.Serialization, new Pay(1));
         N2.Append(1, EntryId.Zero, 12, [.. Enumerable.Range(1, 12).Select(i => CommandEntry(i, 1, pay))]);
         N2.Skip<AppendResponse>();

@@ -21,73 +21,73 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
     [Hazard(43)]
     [Hazard(46)]
     [Hazard(47)]
-    public void A_write_that_fails_is_never_answered_as_done_and_the_disk_says_what_became_of_it(bool reject, bool landed)
+    public void Failed_write_has_an_unknown_outcome_and_recovery_uses_what_was_stored(bool reject, bool landed)
     {
         ExpectError(reject ? "rejects record" : "disk on fire");
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        Order(new JournalFaults { RejectWrites = reject, FailWrites = !reject, StoreFailedWrites = landed });
+        InjectFaults(new JournalFaults { RejectWrites = reject, FailWrites = !reject, StoreFailedWrites = landed });
 
         var failed = ReplyTo(Send(replica, new Pay(1)));
 
         Assert.Equal(ReplyKind.Unknown, failed.Kind);
         Assert.Equal(ReplicaFault.DiskFault, Event<SmrReplicaFaulted>().Kind);
-        Order(JournalFaults.None);
-        UntilServing(replica);
+        InjectFaults(JournalFaults.None);
+        AwaitServing(replica);
         Assert.Equal(new Total(landed ? 6 : 5), Value<Total>(Read(replica, new GetTotal())));
     }
 
     [Fact]
     [Hazard(1)]
     [Hazard(43)]
-    public void A_vote_whose_write_failed_is_not_given()
+    public void Vote_is_not_granted_if_its_write_fails()
     {
         ExpectError("disk on fire");
-        var replica = BeginFounded();
-        Order(new JournalFaults { FailWrites = true });
+        var replica = StartBootstrapped();
+        InjectFaults(new JournalFaults { FailWrites = true });
 
-        N2.Say(5, new RequestVote(EntryId.Zero, Force: true));
+        N2.Send(5, new RequestVote(EntryId.Zero, Force: true));
 
         Event<SmrReplicaFaulted>();
         Assert.False(N2.ExpectSilence().IsHealthy);
-        Order(JournalFaults.None);
-        Assert.Equal(0, Until(replica, status => status is { Role: "Follower", IsHealthy: true }).Term);
+        InjectFaults(JournalFaults.None);
+        Assert.Equal(0, AwaitStatus(replica, status => status is { Role: "Follower", IsHealthy: true }).Term);
     }
 
     [Fact]
     [Hazard(8)]
     [Hazard(48)]
-    public void A_leader_whose_journal_does_not_answer_gives_leadership_up_and_later_the_journal()
+    public void Leader_with_a_stalled_journal_steps_down_and_later_restarts_the_journal()
     {
         ExpectError("has not answered for");
         ExpectError("failed, or its outcome is unknown");
         AllowError("has an event");
-        var (replica, _) = BeginReadyLeader(Settings with { JournalStallTimeout = Short, JournalWriteTimeout = TimeSpan.FromSeconds(3) });
+        var (replica, _) = StartReadyLeader(Settings with { JournalStallTimeout = Short, JournalWriteTimeout = TimeSpan.FromSeconds(3) });
         var writes = HangWrites();
         var waiting = Send(replica, new Pay(1));
         writes.ExpectMsg<JournalReached>();
 
-        var stalled = Until(replica, status => status.Role == "Follower");
+        var stalled = AwaitStatus(replica, status => status.Role == "Follower");
         Assert.Equal((ReplicaFault.DiskFault, false), (stalled.FaultKind, stalled.IsHealthy));
         Assert.Equal(ReplyKind.Refused, ReplyTo(Send(replica, new Pay(1))).Kind);
-        Until(replica, status => status.Role == "Resting");
+        AwaitStatus(replica, status => status.Role == "Resting");
         Assert.Equal(ReplyKind.Unknown, ReplyTo(waiting).Kind);
 
         ReleaseWrites();
-        Until(replica, status => status is { Role: "Follower", IsHealthy: true });
+        AwaitStatus(replica, status => status is { Role: "Follower", IsHealthy: true });
     }
 
     [Fact]
     [Hazard(48)]
-    public void A_stall_that_ends_is_a_fault_no_more()
+    public void Fault_is_cleared_when_a_stall_ends()
     {
         ExpectError("has not answered for");
-        var replica = BeginFollower(Settings with { JournalStallTimeout = Short });
+        var replica = StartFollower(Settings with { JournalStallTimeout = Short });
         var writes = HangWrites();
         N2.Append(1, EntryId.Zero, 0, CommandEntry(1, 1, []));
         writes.ExpectMsg<JournalReached>();
         Event<SmrReplicaFaulted>();
-        N2.Beat(1, round: 2);
+        N2.SendHeartbeat(1, round: 2);
         N2.ExpectBody<HeartbeatResponse>();
 
         ReleaseWrites();
@@ -99,16 +99,16 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
 
     [Fact]
     [Hazard(48)]
-    public void The_journal_of_a_later_life_is_watched_too()
+    public void Stall_is_detected_in_a_later_incarnation()
     {
         ExpectError("disk on fire");
         ExpectError("has not answered for");
-        var replica = BeginAlone(Alone with { JournalStallTimeout = TimeSpan.FromMilliseconds(400), JournalRestartInterval = TimeSpan.FromSeconds(1) });
-        Order(new JournalFaults { FailWrites = true });
+        var replica = StartSingleMember(SingleMember with { JournalStallTimeout = TimeSpan.FromMilliseconds(400), JournalRestartInterval = TimeSpan.FromSeconds(1) });
+        InjectFaults(new JournalFaults { FailWrites = true });
         Send(replica, new Pay(1));
         Event<SmrReplicaFaulted>();
-        Order(JournalFaults.None);
-        UntilServing(replica);
+        InjectFaults(JournalFaults.None);
+        AwaitServing(replica);
 
         var writes = HangWrites();
         Send(replica, new Pay(1));
@@ -116,14 +116,14 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
 
         Assert.Contains("has not answered", Event<SmrReplicaFaulted>().Detail, StringComparison.Ordinal);
         ReleaseWrites();
-        UntilServing(replica);
+        AwaitServing(replica);
     }
 
     [Fact]
     [Hazard(56)]
-    public void A_journal_slower_than_the_heartbeat_slows_commands_and_deposes_nobody()
+    public void Journal_slower_than_the_heartbeat_delays_commands_without_deposing_the_leader()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         var term = Status(replica).Term;
         for (var i = 0; i < 3; i++)
         {
@@ -144,41 +144,41 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
 
     [Fact]
     [Hazard(43)]
-    public void A_journal_that_can_not_be_read_is_tried_again()
+    public void Failed_replay_is_retried()
     {
         ExpectError("unreadable");
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        End(replica);
-        Order(new JournalFaults { FailReplays = true });
+        StopReplica(replica);
+        InjectFaults(new JournalFaults { FailReplays = true });
 
-        replica = Begin(Alone);
+        replica = StartReplica(SingleMember);
         Assert.Equal(ReplicaFault.DiskFault, Event<SmrReplicaFaulted>().Kind);
         Assert.False(Status(replica).IsHealthy);
 
-        Order(JournalFaults.None);
-        UntilServing(replica);
+        InjectFaults(JournalFaults.None);
+        AwaitServing(replica);
         Assert.Equal(new Total(5), Value<Total>(Read(replica, new GetTotal())));
     }
 
     [Fact]
     [Hazard(44)]
     [Hazard("44a")]
-    public void A_disk_that_has_lost_what_was_acknowledged_stops_the_replica_and_it_votes_for_nobody()
+    public void Replica_that_lost_acknowledged_records_stops_and_does_not_vote()
     {
         ExpectError("StorageDamaged");
-        var replica = BeginFollower();
+        var replica = StartFollower();
         N2.Append(1, EntryId.Zero, 0, CommandEntry(1, 1, []));
         N2.ExpectBody<AppendResponse>();
-        End(replica);
-        Order(new JournalFaults { LoseLast = true });
+        StopReplica(replica);
+        InjectFaults(new JournalFaults { LoseLast = true });
 
-        replica = Begin(Settings);
-        N2.MeetInPlace(replica);
+        replica = StartReplica(Settings);
+        N2.ConnectToRef(replica);
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.StorageDamaged, fault.Kind);
-        N2.Say(5, new RequestVote(new EntryId(new LogIndex(9), new Term(4)), Force: true));
-        N2.Say(5, new PreVote(new EntryId(new LogIndex(9), new Term(4))));
+        N2.Send(5, new RequestVote(new EntryId(new LogIndex(9), new Term(4)), Force: true));
+        N2.Send(5, new PreVote(new EntryId(new LogIndex(9), new Term(4))));
         N2.Append(5, EntryId.Zero, 0);
         var status = N2.ExpectSilence();
 

@@ -8,10 +8,10 @@ public sealed class ManyGroupsTests() : ReplicaTest("akka.persistence.max-concur
 {
     [Fact]
     [Hazard(57)]
-    public void All_of_them_serve_one_after_another()
+    public void All_groups_recover_and_serve()
     {
-        var replicas = Enumerable.Range(0, 5).Select(i => Begin(Alone with { Name = $"bank-{i}" })).ToList();
-        replicas.ForEach(UntilServing);
+        var replicas = Enumerable.Range(0, 5).Select(i => StartReplica(SingleMember with { Name = $"bank-{i}" })).ToList();
+        replicas.ForEach(AwaitServing);
         Assert.All(replicas, replica => Assert.True(Status(replica).IsHealthy));
     }
 }

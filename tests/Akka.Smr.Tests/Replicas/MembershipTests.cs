@@ -16,83 +16,83 @@ public sealed class MembershipTests : PeeredTest
     [InlineData(false)]
     [InlineData(true)]
     [Hazard(32)]
-    public void A_disk_that_the_group_does_not_know_is_not_known_after_a_restart_either(bool isBeingAdded)
+    public void Unknown_storage_id_is_still_not_a_member_after_a_restart(bool isBeingAdded)
     {
-        var replica = Begin(Settings);
+        var replica = StartReplica(Settings);
         foreach (var peer in Peers)
-            peer.Meet(Address.Parse(OwnAddress), GroupId);
+            peer.ConnectTo(Address.Parse(OwnAddress), GroupId);
         N2.Replica = N2.Expect<BootstrapHello>().Self.Identity;
         N2.Skip<BootstrapHello>();
         N2.Tell(new GroupExists(Name, GroupId, LogIndex.Zero));
-        Until(replica, status => status.FaultKind == ReplicaFault.NotAMember);
-        N2.Beat(3, round: 1);
+        AwaitStatus(replica, status => status.FaultKind == ReplicaFault.NotAMember);
+        N2.SendHeartbeat(3, round: 1);
         N2.ExpectBody<HeartbeatResponse>();
         if (isBeingAdded)
         {
             // The replica first reads configurations from before it was added, which do not count as a removal.
             N2.Append(3, EntryId.Zero, 1, ConfigurationAt(1, 3, N2.Member, N3.Member));
             N2.ExpectBody<AppendResponse>();
-            Until(replica, status => status.CommitIndex == 1);
+            AwaitStatus(replica, status => status.CommitIndex == 1);
         }
 
-        End(replica);
+        StopReplica(replica);
         Event<SmrReplicaFaulted>();
 
-        replica = Begin(Settings);
+        replica = StartReplica(Settings);
 
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.NotAMember, fault.Kind);
         Assert.Contains("does not know this disk", fault.Detail, StringComparison.Ordinal);
-        var status = Until(replica, status => status is { Role: "Follower", Term: 3 });
+        var status = AwaitStatus(replica, status => status is { Role: "Follower", Term: 3 });
         Assert.Equal((false, ReplicaFault.NotAMember, fault.Detail), (status.IsHealthy, status.FaultKind, status.Fault));
     }
 
     [Fact]
-    public void A_leader_that_removes_itself_says_that_it_is_removed_and_does_so_after_a_restart()
+    public void Leader_that_removes_itself_reports_its_removal_also_after_a_restart()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         AcknowledgeNext(N3, 1);
-        N3.ExpectAnswer();
+        N3.AwaitProcessed();
         replica.Tell(new ChangeMembership(MembershipStep.Remove, "n1", ""), CreateTestProbe().Ref);
         AcknowledgeNext(N2, 2);
         AcknowledgeNext(N3, 2);
-        Until(replica, status => status.LastLogIndex == 3);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
         Assert.True(Status(replica).IsHealthy);
         AcknowledgeNext(N2, 3);
         AcknowledgeNext(N3, 3);
 
         ExpectRemoved();
         Assert.False(Status(replica).IsHealthy);
-        End(replica);
-        replica = Begin(Settings);
+        StopReplica(replica);
+        replica = StartReplica(Settings);
         ExpectRemoved();
-        Until(replica, status => status is { Role: "Follower", IsHealthy: false });
+        AwaitStatus(replica, status => status is { Role: "Follower", IsHealthy: false });
     }
 
     [Fact]
-    public void Who_is_removed_is_told_when_it_is_done_and_whenever_it_asks_for_votes_or_introduces_itself()
+    public void Removed_member_is_notified_on_commit_and_on_each_pre_vote_or_hello()
     {
-        var (replica, _) = BeginReadyLeader();
+        var (replica, _) = StartReadyLeader();
         replica.Tell(new ChangeMembership(MembershipStep.Remove, "n3", ""), CreateTestProbe().Ref);
         AcknowledgeNext(N2, 2);
-        Until(replica, status => status.LastLogIndex == 3);
-        N3.Say(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
+        N3.Send(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
         AcknowledgeNext(N2, 3);
 
-        ExpectTold(3);
-        N3.Say(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
-        ExpectTold(3);
-        N3.Tell(new BootstrapHello(Name, N3.Member, MayFound: false, GroupId));
-        ExpectTold(3);
+        ExpectRemovalNotice(3);
+        N3.Send(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
+        ExpectRemovalNotice(3);
+        N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, GroupId));
+        ExpectRemovalNotice(3);
 
-        void ExpectTold(long at) =>
+        void ExpectRemovalNotice(long at) =>
             Assert.Equal(new GroupExists(Name, GroupId, new LogIndex(at)), N3.Probe.FishForMessage(message => message is GroupExists, TimeSpan.FromSeconds(20)));
     }
 
     [Fact]
-    public void Who_hears_of_its_removal_is_out_until_a_later_configuration_names_it()
+    public void Removed_replica_is_faulted_until_a_later_configuration_includes_it()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
         var self = N2.Replica;
         N2.Tell(Removed(2));
         ExpectRemoved();
@@ -101,7 +101,7 @@ public sealed class MembershipTests : PeeredTest
         N2.Tell(Removed(2));
         N2.Skip<AppendResponse>();
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, self));
-        Until(replica, status => status.CommitIndex == 1);
+        AwaitStatus(replica, status => status.CommitIndex == 1);
         Assert.Equal(ReplicaFault.NotAMember, Status(replica).FaultKind);
 
         N2.Append(1, new EntryId(new LogIndex(1), new Term(1)), 2, ConfigurationAt(2, self));
@@ -111,17 +111,17 @@ public sealed class MembershipTests : PeeredTest
     }
 
     [Fact]
-    public void A_learner_that_hears_no_leader_asks_whether_it_is_known_and_one_that_was_removed_is_told()
+    public void Learner_without_a_leader_checks_its_membership_and_learns_of_its_removal()
     {
         var settings = Settings with
         {
             Raft = Settings.Raft with { ElectionTimeoutMin = TimeSpan.FromMilliseconds(200), ElectionTimeoutMax = TimeSpan.FromMilliseconds(400) },
         };
-        var replica = BeginFollower(settings);
+        var replica = StartFollower(settings);
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, N2.Replica, MemberRole.Learner));
-        Until(replica, status => status.CommitIndex == 1);
+        AwaitStatus(replica, status => status.CommitIndex == 1);
 
-        var asked = (BootstrapHello)N3.Probe.FishForMessage(message => message is BootstrapHello { MayFound: false }, TimeSpan.FromSeconds(20));
+        var asked = (BootstrapHello)N3.Probe.FishForMessage(message => message is BootstrapHello { MayBootstrap: false }, TimeSpan.FromSeconds(20));
         Assert.Equal((N2.Replica, GroupId), (asked.Self.Identity, asked.Group));
         Assert.True(Status(replica).IsHealthy);
         N3.Probe.FishForMessage(message => message is BootstrapHello, TimeSpan.FromSeconds(20));
@@ -131,9 +131,9 @@ public sealed class MembershipTests : PeeredTest
     }
 
     [Fact]
-    public void A_removal_that_is_over_and_one_that_a_stranger_tells_of_mean_nothing()
+    public void Outdated_removal_and_removal_from_an_unknown_sender_are_ignored()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
         N2.Append(1, EntryId.Zero, 1, ConfigurationAt(1, N2.Replica));
         N2.ExpectBody<AppendResponse>();
         N2.Tell(Removed(1));

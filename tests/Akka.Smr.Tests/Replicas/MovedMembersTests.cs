@@ -19,16 +19,16 @@ public sealed class MovedMembersTests : PeeredTest
     [Hazard(64)]
     [InlineData("n2")]
     [InlineData("")]
-    public void A_member_is_found_where_the_list_has_it_and_the_log_learns_it_once(string name)
+    public void Moved_member_is_found_through_the_static_list_and_its_address_is_updated_once(string name)
     {
         // The log has the member's name and old address. The static list has the new address, with or without a name.
-        var line = name.Length > 0 ? new MemberAddress(name, N2.Place) : MemberList.Parse(N2.Place, "members");
-        var replica = BeginLeaderOfMoved(Settings with { Members = [Settings.Members[0], line, Settings.Members[2]] });
+        var listed = name.Length > 0 ? new MemberAddress(name, N2.NodeAddress) : MemberList.Parse(N2.NodeAddress, "members");
+        var replica = BeginLeaderOfMoved(Settings with { Members = [Settings.Members[0], listed, Settings.Members[2]] });
 
         var corrected = N2.FishBody<AppendEntries>(HasConfiguration);
 
         var configuration = ConfigurationIn(corrected);
-        Assert.Equal((N2.Place, "n2"), (MemberNames.AddressOf(configuration.Find(N2.Member.Identity)!), MemberNames.NameOf(configuration.Find(N2.Member.Identity)!)));
+        Assert.Equal((N2.NodeAddress, "n2"), (MemberNames.AddressOf(configuration.Find(N2.Member.Identity)!), MemberNames.NameOf(configuration.Find(N2.Member.Identity)!)));
         Assert.Equal((3, false), (configuration.Members.Length, configuration.IsJoint));
 
         // The configuration is not written again, although a correction is due after ten heartbeats.
@@ -40,14 +40,14 @@ public sealed class MovedMembersTests : PeeredTest
 
     [Fact]
     [Hazard(64)]
-    public void An_operators_change_waits_for_the_one_that_corrects_an_address()
+    public void Membership_change_during_an_address_update_is_refused_as_retryable()
     {
         var replica = BeginLeaderOfMoved(Settings);
         N2.FishBody<AppendEntries>(HasConfiguration);
 
         var answer = Ask<AdministrationDone>(replica, new ChangeMembership(MembershipStep.Remove, "n3", ""));
 
-        Assert.Equal((false, true), (answer.Succeeded, answer.TryAgain));
+        Assert.Equal((false, true), (answer.Succeeded, answer.IsRetryable));
     }
 
     private static bool HasConfiguration(AppendEntries append) => append.Entries.ToArray().Any(entry => entry.Kind == EntryKind.Configuration);
@@ -57,32 +57,32 @@ public sealed class MovedMembersTests : PeeredTest
 
     private IActorRef BeginLeaderOfMoved(GroupSettings settings)
     {
-        var replica = Begin(settings);
+        var replica = StartReplica(settings);
         foreach (var peer in Peers)
-            peer.Meet(Address.Parse(OwnAddress), GroupId);
-        var introduction = N3.Expect<BootstrapHello>();
+            peer.ConnectTo(Address.Parse(OwnAddress), GroupId);
+        var hello = N3.Expect<BootstrapHello>();
         foreach (var peer in Peers)
         {
-            peer.Replica = introduction.Self.Identity;
+            peer.Replica = hello.Self.Identity;
             peer.Skip<BootstrapHello>();
             peer.Skip<Heartbeat>();
         }
 
-        var founding = FoundingWith(introduction.Self);
-        var moved = N2.Member with { Address = MemberNames.Line("n2", Nowhere) };
-        N3.Tell(new BootstrapCompleted(Name, founding with
+        var bootstrap = BootstrapSnapshotWith(hello.Self);
+        var moved = N2.Member with { Address = MemberNames.AddressField("n2", Nowhere) };
+        N3.Tell(new BootstrapCompleted(Name, bootstrap with
         {
-            Configuration = Raft.Membership.Configuration.Create([.. founding.Configuration.Members.ToArray().Where(member => member.Id != moved.Id), moved]),
+            Configuration = Raft.Membership.Configuration.Create([.. bootstrap.Configuration.Members.ToArray().Where(member => member.Id != moved.Id), moved]),
         }));
-        Until(replica, status => status.Role == "Follower");
+        AwaitStatus(replica, status => status.Role == "Follower");
 
-        N3.Beat(1, round: 1);
+        N3.SendHeartbeat(1, round: 1);
         N3.ExpectBody<HeartbeatResponse>();
 
         // The replica requests a vote from a member that it has never received a message from.
-        N3.Say(1, new TimeoutNow());
+        N3.Send(1, new TimeoutNow());
         N2.ExpectBody<RequestVote>();
-        N2.Say(2, new RequestVoteResponse(true));
+        N2.Send(2, new RequestVoteResponse(true));
         N2.Acknowledge(2, N2.ExpectBody<AppendEntries>());
         return replica;
     }

@@ -14,10 +14,10 @@ namespace Akka.Smr.Tests.Replicas;
 /// <summary>A group member that the test plays. It has its own actor system and address, and an actor at the path of its replica.</summary>
 internal sealed class Peer : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ExtendedActorSystem _system;
-    private readonly IActorRef _door;
+    private readonly IActorRef _forwarder;
     private readonly HashSet<Type> _skipped = [];
     private IActorRef _replica = ActorRefs.Nobody;
     private GroupId _group;
@@ -27,44 +27,44 @@ internal sealed class Peer : IDisposable
         Probe = probe;
         _system = (ExtendedActorSystem)ActorSystem.Create(name, config);
         var seen = probe.Ref;
-        _door = _system.SystemActorOf(Props.Create(() => new Door(seen)), GroupPaths.Replica("bank"));
-        Place = _system.Provider.DefaultAddress.ToString();
+        _forwarder = _system.SystemActorOf(Props.Create(() => new Forwarder(seen)), GroupPaths.Replica("bank"));
+        NodeAddress = _system.Provider.DefaultAddress.ToString();
         var identity = new Identity(MemberNames.IdOf(name), new StorageId(name[^1]));
-        Member = new Member(identity, MemberRole.Voter, Address: MemberNames.Line(name, Place));
+        Member = new Member(identity, MemberRole.Voter, Address: MemberNames.AddressField(name, NodeAddress));
     }
 
     public TestProbe Probe { get; }
 
-    public string Place { get; }
+    public string NodeAddress { get; }
 
     public Member Member { get; }
 
     /// <summary>The identity of the replica under test.</summary>
     public Identity Replica { get; set; }
 
-    public void Meet(Address replica, GroupId group)
+    public void ConnectTo(Address replica, GroupId group)
     {
         _replica = _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(replica, "bank").ToSerializationFormat());
         _group = group;
     }
 
     /// <summary>Targets a restarted replica by its ref, because remoting caches the actor that a path resolved to.</summary>
-    public void MeetInPlace(IActorRef replica) => _replica = replica;
+    public void ConnectToRef(IActorRef replica) => _replica = replica;
 
-    public void Tell(object message) => _replica.Tell(message, _door);
+    public void Tell(object message) => _replica.Tell(message, _forwarder);
 
-    public void Say(long term, Message body, Identity? from = null, GroupId? group = null) =>
+    public void Send(long term, Message body, Identity? from = null, GroupId? group = null) =>
         Tell(new Envelope(group ?? _group, from ?? Member.Identity, Replica, new Term(term), body));
 
     /// <summary>Sends a heartbeat as a leader that knows nothing about the replica's log.</summary>
-    public void Beat(long term, long round, long commit = 0) => Say(term, new Heartbeat(7, round, new LogIndex(commit), 0));
+    public void SendHeartbeat(long term, long round, long commit = 0) => Send(term, new Heartbeat(7, round, new LogIndex(commit), 0));
 
     public void Append(long term, EntryId previous, long commit, params Entry[] entries) =>
-        Say(term, new AppendEntries(7, previous, new LogIndex(commit), entries));
+        Send(term, new AppendEntries(7, previous, new LogIndex(commit), entries));
 
     /// <summary>Acknowledges all entries of an append as durable on this member.</summary>
     public void Acknowledge(long term, AppendEntries append) =>
-        Say(term, new AppendResponse(append.Session, true, append.Entries.Span[^1].Index, EntryId.Zero));
+        Send(term, new AppendResponse(append.Session, true, append.Entries.Span[^1].Index, EntryId.Zero));
 
     /// <summary>Expects the next message that is not skipped to have this type.</summary>
     public T Expect<T>() => Assert.IsType<T>(Next());
@@ -76,7 +76,7 @@ internal sealed class Peer : IDisposable
     /// <summary>Returns the first matching body of this type and discards earlier messages.</summary>
     public T FishBody<T>(Predicate<T> fits)
         where T : Message =>
-        (T)((Envelope)Probe.FishForMessage(message => message is Envelope { Body: T body } && fits(body), Patience)).Body;
+        (T)((Envelope)Probe.FishForMessage(message => message is Envelope { Body: T body } && fits(body), WaitTimeout)).Body;
 
     /// <summary>Asserts that the replica has sent nothing else: the reply to a status request must be its next message.</summary>
     public GroupStatus ExpectSilence()
@@ -86,10 +86,10 @@ internal sealed class Peer : IDisposable
     }
 
     /// <summary>Waits until the replica has processed everything that this member has sent.</summary>
-    public void ExpectAnswer()
+    public void AwaitProcessed()
     {
         Tell(GetStatus.Instance);
-        Probe.FishForMessage(message => message is StatusReport, Patience);
+        Probe.FishForMessage(message => message is StatusReport, WaitTimeout);
     }
 
     /// <summary>Ignores messages or bodies of this type from now on.</summary>
@@ -99,16 +99,16 @@ internal sealed class Peer : IDisposable
     {
         while (true)
         {
-            var message = Probe.ReceiveOne(Patience);
+            var message = Probe.ReceiveOne(WaitTimeout);
             Assert.NotNull(message);
             if (!_skipped.Contains(message is Envelope envelope ? envelope.Body.GetType() : message.GetType()))
                 return message;
         }
     }
 
-    public void Dispose() => _system.Terminate().Wait(Patience);
+    public void Dispose() => _system.Terminate().Wait(WaitTimeout);
 
-    private sealed class Door(IActorRef probe) : UntypedActor
+    private sealed class Forwarder(IActorRef probe) : UntypedActor
     {
         protected override void OnReceive(object message) => probe.Tell(message, Sender);
     }

@@ -28,11 +28,11 @@ public abstract class PeeredTest : ReplicaTest
 
     private protected IEnumerable<Peer> Peers => [N2, N3];
 
-    private protected virtual GroupSettings Settings => Alone with
+    private protected virtual GroupSettings Settings => SingleMember with
     {
-        Members = [new("n1", OwnAddress), new("n2", N2.Place), new("n3", N3.Place)],
+        Members = [new("n1", OwnAddress), new("n2", N2.NodeAddress), new("n3", N3.NodeAddress)],
         IntroductionInterval = TimeSpan.FromMilliseconds(50),
-        Raft = Alone.Raft with
+        Raft = SingleMember.Raft with
         {
             HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             ElectionTimeoutMin = TimeSpan.FromHours(1),
@@ -41,7 +41,7 @@ public abstract class PeeredTest : ReplicaTest
     };
 
     /// <summary>Settings with a node name that makes the replica the bootstrap initiator.</summary>
-    private protected GroupSettings Founding
+    private protected GroupSettings InitiatorSettings
     {
         get
         {
@@ -50,33 +50,33 @@ public abstract class PeeredTest : ReplicaTest
         }
     }
 
-    private protected SnapshotMeta FoundingWith(Member replica, GroupId? group = null)
+    private protected SnapshotMeta BootstrapSnapshotWith(Member replica, GroupId? group = null)
     {
         var configuration = Raft.Membership.Configuration.Create([replica with { Role = MemberRole.Voter }, N2.Member, N3.Member]);
         return SnapshotMeta.Founding(group ?? GroupId, configuration);
     }
 
     /// <summary>Starts the replica and completes its bootstrap from n2. The replica has no leader yet.</summary>
-    private protected IActorRef BeginFounded(GroupSettings? settings = null)
+    private protected IActorRef StartBootstrapped(GroupSettings? settings = null)
     {
-        var replica = Begin(settings ?? Settings);
+        var replica = StartReplica(settings ?? Settings);
         foreach (var peer in Peers)
-            peer.Meet(Address.Parse(OwnAddress), GroupId);
-        var introduction = N2.Expect<BootstrapHello>();
+            peer.ConnectTo(Address.Parse(OwnAddress), GroupId);
+        var hello = N2.Expect<BootstrapHello>();
         foreach (var peer in Peers)
-            peer.Replica = introduction.Self.Identity;
-        N2.Tell(new BootstrapCompleted(Name, FoundingWith(introduction.Self)));
-        Until(replica, status => status.Role == "Follower");
+            peer.Replica = hello.Self.Identity;
+        N2.Tell(new BootstrapCompleted(Name, BootstrapSnapshotWith(hello.Self)));
+        AwaitStatus(replica, status => status.Role == "Follower");
         foreach (var peer in Peers)
             peer.Skip<BootstrapHello>();
         return replica;
     }
 
     /// <summary>Starts the replica as a follower of n2 in term 1.</summary>
-    private protected IActorRef BeginFollower(GroupSettings? settings = null)
+    private protected IActorRef StartFollower(GroupSettings? settings = null)
     {
-        var replica = BeginFounded(settings);
-        N2.Beat(1, round: 1);
+        var replica = StartBootstrapped(settings);
+        N2.SendHeartbeat(1, round: 1);
         N2.ExpectBody<HeartbeatResponse>();
         return replica;
     }
@@ -85,24 +85,24 @@ public abstract class PeeredTest : ReplicaTest
     /// Starts the replica as the leader of term 2, through a leadership transfer from n2 and its vote. Nothing is acknowledged yet. Also
     /// returns the first append to n2.
     /// </summary>
-    private protected (IActorRef Replica, AppendEntries First) BeginLeader(GroupSettings? settings = null)
+    private protected (IActorRef Replica, AppendEntries First) StartLeader(GroupSettings? settings = null)
     {
-        var replica = BeginFollower(settings);
-        N2.Say(1, new TimeoutNow());
+        var replica = StartFollower(settings);
+        N2.Send(1, new TimeoutNow());
         N2.ExpectBody<RequestVote>();
-        N2.Say(2, new RequestVoteResponse(true));
+        N2.Send(2, new RequestVoteResponse(true));
         foreach (var peer in Peers)
             peer.Skip<Heartbeat>();
         var first = N2.ExpectBody<AppendEntries>();
         return (replica, first);
     }
 
-    /// <summary>Like <see cref="BeginLeader"/>, but also commits the first entry of the term.</summary>
-    private protected (IActorRef Replica, long Session) BeginReadyLeader(GroupSettings? settings = null)
+    /// <summary>Like <see cref="StartLeader"/>, but also commits the first entry of the term.</summary>
+    private protected (IActorRef Replica, long Session) StartReadyLeader(GroupSettings? settings = null)
     {
-        var (replica, first) = BeginLeader(settings);
+        var (replica, first) = StartLeader(settings);
         N2.Acknowledge(2, first);
-        Until(replica, status => status is { Role: "Leader", AppliedIndex: 1 });
+        AwaitStatus(replica, status => status is { Role: "Leader", AppliedIndex: 1 });
         return (replica, first.Session);
     }
 

@@ -14,36 +14,36 @@ public sealed class ReadTests : PeeredTest
 {
     [Fact]
     [Hazard(24)]
-    public void A_leader_serves_no_read_before_it_has_committed_in_its_term_and_been_confirmed()
+    public void Leader_serves_no_read_until_it_has_committed_in_its_term_and_confirmed_its_leadership()
     {
-        var (replica, first) = BeginLeader();
+        var (replica, first) = StartLeader();
         var reading = Ask(replica);
         Assert.Equal("Leader", Status(replica).Role);
         Assert.False(reading.HasMessages);
 
         N2.Acknowledge(2, first);
         var beat = N2.FishBody<Heartbeat>(beat => beat.Commit.Value == 1);
-        N2.Say(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, 1));
+        N2.Send(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, 1));
 
         Assert.Equal(new Total(0), Value<Total>(ReplyTo(reading)));
     }
 
     [Fact]
     [Hazard(25)]
-    public void A_follower_asks_its_leader_and_serves_when_it_has_applied_what_the_leader_says()
+    public void Follower_serves_a_read_after_applying_the_read_index_from_its_leader()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
         var reading = Ask(replica);
         var question = N2.ExpectBody<ReadIndexRequest>();
-        N2.Say(1, new ReadIndexResponse(question.Incarnation, question.Context, true, new LogIndex(2)));
+        N2.Send(1, new ReadIndexResponse(question.Incarnation, question.Context, true, new LogIndex(2)));
 
         N2.Append(1, EntryId.Zero, 1, CommandEntry(1, 1, Paid(3)), CommandEntry(2, 1, Paid(4)));
         N2.ExpectBody<AppendResponse>();
-        Until(replica, status => status.AppliedIndex == 1);
+        AwaitStatus(replica, status => status.AppliedIndex == 1);
         Assert.Equal(new Total(3), Value<Total>(Read(replica, new GetTotal(), ReadConsistency.Local)));
         Assert.False(reading.HasMessages);
 
-        N2.Beat(1, round: 2, commit: 2);
+        N2.SendHeartbeat(1, round: 2, commit: 2);
         var served = ReplyTo(reading);
         Assert.Equal(new Total(7), Value<Total>(served));
         Assert.Equal(2, served.At.Index.Value);
@@ -51,10 +51,10 @@ public sealed class ReadTests : PeeredTest
 
     [Fact]
     [Hazard(26)]
-    public void Under_a_lease_on_which_the_group_agrees_a_leader_serves_without_a_round()
+    public void Leader_with_a_lease_serves_reads_without_a_heartbeat_round()
     {
         var terms = new LeaseTerms(TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(1));
-        var (replica, session) = BeginReadyLeader();
+        var (replica, session) = StartReadyLeader();
         Assert.Null(Status(replica).Lease);
         var asker = CreateTestProbe();
         replica.Tell(new ChangeLease(terms), asker.Ref);
@@ -65,7 +65,7 @@ public sealed class ReadTests : PeeredTest
 
         Assert.False(Ask(replica, ReadConsistency.Lease).HasMessages);
         var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
-        N2.Say(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
+        N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
 
         // No heartbeat round is answered from here on.
         AwaitAssert(() => Assert.Equal(new Total(0), Value<Total>(ReplyTo(Ask(replica, ReadConsistency.Lease)))), TimeSpan.FromSeconds(20));
@@ -75,20 +75,20 @@ public sealed class ReadTests : PeeredTest
     [Fact]
     public void A_read_that_the_leader_can_not_confirm_is_refused()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
         var reading = Ask(replica);
         var question = N2.ExpectBody<ReadIndexRequest>();
 
-        N2.Say(1, new ReadIndexResponse(question.Incarnation, question.Context, false, LogIndex.Zero));
+        N2.Send(1, new ReadIndexResponse(question.Incarnation, question.Context, false, LogIndex.Zero));
 
         Assert.Equal(ReplyKind.Refused, ReplyTo(reading).Kind);
     }
 
     [Fact]
     [Hazard(51)]
-    public void A_reply_that_fits_no_frame_is_told_as_too_large_and_its_command_was_run()
+    public void Oversized_reply_is_reported_as_too_large_and_its_command_is_applied()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         var reply = Execute(replica, new Print(10_000));
         Assert.Equal(ReplyKind.ReplyTooLarge, reply.Kind);
         Assert.Equal(2, reply.At.Index.Value);

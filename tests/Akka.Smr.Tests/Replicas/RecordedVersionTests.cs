@@ -14,22 +14,22 @@ public sealed class RecordedVersionTests : PeeredTest
 {
     [Fact]
     [Hazard(60)]
-    public void What_is_handled_is_said_when_the_version_in_the_log_is_in_force_or_gone()
+    public void Handled_types_are_withheld_until_a_version_entry_is_applied_or_overwritten()
     {
-        var replica = BeginFollower();
+        var replica = StartFollower();
         Assert.NotEmpty(Described(replica).Handled);
         N2.Append(1, EntryId.Zero, 1, Command(1, 1), new Entry(new EntryId(new LogIndex(2), new Term(1)), EntryKind.MachineVersion, 2, 0, VersionChange.Encode(2)));
         N2.FishBody<AppendResponse>(response => response.Success);
 
-        End(replica);
-        replica = Begin(Settings);
-        N2.MeetInPlace(replica);
-        Until(replica, status => status is { Role: "Follower", LastLogIndex: 2 });
+        StopReplica(replica);
+        replica = StartReplica(Settings);
+        N2.ConnectToRef(replica);
+        AwaitStatus(replica, status => status is { Role: "Follower", LastLogIndex: 2 });
         Assert.Empty(Described(replica).Handled);
 
         // The version entry was never committed, and a later leader overwrites it.
         N2.Append(2, new EntryId(new LogIndex(1), new Term(1)), 2, Command(2, 2));
-        Until(replica, status => status.AppliedIndex == 2);
+        AwaitStatus(replica, status => status.AppliedIndex == 2);
         Assert.NotEmpty(Described(replica).Handled);
     }
 

@@ -39,7 +39,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TestProbe _errors;
     private readonly TestProbe _events;
@@ -57,7 +57,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Settings of a single-member group with short election and retry timeouts.</summary>
-    private protected GroupSettings Alone => new()
+    private protected GroupSettings SingleMember => new()
     {
         Name = Name,
         NodeName = "n1",
@@ -87,45 +87,45 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
             .WithFallback(ConfigurationFactory.ParseString(FaultySnapshotStore.Config))
             .WithFallback(SmrSettings.Reference);
 
-    private protected IActorRef Begin(GroupSettings settings)
+    private protected IActorRef StartReplica(GroupSettings settings)
     {
         var fault = Fault;
         return ((ExtendedActorSystem)Sys).SystemActorOf(ReplicaActor.Props(settings, Props.Create(() => new Till(fault))), GroupPaths.Replica(settings.Name));
     }
 
     /// <summary>Stops the replica, as if its process had ended.</summary>
-    private protected void End(IActorRef replica)
+    private protected void StopReplica(IActorRef replica)
     {
         Watch(replica);
         Sys.Stop(replica);
-        ExpectTerminated(replica, Patience);
+        ExpectTerminated(replica, WaitTimeout);
 
         // The actor name is free only after the parent has also processed the termination.
-        AwaitCondition(() => !Resolve(replica.Path).Equals(replica), Patience);
+        AwaitCondition(() => !Resolve(replica.Path).Equals(replica), WaitTimeout);
     }
 
     /// <summary>Starts a single-member group and waits until it has a leader.</summary>
-    private protected IActorRef BeginAlone(GroupSettings? settings = null)
+    private protected IActorRef StartSingleMember(GroupSettings? settings = null)
     {
-        var replica = Begin(settings ?? Alone);
-        UntilServing(replica);
+        var replica = StartReplica(settings ?? SingleMember);
+        AwaitServing(replica);
         return replica;
     }
 
-    private protected void UntilServing(IActorRef replica) => Until(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
+    private protected void AwaitServing(IActorRef replica) => AwaitStatus(replica, status => status is { Role: "Leader", IsHealthy: true, AppliedIndex: > 0 });
 
     /// <summary>Waits until the replica's status satisfies the condition.</summary>
-    private protected GroupStatus Until(IActorRef replica, Predicate<GroupStatus> condition)
+    private protected GroupStatus AwaitStatus(IActorRef replica, Predicate<GroupStatus> condition)
     {
         GroupStatus? last = null;
         try
         {
-            AwaitCondition(() => condition(last = Status(replica)), Patience, TimeSpan.FromMilliseconds(20));
+            AwaitCondition(() => condition(last = Status(replica)), WaitTimeout, TimeSpan.FromMilliseconds(20));
             return last!;
         }
         catch (XunitException) when (last is not null)
         {
-            throw new XunitException($"Not so in {Patience}. Seen last: {last}");
+            throw new XunitException($"Not so in {WaitTimeout}. Seen last: {last}");
         }
     }
 
@@ -139,7 +139,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     {
         var probe = CreateTestProbe();
         replica.Tell(question, probe.Ref);
-        return probe.ExpectMsg<T>(Patience);
+        return probe.ExpectMsg<T>(WaitTimeout);
     }
 
     private protected Request Command(object command, EntryKind? kind = null) =>
@@ -155,7 +155,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         return probe;
     }
 
-    private protected static Reply ReplyTo(TestProbe proxy) => Assert.Single(proxy.ExpectMsg<ReplyBatch>(Patience).Replies);
+    private protected static Reply ReplyTo(TestProbe proxy) => Assert.Single(proxy.ExpectMsg<ReplyBatch>(WaitTimeout).Replies);
 
     private protected Reply Execute(IActorRef replica, object command) => ReplyTo(Send(replica, command));
 
@@ -171,7 +171,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     /// <summary>Waits for an event of this type and discards earlier events.</summary>
     private protected T Event<T>(Predicate<T>? isIt = null)
         where T : SmrEvent =>
-        (T)_events.FishForMessage(message => message is T seen && (isIt is null || isIt(seen)), Patience);
+        (T)_events.FishForMessage(message => message is T seen && (isIt is null || isIt(seen)), WaitTimeout);
 
     /// <summary>Expects an error containing this text to be logged.</summary>
     private protected void ExpectError(string words) => _expected.Add(words);
@@ -179,9 +179,9 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     /// <summary>Allows an error containing this text to be logged.</summary>
     private protected void AllowError(string words) => _allowed.Add(words);
 
-    private protected void Order(JournalFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
+    private protected void InjectFaults(JournalFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).JournalFor(FaultyJournal.PluginId), faults);
 
-    private protected void Order(StoreFaults faults) => Order(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
+    private protected void InjectFaults(StoreFaults faults) => InjectFaults(Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor(FaultySnapshotStore.PluginId), faults);
 
     /// <summary>Returns a probe that is notified of every write from now on.</summary>
     private protected TestProbe Observe()
@@ -196,11 +196,11 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
     private protected TestProbe HangWrites()
     {
         var writes = Observe();
-        Order(new JournalFaults { HangWrites = true });
+        InjectFaults(new JournalFaults { HangWrites = true });
         return writes;
     }
 
-    private protected void ReleaseWrites() => Order(JournalFaults.None);
+    private protected void ReleaseWrites() => InjectFaults(JournalFaults.None);
 
     protected override void AfterAll()
     {
@@ -208,7 +208,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
         var logged = new List<string>();
         while (_errors.HasMessages || !_expected.TrueForAll(words => logged.Exists(error => error.Contains(words))))
         {
-            if (_errors.ReceiveOne(Patience) is not { } error)
+            if (_errors.ReceiveOne(WaitTimeout) is not { } error)
                 break;
             logged.Add(error.ToString()!);
         }
@@ -220,7 +220,7 @@ public abstract class ReplicaTest : Akka.TestKit.Xunit2.TestKit
 
     private IActorRef Resolve(ActorPath path) => ((ExtendedActorSystem)Sys).Provider.ResolveActorRef(path.ToString());
 
-    private void Order(IActorRef plugin, object order)
+    private void InjectFaults(IActorRef plugin, object order)
     {
         var probe = CreateTestProbe();
         plugin.Tell(order, probe.Ref);

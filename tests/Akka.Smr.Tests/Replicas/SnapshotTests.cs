@@ -15,77 +15,77 @@ public sealed class SnapshotTests : ReplicaTest
 {
     [Fact]
     [Hazard(38)]
-    public void One_that_is_demanded_is_answered_when_it_is_durable_and_the_next_life_begins_from_it()
+    public void Requested_snapshot_is_acknowledged_when_durable_and_used_by_the_next_incarnation()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        Order(new StoreFaults { HangSaves = true });
-        var asker = Demand(replica);
-        Until(replica, status => status.AppliedIndex == 2);
+        InjectFaults(new StoreFaults { HangSaves = true });
+        var asker = RequestSnapshot(replica);
+        AwaitStatus(replica, status => status.AppliedIndex == 2);
         Assert.False(asker.HasMessages);
-        Order(StoreFaults.None);
+        InjectFaults(StoreFaults.None);
 
         Assert.True(asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
         Assert.Equal(2, Event<SmrSnapshotTaken>().Index);
         Assert.Equal(2, Status(replica).SnapshotIndex);
-        End(replica);
-        replica = BeginAlone();
+        StopReplica(replica);
+        replica = StartSingleMember();
         Assert.Equal(new Total(5), Value<Total>(Read(replica, new GetTotal())));
     }
 
     [Fact]
-    public void Where_nothing_is_new_the_last_one_will_do()
+    public void Snapshot_request_without_new_entries_reuses_the_last_snapshot()
     {
-        var replica = BeginAlone();
-        Assert.True(Demand(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
+        var replica = StartSingleMember();
+        Assert.True(RequestSnapshot(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
         var index = Status(replica).SnapshotIndex;
 
-        Assert.True(Demand(replica).ExpectMsg<AdministrationDone>().Succeeded);
+        Assert.True(RequestSnapshot(replica).ExpectMsg<AdministrationDone>().Succeeded);
         Assert.Equal(index, Status(replica).SnapshotIndex);
     }
 
     [Fact]
-    public void The_journal_asks_for_one_when_a_restart_would_have_many_records_to_read()
+    public void Journal_triggers_a_snapshot_after_many_records()
     {
-        var replica = BeginAlone(Alone with { SnapshotAfterRecords = 20 });
+        var replica = StartSingleMember(SingleMember with { SnapshotAfterRecords = 20 });
         for (var i = 1; i <= 30; i++)
             Assert.Equal(new Total(i), Value<Total>(Execute(replica, new Pay(1))));
 
         Assert.InRange(Event<SmrSnapshotTaken>().Index, 2, 31);
-        Until(replica, status => status.SnapshotIndex > 0);
+        AwaitStatus(replica, status => status.SnapshotIndex > 0);
     }
 
     [Fact]
     [Hazard(39)]
-    public void One_that_can_not_be_stored_is_told_so_and_the_replica_serves_on()
+    public void Failed_snapshot_save_is_reported_and_the_replica_keeps_serving()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        Order(new StoreFaults { FailSaves = true });
+        InjectFaults(new StoreFaults { FailSaves = true });
 
-        var failed = Demand(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20));
+        var failed = RequestSnapshot(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20));
 
         Assert.False(failed.Succeeded);
         Assert.NotEmpty(failed.Error);
-        Order(StoreFaults.None);
+        InjectFaults(StoreFaults.None);
         Assert.Equal(0, Status(replica).SnapshotIndex);
         Assert.Equal(new Total(7), Value<Total>(Execute(replica, new Pay(2))));
-        Assert.True(Demand(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
+        Assert.True(RequestSnapshot(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
     }
 
     [Fact]
-    public void The_end_of_another_one_does_not_end_the_one_that_is_being_taken()
+    public void Failure_of_another_snapshot_does_not_abort_the_current_one()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        Order(new StoreFaults { HangSaves = true });
-        var asker = Demand(replica);
+        InjectFaults(new StoreFaults { HangSaves = true });
+        var asker = RequestSnapshot(replica);
 
         replica.Tell(new SnapshotNotStored(new EntryId(new LogIndex(1), new Term(1)), "another one"), Child(replica, "snapshots-1"));
         Status(replica);
         Assert.False(asker.HasMessages);
 
-        Order(StoreFaults.None);
+        InjectFaults(StoreFaults.None);
         Assert.True(asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
     }
 
@@ -93,16 +93,16 @@ public sealed class SnapshotTests : ReplicaTest
     [InlineData(false)]
     [InlineData(true)]
     [Hazard("44a")]
-    public void One_that_is_incomplete_when_a_life_begins_stops_the_replica_for_good_and_says_what_to_do(bool hasPieces)
+    public void Incomplete_snapshot_at_recovery_stops_the_replica_permanently_with_a_remedy(bool hasPieces)
     {
         ExpectError("The snapshot store is corrupt.");
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
-        Assert.True(Demand(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
-        End(replica);
-        Order(new StoreFaults { LosePieces = !hasPieces, LoseManifests = hasPieces });
+        Assert.True(RequestSnapshot(replica).ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
+        StopReplica(replica);
+        InjectFaults(new StoreFaults { LosePieces = !hasPieces, LoseManifests = hasPieces });
 
-        replica = Begin(Alone);
+        replica = StartReplica(SingleMember);
 
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.StorageDamaged, fault.Kind);
@@ -113,24 +113,24 @@ public sealed class SnapshotTests : ReplicaTest
 
     [Fact]
     [Hazard(39)]
-    public void One_that_was_never_finished_is_nobodys_loss()
+    public void Unfinished_snapshot_is_ignored_at_recovery()
     {
-        var replica = BeginAlone();
+        var replica = StartSingleMember();
         Execute(replica, new Pay(5));
         var kept = CreateTestProbe();
-        Sys.EventStream.Subscribe(kept.Ref, typeof(SaveKept));
-        Order(new StoreFaults { HangManifests = true });
-        Demand(replica);
-        kept.ExpectMsg<SaveKept>(TimeSpan.FromSeconds(20));
-        End(replica);
+        Sys.EventStream.Subscribe(kept.Ref, typeof(SaveHeld));
+        InjectFaults(new StoreFaults { HangManifests = true });
+        RequestSnapshot(replica);
+        kept.ExpectMsg<SaveHeld>(TimeSpan.FromSeconds(20));
+        StopReplica(replica);
 
-        replica = BeginAlone();
+        replica = StartSingleMember();
 
         Assert.Equal(0, Status(replica).SnapshotIndex);
         Assert.Equal(new Total(5), Value<Total>(Read(replica, new GetTotal())));
     }
 
-    private TestProbe Demand(IActorRef replica)
+    private TestProbe RequestSnapshot(IActorRef replica)
     {
         var asker = CreateTestProbe();
         replica.Tell(DemandSnapshot.Instance, asker.Ref);

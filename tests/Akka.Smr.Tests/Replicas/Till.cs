@@ -14,7 +14,7 @@ internal sealed record Paper(string Text);
 
 internal sealed record Fail;
 
-internal sealed record Dawdle;
+internal sealed record BlockOnGate;
 
 /// <summary>Faults that a test injects into the <see cref="Till"/> of one replica.</summary>
 internal sealed class TillFault
@@ -28,7 +28,7 @@ internal sealed class TillFault
     /// <summary>The number of further times that the constructor throws.</summary>
     public int FailingStarts { get; set; }
 
-    /// <summary>The event that <see cref="Dawdle"/> waits for.</summary>
+    /// <summary>The event that <see cref="BlockOnGate"/> waits for.</summary>
     public ManualResetEventSlim Gate { get; } = new();
 
     /// <summary>Set when the state machine is waiting for <see cref="Gate"/>.</summary>
@@ -47,7 +47,7 @@ internal sealed class Till : StateMachineActor
         Command<Pay>(command => new Total((_total += command.Amount) + fault.Drift));
         Command<Print>(command => new Paper(new string('x', command.Letters)));
         Command<Fail>(_ => fault.IsOutOfMemory ? throw new InsufficientMemoryException("no memory is left here") : new Total(_total));
-        Command<Dawdle>(_ => Wait(fault));
+        Command<BlockOnGate>(_ => Wait(fault));
         Query<GetTotal>(_ => new Total(_total));
         Snapshot(() => new Total(_total), saved => _total = saved.Value);
     }

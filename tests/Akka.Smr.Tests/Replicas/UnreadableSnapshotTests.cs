@@ -19,9 +19,9 @@ namespace Akka.Smr.Tests.Replicas;
 public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Config)
 {
     [Fact]
-    public void The_log_stays_with_all_that_is_in_it_and_the_replica_says_why()
+    public void Unreadable_snapshot_keeps_the_log_and_is_reported()
     {
-        var replica = BeginKeeper(Alone);
+        var replica = StartUnreadable(SingleMember);
         Execute(replica, new Pay(5));
 
         var answer = Ask<AdministrationDone>(replica, DemandSnapshot.Instance);
@@ -32,14 +32,14 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
         var status = Status(replica);
         Assert.Equal((true, 0L, answer.Error), (status.IsHealthy, status.SnapshotIndex, status.SnapshotFault));
         Assert.Equal(new Total(7), Value<Total>(Execute(replica, new Pay(2))));
-        End(replica);
-        Assert.Equal(new Total(7), Value<Total>(Read(BeginKeeper(Alone), new GetTotal())));
+        StopReplica(replica);
+        Assert.Equal(new Total(7), Value<Total>(Read(StartUnreadable(SingleMember), new GetTotal())));
     }
 
     [Fact]
-    public void When_the_log_is_full_whoever_asks_is_told_what_fills_it()
+    public void Refusal_on_a_full_log_includes_the_snapshot_fault()
     {
-        var replica = BeginKeeper(Alone with { Raft = Alone.Raft with { MaxLogBytes = 2000, SnapshotAfterBytes = 1000, MaxUncommittedBytes = 2000 } });
+        var replica = StartUnreadable(SingleMember with { Raft = SingleMember.Raft with { MaxLogBytes = 2000, SnapshotAfterBytes = 1000, MaxUncommittedBytes = 2000 } });
         ReplyBatch last;
         do
         {
@@ -54,38 +54,38 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
 
     [Fact]
     [Hazard(55)]
-    public void A_machine_that_can_not_restore_what_it_saved_runs_the_log_again_and_the_group_goes_on()
+    public void State_machine_that_fails_to_restore_its_state_replays_the_log_and_continues()
     {
         ExpectError("The state machine could not restore its own state as of 3: never");
-        var replica = Begin(Alone, Props.Create(() => new Stubborn()));
+        var replica = StartWithMachine(SingleMember, Props.Create(() => new FailingRestoreMachine()));
         Execute(replica, new Pay(5));
         Assert.Equal(ReplyKind.Failed, Execute(replica, new Fail()).Kind);
         Assert.Equal(ReplyKind.Unknown, Execute(replica, new Fail()).Kind);
 
         Assert.Equal(ReplicaFault.MachineFailed, Event<SmrReplicaFaulted>().Kind);
         Event<SmrReplicaRecovered>();
-        UntilServing(replica);
+        AwaitServing(replica);
 
         Assert.Equal(new Total(7), Value<Total>(Execute(replica, new Pay(2))));
         Assert.Equal(ReplyKind.Failed, Execute(replica, new Fail()).Kind);
         Assert.Equal(new Total(8), Value<Total>(Execute(replica, new Pay(1))));
     }
 
-    private IActorRef BeginKeeper(GroupSettings settings) => Begin(settings, Props.Create(() => new Keeper()));
+    private IActorRef StartUnreadable(GroupSettings settings) => StartWithMachine(settings, Props.Create(() => new UnreadableStateMachine()));
 
-    private IActorRef Begin(GroupSettings settings, Props machine)
+    private IActorRef StartWithMachine(GroupSettings settings, Props machine)
     {
         var replica = ((ExtendedActorSystem)Sys).SystemActorOf(ReplicaActor.Props(settings, machine), GroupPaths.Replica(Name));
-        UntilServing(replica);
+        AwaitServing(replica);
         return replica;
     }
 
     /// <summary>A state machine whose snapshot is readable only while its state is empty.</summary>
-    private sealed class Keeper : StateMachineActor
+    private sealed class UnreadableStateMachine : StateMachineActor
     {
         private long _sum;
 
-        public Keeper()
+        public UnreadableStateMachine()
         {
             Command<Pay>(command => new Total(_sum += command.Amount));
             Query<GetTotal>(_ => new Total(_sum));
@@ -94,11 +94,11 @@ public sealed class UnreadableSnapshotTests() : ReplicaTest(OneWaySerializer.Con
     }
 
     /// <summary>A state machine whose restore handler throws unless the state is empty.</summary>
-    private sealed class Stubborn : StateMachineActor
+    private sealed class FailingRestoreMachine : StateMachineActor
     {
         private long _sum;
 
-        public Stubborn()
+        public FailingRestoreMachine()
         {
             Command<Pay>(command => new Total(_sum += command.Amount));
             Command<Fail>(_ => throw new InvalidOperationException($"{_sum = -1}"));

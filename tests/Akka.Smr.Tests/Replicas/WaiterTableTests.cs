@@ -12,7 +12,7 @@ public class WaiterTableTests
 
     [Fact]
     [Hazard(21)]
-    public void A_number_answers_whom_it_was_drawn_for_and_once()
+    public void Number_returns_its_own_waiter_exactly_once()
     {
         var first = _table.Add(new Waiter(ActorRefs.Nobody, 7));
         var second = _table.Add(new Waiter(ActorRefs.Nobody, 8));
@@ -27,7 +27,7 @@ public class WaiterTableTests
     }
 
     [Fact]
-    public void Who_is_answered_waits_no_more()
+    public void Taken_waiter_is_removed()
     {
         var number = _table.Add(new Waiter(ActorRefs.Nobody, 7));
         Assert.True(_table.TryTake(number, out _));
@@ -37,7 +37,7 @@ public class WaiterTableTests
     }
 
     [Fact]
-    public void Who_is_left_comes_in_the_order_of_asking_with_what_became_of_the_command()
+    public void Remaining_waiters_are_returned_in_request_order_with_their_admission_state()
     {
         var numbers = Enumerable.Range(1, 4).Select(i => _table.Add(new Waiter(ActorRefs.Nobody, i))).ToArray();
         _table.Admit(numbers[2]);

@@ -24,7 +24,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task Its_own_node_writes_what_the_others_write(byte form)
+    public async Task Actor_ref_serializes_identically_on_its_own_node_and_on_others(byte form)
     {
         var other = ActorSystem.Create("other", Remote);
         try
@@ -39,12 +39,12 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
             foreach (var guest in new[] { living, ended, asking, theirs, Sys.DeadLetters, ActorRefs.Nobody, null })
             {
                 var sent = UserPayload.Encode(Sys.Serialization, new Join(guest), PayloadUse.Request, (PayloadFormatVersion)form);
-                var here = Again(Sys, sent, form);
-                var there = Again(other, sent, form);
+                var here = Reserialize(Sys, sent, form);
+                var there = Reserialize(other, sent, form);
                 Assert.Equal(Convert.ToHexString(here), Convert.ToHexString(there));
 
                 // A second round trip, as after a restart, gives the same bytes.
-                Assert.Equal(here, Again(Sys, there, form));
+                Assert.Equal(here, Reserialize(Sys, there, form));
             }
         }
         finally
@@ -54,7 +54,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
     }
 
     [Fact]
-    public async Task A_path_means_the_same_actor_everywhere()
+    public async Task Actor_path_identifies_the_same_actor_on_every_node()
     {
         var other = ActorSystem.Create("other", Remote);
         try
@@ -70,7 +70,7 @@ public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
         }
     }
 
-    private static byte[] Again(ActorSystem system, byte[] payload, byte form) =>
+    private static byte[] Reserialize(ActorSystem system, byte[] payload, byte form) =>
         UserPayload.Encode(system.Serialization, UserPayload.Decode(system.Serialization, payload), PayloadUse.Reply, (PayloadFormatVersion)form);
 
     public sealed record Join(IActorRef? Who);

@@ -18,7 +18,7 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Of_a_local_time_in_a_request_every_member_sees_the_hour(byte form)
+    public void Local_time_in_a_request_is_read_as_the_same_wall_clock_time_in_every_zone(byte form)
     {
         byte[] bytes = [];
         byte[] boxed = [];
@@ -55,7 +55,7 @@ public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.logle
     }
 
     [Fact]
-    public void A_moment_gives_the_same_bytes_in_every_time_zone_and_is_local_to_its_reader()
+    public void Local_time_in_a_reply_has_the_same_bytes_in_every_zone_and_is_local_to_its_reader()
     {
         byte[] inBerlin = [];
         In("Europe/Berlin", () => inBerlin = Encode(new Booking("Kitchen", Local), PayloadUse.Reply));

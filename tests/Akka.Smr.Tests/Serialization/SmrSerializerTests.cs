@@ -22,7 +22,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     public SmrSerializerTests() => _serializer = new SmrSerializer((ExtendedActorSystem)Sys);
 
     [Fact]
-    public void Every_message_comes_back_as_it_went()
+    public void Every_message_round_trips()
     {
         foreach (var message in Samples.All)
         {
@@ -36,7 +36,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     [Hazard("57b")]
-    public void No_message_was_forgotten()
+    public void Every_message_type_has_a_sample()
     {
         var types = typeof(ISmrMessage).Assembly.GetTypes().Where(t => t.IsAssignableTo(typeof(ISmrMessage)) && t is { IsAbstract: false, IsInterface: false });
         Assert.Empty(types.Except(Samples.All.Select(message => message.GetType())));
@@ -46,7 +46,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void The_bytes_are_what_the_schema_says()
+    public void Serialized_bytes_match_the_protobuf_schema()
     {
         foreach (var message in Samples.All)
         {
@@ -58,7 +58,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     [Hazard(58)]
-    public void An_unknown_manifest_is_named()
+    public void Unknown_manifest_is_named_in_the_error()
     {
         var failure = Assert.Throws<SerializationException>(() => _serializer.FromBinary([], "X9"));
         Assert.Contains("'X9'", failure.Message, StringComparison.Ordinal);
@@ -66,7 +66,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     [Hazard("57b")]
-    public void What_is_not_the_plugins_is_refused_with_the_exception_that_harms_no_connection()
+    public void Unsupported_object_throws_SerializationException()
     {
         Assert.Throws<SerializationException>(() => _serializer.ToBinary("a text"));
         Assert.Throws<SerializationException>(() => _serializer.Manifest("a text"));
@@ -76,7 +76,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     [Hazard(60)]
-    public void Fields_of_a_newer_version_are_passed_over()
+    public void Unknown_fields_of_a_newer_version_are_skipped()
     {
         // One field of every wire type, with unused field numbers.
         byte[] newer = [0xF8, 0x3F, 0x96, 0x01, 0xF9, 0x3F, 1, 2, 3, 4, 5, 6, 7, 8, 0xFA, 0x3F, 3, 9, 9, 9, 0xFD, 0x3F, 1, 2, 3, 4];
@@ -89,24 +89,24 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     [Hazard(58)]
-    public void Hostile_bytes_are_refused_by_one_exception_and_pay_for_what_they_make_us_allocate()
+    public void Corrupt_bytes_throw_only_SerializationException_and_allocate_in_proportion_to_their_size()
     {
         var damaged =
             from message in Gen.OneOf([.. Samples.All])
             from bytes in ByteDamage.Of(_serializer.ToBinary(message))
             select (Bytes: bytes, Manifest: _serializer.Manifest(message));
-        ParserCheck.ForAll(damaged, input => ReadHostile(input.Bytes, input.Manifest), weight: 20);
+        ParserCheck.ForAll(damaged, input => ReadCorrupt(input.Bytes, input.Manifest), weight: 20);
         foreach (var message in Samples.All)
         {
             var bytes = _serializer.ToBinary(message);
             for (var length = 0; length < bytes.Length; length++)
-                ReadHostile(bytes[..length], _serializer.Manifest(message));
+                ReadCorrupt(bytes[..length], _serializer.Manifest(message));
         }
     }
 
     [Fact]
     [Hazard(58)]
-    public void A_length_that_nothing_stands_behind_allocates_nothing()
+    public void Declared_length_beyond_the_input_causes_no_large_allocation()
     {
         // Field 1 (a request of a batch) with a declared length of two gigabytes.
         byte[] bytes = [0x0A, 0xFF, 0xFF, 0xFF, 0xFF, 0x07];
@@ -133,7 +133,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     [InlineData("FW1", "0A01FF")] // A name that is not valid UTF-8.
     [InlineData("AC1", "088180808010")] // A step that is valid only if truncated to 32 bits.
     [Hazard(58)]
-    public void What_a_mild_parser_takes_for_something_else_is_refused(string manifest, string bytes) => Refuses(manifest, Convert.FromHexString(bytes));
+    public void Input_that_a_lenient_parser_would_misread_is_refused(string manifest, string bytes) => Refuses(manifest, Convert.FromHexString(bytes));
 
     [Theory]
     [InlineData("C1", "0A07080110051A0101")]
@@ -149,7 +149,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
         "00000000000011001122334455667740AD024A340100052D0100000000000005000000000000000A000000000000001400000000000000" +
         "145DC842815FB81B0500000066697273745002117B58B63C66DEE952")]
     [Hazard(60)]
-    public void The_forms_never_change(string manifest, string golden) => Assert.Equal(golden, Golden(manifest));
+    public void Golden_bytes_are_unchanged(string manifest, string golden) => Assert.Equal(golden, Golden(manifest));
 
     private string Golden(string manifest)
     {
@@ -166,7 +166,7 @@ public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
     private void Refuses(string manifest, byte[] bytes) => Assert.Throws<SerializationException>(() => _serializer.FromBinary(bytes, manifest));
 
     /// <summary>Corrupt bytes that are accepted yield a message with new values, which must round-trip like any other.</summary>
-    private void ReadHostile(byte[] bytes, string manifest)
+    private void ReadCorrupt(byte[] bytes, string manifest)
     {
         if (!ParserCheck.Read(bytes, input => ReadWhole(input, manifest), static failure => failure is SerializationException))
             return;

@@ -24,7 +24,7 @@ public partial class ReferenceTests
     public static TheoryData<string> NodeKeys => [.. AllNodeKeys()];
 
     [Fact]
-    public void The_defaults_in_code_are_those_of_the_reference()
+    public void Defaults_in_code_match_reference_conf()
     {
         Assert.True(new GroupSettings { Name = "g" }.IsSameAs(GroupSettings.Create("g", Config.Empty)));
         Assert.Equal(new SmrSettings() with { Groups = [] }, SmrSettings.Create(Config.Empty) with { Groups = [] });
@@ -34,7 +34,7 @@ public partial class ReferenceTests
     [MemberData(nameof(GroupKeys))]
     public void Every_key_of_a_group_is_read(string key)
     {
-        var written = Another(SmrSettings.Reference.GetString($"akka.smr.group.{key}"), key);
+        var written = NonDefaultValue(SmrSettings.Reference.GetString($"akka.smr.group.{key}"), key);
         var own = GroupSettings.Create("g", ConfigurationFactory.ParseString($"akka.smr.groups.g.{key} = {written}").WithFallback(WithLease));
         var default_ = GroupSettings.Create("g", ConfigurationFactory.ParseString($"akka.smr.group.{key} = {written}").WithFallback(WithLease));
         Assert.True(own.IsSameAs(default_));
@@ -45,7 +45,7 @@ public partial class ReferenceTests
     [MemberData(nameof(NodeKeys))]
     public void Every_key_of_the_node_is_read(string key)
     {
-        var written = Another(SmrSettings.Reference.GetString($"akka.smr.{key}"), key);
+        var written = NonDefaultValue(SmrSettings.Reference.GetString($"akka.smr.{key}"), key);
         var changed = SmrSettings.Create(ConfigurationFactory.ParseString($"akka.smr.{key} = {written}"));
         Assert.Equal([PropertyOf(key)], Differences(new SmrSettings(), changed with { Groups = new SmrSettings().Groups }, ""));
     }
@@ -59,7 +59,7 @@ public partial class ReferenceTests
     }
 
     [Fact]
-    public void Every_key_is_explained()
+    public void Every_key_has_a_comment()
     {
         var lines = ReadReference();
         for (var i = 0; i < lines.Length; i++)
@@ -101,7 +101,7 @@ public partial class ReferenceTests
     }
 
     // Returns a value of the same type that differs from the default.
-    private static string Another(string value, string key) => value switch
+    private static string NonDefaultValue(string value, string key) => value switch
     {
         "on" => "off",
         "off" => "on",

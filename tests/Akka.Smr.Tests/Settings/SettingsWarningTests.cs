@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.Settings;
 /// <summary>Settings that are valid but probably unintended get a warning that names them.</summary>
 public sealed class SettingsWarningTests() : Akka.TestKit.Xunit2.TestKit(Settings)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka.loglevel = WARNING
@@ -66,7 +66,7 @@ public sealed class SettingsWarningTests() : Akka.TestKit.Xunit2.TestKit(Setting
         {
             guardian.Tell(new Identify(0), TestActor);
             var earlier = new List<object>();
-            while (ExpectMsg<object>(Patience) is not ActorIdentity and var message)
+            while (ExpectMsg<object>(WaitTimeout) is not ActorIdentity and var message)
                 earlier.Add(message);
             earlier.ForEach(message => TestActor.Tell(message));
         }
@@ -83,7 +83,7 @@ public sealed class SettingsWarningTests() : Akka.TestKit.Xunit2.TestKit(Setting
     {
         TestActor.Tell("end");
         var warnings = new List<string>();
-        while (ExpectMsg<object>(Patience) is Warning warning)
+        while (ExpectMsg<object>(WaitTimeout) is Warning warning)
             warnings.Add($"{warning.Message}");
         return warnings;
     }

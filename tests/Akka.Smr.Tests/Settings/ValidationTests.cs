@@ -108,7 +108,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
 
     [Theory]
     [MemberData(nameof(Ranges))]
-    public void A_value_out_of_its_bounds_is_refused_by_name(string key, string wrong, string right)
+    public void Out_of_range_value_is_refused_with_its_key(string key, string wrong, string right)
     {
         Refused(key, $"{key} = {wrong}");
         Check($"{key} = {right}");
@@ -117,7 +117,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [Theory]
     [Hazard(51)]
     [MemberData(nameof(Frames))]
-    public void What_would_not_fit_a_frame_is_refused(string key, int largest)
+    public void Size_that_exceeds_the_remoting_frame_is_refused(string key, int largest)
     {
         var error = Refused(key, $"{key} = {largest + 1}");
         Assert.Contains("akka.remote.dot-netty.tcp.maximum-frame-size", error);
@@ -127,11 +127,11 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
 
     [Fact]
     [Hazard(51)]
-    public void The_largest_command_follows_from_the_frame() =>
+    public void Default_max_command_bytes_is_derived_from_the_frame_size() =>
         Assert.Equal(128_000 - 4096 - 64 - 64 - 256, Complete("").MaxCommandBytes);
 
     [Fact]
-    public void The_core_takes_the_largest_command_with_its_session() =>
+    public void Raft_command_limit_includes_the_session_overhead() =>
         Assert.Equal(1000 + 64 + 256, Complete("max-command-bytes = 1000").Raft.MaxCommandBytes);
 
     [Theory]
@@ -146,7 +146,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("members", "[{ name = n1, address = \"akka.tcp://s@h:1\" }]", "each member must be a single string")]
     [InlineData("members", "n1", "not a member")]
     [InlineData("members", "{ n1 = h }", "a list of strings")]
-    public void A_value_of_the_wrong_form_is_refused_by_name(string key, string value, string right)
+    public void Malformed_value_is_refused_with_its_key(string key, string value, string right)
     {
         var error = Refused(key, $"{key} = {value}");
         Assert.Contains(right, error);
@@ -158,7 +158,7 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("akka.smr.group.raft.tick = 1 s", "akka.smr.group.raft.tick")]
     [InlineData("akka.smr.nodename = x", "akka.smr.nodename")]
     [InlineData("akka.smr.groups.g = 5", "akka.smr.groups.g")]
-    public void A_key_that_does_not_exist_is_refused(string config, string key)
+    public void Unknown_key_is_refused(string config, string key)
     {
         Assert.StartsWith(key, Assert.Throws<ConfigurationException>(() => SmrSettings.Create(config)).Message);
         Assert.StartsWith(key, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", config)).Message);
@@ -171,18 +171,18 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("a b")]
     [InlineData("ä")]
     [InlineData("a2345678901234567890123456789012345678901234567890123456789012345")]
-    public void A_bad_name_is_no_group(string name) =>
+    public void Invalid_group_name_is_refused(string name) =>
         Assert.Contains("is not a valid group name", Assert.Throws<ConfigurationException>(() => GroupSettings.Create(name, Config.Empty)).Message);
 
     [Theory]
     [InlineData("membres", "The closest valid key is members.")]
     [InlineData("request-timout", "The closest valid key is request-timeout.")]
     [InlineData("nodes", "The valid keys are: allow-local-snapshot-store, ")]
-    public void Who_misspells_a_key_is_told_the_right_one(string key, string advice) =>
+    public void Misspelled_key_gets_a_suggestion(string key, string advice) =>
         Assert.Contains(advice, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", $"akka.smr.groups.g.{key} = 1")).Message);
 
     [Fact]
-    public void A_name_may_hold_dots() =>
+    public void Group_name_may_contain_dots() =>
         Assert.Equal(7, GroupSettings.Create("a.b-1_c", "akka.smr.groups.\"a.b-1_c\".trim-records = 7").TrimRecords);
 
     [Theory]
@@ -190,11 +190,11 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("akka.smr.hand-over-timeout = 61 s", "hand-over-timeout")]
     [InlineData("akka.smr.form-cluster-after = 2 h", "form-cluster-after")]
     [InlineData("akka.smr.auto-start = perhaps", "auto-start")]
-    public void The_nodes_own_keys_are_checked_too(string config, string key) =>
+    public void Node_level_keys_are_validated(string config, string key) =>
         Assert.Contains($"akka.smr.{key}", Assert.Throws<ConfigurationException>(() => SmrSettingsValidator.Check(SmrSettings.Create(config))).Message);
 
     [Fact]
-    public void Everything_that_is_wrong_is_said_at_once()
+    public void All_validation_errors_are_reported_together()
     {
         var error = Refused("trim-records", "trim-records = 0, max-inflight-batches = 0");
         Assert.Contains("max-inflight-batches", error);
@@ -218,22 +218,22 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
     [InlineData("members", "raft.max-witnesses = 0, members = [\"OWN\", \"n2=akka.tcp://s@h:1 witness\"]")]
     [InlineData("bootstrap-expect", "bootstrap-expect = 3")]
     [InlineData("bootstrap-expect", "members = [], bootstrap-expect = 3")]
-    public void A_group_that_could_not_be_founded_is_refused(string key, string section) => Refused(key, section.Replace("OWN", OwnMember, StringComparison.Ordinal));
+    public void Settings_that_cannot_bootstrap_a_group_are_refused(string key, string section) => Refused(key, section.Replace("OWN", OwnMember, StringComparison.Ordinal));
 
     [Fact]
-    public void More_members_than_a_group_may_have_are_refused()
+    public void More_than_seven_members_are_refused()
     {
         var members = string.Join(", ", Enumerable.Range(2, 7).Select(i => $"\"n{i}=akka.tcp://s@h:{i}\""));
         Assert.Contains("at most 7", Refused("members", $"members = [\"{OwnMember}\", {members}]"));
     }
 
     [Fact]
-    public void A_node_that_is_listed_as_localhost_is_told_both_spellings() => Assert.Contains(
+    public void Node_listed_as_localhost_gets_an_error_about_the_different_spellings() => Assert.Contains(
         "Akka.NET treats these as different nodes",
         Refused("members", $"members = \"{OwnMember.Replace("127.0.0.1", "localhost", StringComparison.Ordinal)}\""));
 
     [Fact]
-    public void A_node_that_joins_needs_no_list() => Check("members = [], bootstrap = join");
+    public void Joining_node_needs_no_member_list() => Check("members = [], bootstrap = join");
 
     [Fact]
     public void A_node_takes_its_name_from_the_list_or_from_its_address()
@@ -246,68 +246,68 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
 
     [Fact]
     [Hazard(53)]
-    public void A_gate_longer_than_the_election_timeout_is_warned_of()
+    public void Retry_gate_longer_than_the_election_timeout_causes_a_warning()
     {
         var settings = Complete("");
-        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 1 s", settings, isOnTheWire: true));
-        Assert.Contains("retry-gate-closed-for", Assert.Single(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 1 s", settings, usesRemoting: true));
+        Assert.Contains("retry-gate-closed-for", Assert.Single(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.retry-gate-closed-for = 5 s", settings, usesRemoting: false));
     }
 
     [Fact]
     [Hazard(53)]
-    public void Writing_to_connections_that_others_have_opened_is_warned_of()
+    public void Passive_connections_cause_a_warning()
     {
         var settings = Complete("");
-        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = off", settings, isOnTheWire: true));
-        Assert.Contains("use-passive-connections", Assert.Single(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, isOnTheWire: false));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = off", settings, usesRemoting: true));
+        Assert.Contains("use-passive-connections", Assert.Single(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.remote.use-passive-connections = on", settings, usesRemoting: false));
     }
 
     [Fact]
-    public void Remoting_on_the_pool_that_the_application_may_block_is_warned_of()
+    public void Remoting_on_the_thread_pool_causes_a_warning()
     {
         const string remoting = "akka.remote { use-dispatcher = akka.remote.of-its-own, of-its-own ";
         var settings = Complete("");
-        Assert.Contains("akka.remote.of-its-own", Assert.Single(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, isOnTheWire: false));
-        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ type = ForkJoinDispatcher } }", settings, isOnTheWire: true));
-        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = fork-join-executor } }", settings, isOnTheWire: true));
+        Assert.Contains("akka.remote.of-its-own", Assert.Single(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = default-executor } }", settings, usesRemoting: false));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ type = ForkJoinDispatcher } }", settings, usesRemoting: true));
+        Assert.Empty(ActorSystemValidator.Warnings(remoting + "{ executor = fork-join-executor } }", settings, usesRemoting: true));
     }
 
     [Theory]
     [Hazard(53)]
     [InlineData("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "120 s", "30 s")]
     [InlineData("akka.remote.quarantine-after-silence", "2 d", "30 d")]
-    public void Connections_that_are_dead_or_refused_for_long_are_warned_of(string key, string wrong, string right)
+    public void Unsuitable_heartbeat_pause_or_quarantine_after_silence_causes_a_warning(string key, string wrong, string right)
     {
         var settings = Complete("");
-        Assert.Contains(key, Assert.Single(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, isOnTheWire: false));
-        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {right}", settings, isOnTheWire: true));
+        Assert.Contains(key, Assert.Single(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {wrong}", settings, usesRemoting: false));
+        Assert.Empty(ActorSystemValidator.Warnings($"{key} = {right}", settings, usesRemoting: true));
     }
 
     [Fact]
-    public void In_a_cluster_connections_are_in_use_and_nobody_is_refused_for_silence()
+    public void Quarantine_after_silence_causes_no_warning_in_a_cluster()
     {
         const string ofCluster = "akka.remote.quarantine-after-silence = 2 d\nakka.actor.provider = ";
-        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "cluster", Complete(""), isOnTheWire: true));
-        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), isOnTheWire: true));
+        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "cluster", Complete(""), usesRemoting: true));
+        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), usesRemoting: true));
     }
 
     [Fact]
-    public void What_works_badly_is_warned_of()
+    public void Unsuitable_timeouts_and_replay_size_cause_warnings()
     {
         var settings = Complete("");
-        Assert.Contains("ask-timeout", Assert.Single(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 4 s", settings, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 5 s", settings, isOnTheWire: true));
+        Assert.Contains("ask-timeout", Assert.Single(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 4 s", settings, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("akka.actor.ask-timeout = 5 s", settings, usesRemoting: true));
 
-        Assert.Contains("request-timeout", Assert.Single(ActorSystemValidator.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, isOnTheWire: true)));
-        var forgetful = settings with { Sessions = settings.Sessions with { ExpireAfter = TimeSpan.FromSeconds(39) } };
-        Assert.Contains("expire-after", Assert.Single(ActorSystemValidator.Warnings("", forgetful, isOnTheWire: true)));
+        Assert.Contains("request-timeout", Assert.Single(ActorSystemValidator.Warnings("", settings with { RequestTimeout = TimeSpan.FromSeconds(2) }, usesRemoting: true)));
+        var shortExpiry = settings with { Sessions = settings.Sessions with { ExpireAfter = TimeSpan.FromSeconds(39) } };
+        Assert.Contains("expire-after", Assert.Single(ActorSystemValidator.Warnings("", shortExpiry, usesRemoting: true)));
 
-        Assert.Contains("Set it to 256.", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, isOnTheWire: true)));
-        Assert.Empty(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 256 }, isOnTheWire: true));
+        Assert.Contains("Set it to 256.", Assert.Single(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 257 }, usesRemoting: true)));
+        Assert.Empty(ActorSystemValidator.Warnings("", settings with { ReplayRecords = 256 }, usesRemoting: true));
     }
 
     private static Config InGroup(string section) => ConfigurationFactory.ParseString($"akka.smr.groups.g {{ {section} }}");

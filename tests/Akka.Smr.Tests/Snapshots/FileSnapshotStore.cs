@@ -24,7 +24,7 @@ public sealed class FileSnapshotStore : SnapshotStore
         """;
 
     private readonly Akka.Serialization.Serialization _serialization = Context.System.Serialization;
-    private readonly Dictionary<string, SortedList<long, Place>> _places = [];
+    private readonly Dictionary<string, SortedList<long, Location>> _locations = [];
     private readonly Lock _gate = new();
     private readonly string _path = Path.GetTempFileName();
     private long _end;
@@ -41,14 +41,14 @@ public sealed class FileSnapshotStore : SnapshotStore
     {
         lock (_gate)
         {
-            var found = PlacesOf(persistenceId).Where(place => place.Key <= criteria.MaxSequenceNr).LastOrDefault();
-            if (found.Value is not { } place)
+            var found = LocationsOf(persistenceId).Where(location => location.Key <= criteria.MaxSequenceNr).LastOrDefault();
+            if (found.Value is not { } location)
                 return Task.FromResult<SelectedSnapshot?>(null);
-            var bytes = new byte[place.Length];
+            var bytes = new byte[location.Length];
             using var file = File.OpenHandle(_path);
-            if (RandomAccess.Read(file, bytes, place.Offset) < bytes.Length)
+            if (RandomAccess.Read(file, bytes, location.Offset) < bytes.Length)
                 throw new EndOfStreamException();
-            return Task.FromResult<SelectedSnapshot?>(new SelectedSnapshot(place.Metadata, _serialization.Deserialize(bytes, place.Serializer, place.Manifest)));
+            return Task.FromResult<SelectedSnapshot?>(new SelectedSnapshot(location.Metadata, _serialization.Deserialize(bytes, location.Serializer, location.Manifest)));
         }
     }
 
@@ -60,7 +60,7 @@ public sealed class FileSnapshotStore : SnapshotStore
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, snapshot);
         lock (_gate)
         {
-            PlacesOf(metadata.PersistenceId)[metadata.SequenceNr] = new Place(metadata, _end, bytes.Length, serializer.Identifier, manifest);
+            LocationsOf(metadata.PersistenceId)[metadata.SequenceNr] = new Location(metadata, _end, bytes.Length, serializer.Identifier, manifest);
             using var file = File.OpenHandle(_path, FileMode.Open, FileAccess.Write);
             RandomAccess.Write(file, bytes, _end);
             _end += bytes.Length;
@@ -73,7 +73,7 @@ public sealed class FileSnapshotStore : SnapshotStore
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
         lock (_gate)
-            PlacesOf(metadata.PersistenceId).Remove(metadata.SequenceNr);
+            LocationsOf(metadata.PersistenceId).Remove(metadata.SequenceNr);
         return Task.CompletedTask;
     }
 
@@ -82,20 +82,20 @@ public sealed class FileSnapshotStore : SnapshotStore
     {
         lock (_gate)
         {
-            var places = PlacesOf(persistenceId);
-            foreach (var number in places.Keys.Where(number => number <= criteria.MaxSequenceNr).ToList())
-                places.Remove(number);
+            var locations = LocationsOf(persistenceId);
+            foreach (var number in locations.Keys.Where(number => number <= criteria.MaxSequenceNr).ToList())
+                locations.Remove(number);
         }
 
         return Task.CompletedTask;
     }
 
-    private SortedList<long, Place> PlacesOf(string persistenceId)
+    private SortedList<long, Location> LocationsOf(string persistenceId)
     {
-        if (!_places.TryGetValue(persistenceId, out var places))
-            _places.Add(persistenceId, places = []);
-        return places;
+        if (!_locations.TryGetValue(persistenceId, out var locations))
+            _locations.Add(persistenceId, locations = []);
+        return locations;
     }
 
-    private sealed record Place(SnapshotMetadata Metadata, long Offset, int Length, int Serializer, string Manifest);
+    private sealed record Location(SnapshotMetadata Metadata, long Offset, int Length, int Serializer, string Manifest);
 }

@@ -17,7 +17,7 @@ public sealed class FrameTests
     [InlineData(PieceBytes - 7)]
     [InlineData(1, 2, 3, 4, 1000, 5, 0, 999)]
     [InlineData(333, 333, 333)]
-    public void Frames_of_any_size_become_pieces_of_one_size_and_come_back(params int[] sizes)
+    public void Frames_of_any_size_round_trip_through_fixed_size_pieces(params int[] sizes)
     {
         var frames = sizes.Select((size, number) => Enumerable.Repeat((byte)(number + 1), size).ToArray()).ToList();
         var pieces = Cut(frames);
@@ -29,7 +29,7 @@ public sealed class FrameTests
 
     [Fact]
     [Hazard(52)]
-    public void A_frame_is_made_when_the_piece_that_it_begins_in_is_asked_for()
+    public void Frames_are_produced_lazily_as_pieces_are_requested()
     {
         var made = 0;
         var cutter = new FrameCutter(Frames().GetEnumerator(), PieceBytes);

@@ -11,15 +11,15 @@ internal sealed class HeapWatch
     private readonly long _before = Live();
 
     /// <summary>The number of samples taken.</summary>
-    public int Looks { get; private set; }
+    public int SampleCount { get; private set; }
 
     /// <summary>The largest growth observed, in bytes.</summary>
     public long Peak { get; private set; }
 
     /// <summary>Takes a sample.</summary>
-    public void Look()
+    public void Sample()
     {
-        Looks++;
+        SampleCount++;
         Peak = Math.Max(Peak, Live() - _before);
     }
 

@@ -9,28 +9,28 @@ namespace Akka.Smr.Tests.Snapshots;
 /// Simulates the network between two snapshot stores. Chunks and acknowledgements are randomly lost, duplicated or reordered. Also counts
 /// the bytes in flight as the sender sees them.
 /// </summary>
-internal sealed class Relay(IActorRef sender, IActorRef receiver, int seed, int troublePercent, RelayCounts counts) : UntypedActor
+internal sealed class Relay(IActorRef sender, IActorRef receiver, int seed, int faultPercent, RelayCounts counts) : UntypedActor
 {
-    private readonly Random _chance = new(seed);
+    private readonly Random _random = new(seed);
     private object? _overtaken;
     private long _sentUpTo;
     private long _acknowledged;
 
-    public static Props Props(IActorRef sender, IActorRef receiver, int seed, int troublePercent, RelayCounts counts) =>
-        Actor.Props.Create(() => new Relay(sender, receiver, seed, troublePercent, counts));
+    public static Props Props(IActorRef sender, IActorRef receiver, int seed, int faultPercent, RelayCounts counts) =>
+        Actor.Props.Create(() => new Relay(sender, receiver, seed, faultPercent, counts));
 
     protected override void OnReceive(object message)
     {
         Count(message);
         var held = _overtaken;
         _overtaken = null;
-        if (_chance.Next(100) >= troublePercent)
+        if (_random.Next(100) >= faultPercent)
         {
             Deliver(message);
         }
         else
         {
-            switch (_chance.Next(3))
+            switch (_random.Next(3))
             {
                 case 0:
                     break;
@@ -55,7 +55,7 @@ internal sealed class Relay(IActorRef sender, IActorRef receiver, int seed, int 
             counts.Chunks++;
             counts.OnChunk?.Invoke(chunk, counts.Chunks);
             _sentUpTo = Math.Max(_sentUpTo, chunk.Offset + chunk.Bytes.Length);
-            counts.MostBytesUnderWay = Math.Max(counts.MostBytesUnderWay, _sentUpTo - _acknowledged);
+            counts.MaxBytesInFlight = Math.Max(counts.MaxBytesInFlight, _sentUpTo - _acknowledged);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class RelayCounts
 {
     public int Chunks { get; set; }
 
-    public long MostBytesUnderWay { get; set; }
+    public long MaxBytesInFlight { get; set; }
 
     /// <summary>Called for every chunk, with the number of chunks so far.</summary>
     public Action<SnapshotChunk, int>? OnChunk { get; init; }

@@ -28,13 +28,13 @@ public sealed class ScriptedSnapshotStore : SnapshotStore
 
     /// <inheritdoc />
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => _script.Run<SelectedSnapshot?>(
-        new StoreCall(StoreAct.Load, persistenceId, criteria.MaxSequenceNr, null),
+        new StoreCall(StoreOperation.Load, persistenceId, criteria.MaxSequenceNr, null),
         rows => rows.LastOrDefault(row => row.Key.Id == persistenceId && row.Key.Number <= criteria.MaxSequenceNr).Value,
         null);
 
     /// <inheritdoc />
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) => _script.Run(
-        new StoreCall(StoreAct.Save, metadata.PersistenceId, metadata.SequenceNr, StorageEnvelope.Read(snapshot)),
+        new StoreCall(StoreOperation.Save, metadata.PersistenceId, metadata.SequenceNr, StorageEnvelope.Read(snapshot)),
         rows =>
         {
             rows[(metadata.PersistenceId, metadata.SequenceNr)] = new SelectedSnapshot(metadata, StorageEnvelope.Read(snapshot));
@@ -44,13 +44,13 @@ public sealed class ScriptedSnapshotStore : SnapshotStore
 
     /// <inheritdoc />
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) => _script.Run(
-        new StoreCall(StoreAct.Delete, metadata.PersistenceId, metadata.SequenceNr, null),
+        new StoreCall(StoreOperation.Delete, metadata.PersistenceId, metadata.SequenceNr, null),
         rows => rows.Remove((metadata.PersistenceId, metadata.SequenceNr)) ? 1 : 0,
         0);
 
     /// <inheritdoc />
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) => _script.Run(
-        new StoreCall(StoreAct.DeleteUpTo, persistenceId, criteria.MaxSequenceNr, null),
+        new StoreCall(StoreOperation.DeleteUpTo, persistenceId, criteria.MaxSequenceNr, null),
         rows =>
         {
             List<(string, long)> meant = [.. rows.Keys.Where(key => key.Id == persistenceId && key.Number <= criteria.MaxSequenceNr)];

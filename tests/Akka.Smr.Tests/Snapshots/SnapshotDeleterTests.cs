@@ -11,34 +11,34 @@ public sealed class SnapshotDeleterTests : SnapshotTest
 {
     [Fact]
     [Hazard("54b")]
-    public void The_manifest_goes_first_then_the_pieces_in_steps_and_the_one_to_keep_stays()
+    public void Manifest_is_deleted_first_then_pieces_in_steps_and_the_retained_snapshot_stays()
     {
         var store = Store();
-        var old = Take(store, Meta(9), Bytes(60_000));
-        var kept = Take(store, Meta(10), Bytes(500));
+        var old = SaveSnapshotBytes(store, Meta(9), Bytes(60_000));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         var before = Script.Calls.Count;
         store.Tell(new DeleteSnapshotsBelow(kept));
         AwaitAssert(() => Assert.Empty(Script.RowsOf("-snap-a1-9")));
         AwaitAssert(() => Assert.Equal([SnapshotName.Of(kept)], Listed()));
 
-        var deletions = Script.Calls.Skip(before).Where(call => call.PersistenceId.EndsWith("-snap-a1-9", StringComparison.Ordinal) && call.Act != StoreAct.Load).ToList();
-        Assert.Equal([StoreAct.Delete, StoreAct.DeleteUpTo, StoreAct.DeleteUpTo, StoreAct.DeleteUpTo], deletions.Select(call => call.Act));
+        var deletions = Script.Calls.Skip(before).Where(call => call.PersistenceId.EndsWith("-snap-a1-9", StringComparison.Ordinal) && call.Operation != StoreOperation.Load).ToList();
+        Assert.Equal([StoreOperation.Delete, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo, StoreOperation.DeleteUpTo], deletions.Select(call => call.Operation));
         Assert.Equal(deletions[0].Number, SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(deletions[0].Number)));
         Assert.Equal(256, SnapshotNumbers.PiecesBelow(deletions[1].Number));
-        Assert.Contains("missing", ReadInVain(store, old), StringComparison.Ordinal);
+        Assert.Contains("missing", ExpectReadFailure(store, old), StringComparison.Ordinal);
         Assert.Equal(Bytes(500), Read(store, kept));
     }
 
     [Fact]
     [Hazard("54b")]
-    public void What_is_half_deleted_does_not_exist_and_the_rest_goes_the_next_time()
+    public void Partly_deleted_snapshot_is_missing_and_its_deletion_resumes_later()
     {
         var store = Store();
-        var old = Take(store, Meta(9), Bytes(500));
-        var kept = Take(store, Meta(10), Bytes(500));
-        Script.Rule = call => call.Act == StoreAct.DeleteUpTo ? StoreFault.Fails : StoreFault.None;
+        var old = SaveSnapshotBytes(store, Meta(9), Bytes(500));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
+        Script.Rule = call => call.Operation == StoreOperation.DeleteUpTo ? StoreFault.Fails : StoreFault.None;
         store.Tell(new DeleteSnapshotsBelow(kept));
-        AwaitAssert(() => Assert.Contains("missing", ReadInVain(store, old), StringComparison.Ordinal));
+        AwaitAssert(() => Assert.Contains("missing", ExpectReadFailure(store, old), StringComparison.Ordinal));
         Assert.NotEmpty(Script.RowsOf("-snap-a1-9"));
 
         // The failing attempt may still be running, and no second attempt starts concurrently.
@@ -52,12 +52,12 @@ public sealed class SnapshotDeleterTests : SnapshotTest
     }
 
     [Fact]
-    public void What_is_being_sent_stays_until_that_has_ended()
+    public void Snapshot_being_sent_is_kept_until_the_transfer_ends()
     {
         var store = Store();
         var peer = CreateTestProbe();
-        var old = Take(store, Meta(9), Bytes(1000));
-        var kept = Take(store, Meta(10), Bytes(500));
+        var old = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         store.Tell(new SendSnapshotTo(Member(2), peer.Ref, old));
         peer.ExpectMsg<Akka.Smr.Protocol.Messages.SnapshotChunk>();
         store.Tell(new DeleteSnapshotsBelow(kept));
@@ -68,11 +68,11 @@ public sealed class SnapshotDeleterTests : SnapshotTest
     }
 
     [Fact]
-    public void What_is_being_read_stays_until_it_was_read()
+    public void Snapshot_being_read_is_kept_until_the_read_ends()
     {
         var store = Store();
-        var old = Take(store, Meta(9), Bytes(250));
-        var kept = Take(store, Meta(10), Bytes(500));
+        var old = SaveSnapshotBytes(store, Meta(9), Bytes(250));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         Machine.Send(store, new ReadSnapshot(old, 0));
         store.Tell(new DeleteSnapshotsBelow(kept));
         Machine.ExpectMsg<SnapshotRead>();
@@ -86,10 +86,10 @@ public sealed class SnapshotDeleterTests : SnapshotTest
     }
 
     [Fact]
-    public void A_snapshot_of_ones_own_that_is_covered_meanwhile_is_given_up()
+    public void Local_snapshot_in_progress_is_abandoned_if_a_newer_one_covers_it()
     {
         var store = Store();
-        var kept = Take(store, Meta(10), Bytes(500));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         store.Tell(new BeginSnapshot(Meta(9)));
         Machine.Send(store, new AppendSnapshot(Meta(9).Id, Bytes(PieceBytes), IsLast: false));
         Machine.ExpectMsg<SnapshotAppended>();

@@ -23,13 +23,13 @@ public sealed class SnapshotMemoryTests : SnapshotTest
     private const int FrameBytes = 128_000;
     private const int EnvelopeBytes = 4096;
     private const int StateParts = 1000;
-    private const int PartsBetweenLooks = 100;
-    private const int ChunksBetweenLooks = 75;
+    private const int PartsBetweenSamples = 100;
+    private const int ChunksBetweenSamples = 75;
 
     // The limit for windows, pieces and their copies together. The state is six times as large.
-    private const long MostBeside = 8 << 20;
+    private const long MaxOverhead = 8 << 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private static readonly GroupSettings Large = Settings with
     {
@@ -57,18 +57,18 @@ public sealed class SnapshotMemoryTests : SnapshotTest
 
     [Fact]
     [Hazard(52)]
-    public void Memory_beside_a_state_does_not_grow_with_it()
+    public void Memory_overhead_does_not_grow_with_the_state_size()
     {
-        var taken = Take();
-        Assert.True(taken.Length > (long)StateParts * Reel.PartBytes);
+        var taken = SaveOnLeader();
+        Assert.True(taken.Length > (long)StateParts * GeneratedStateMachine.PartBytes);
         Send(taken);
         Restore(taken);
 
-        Assert.True(_watch.Looks >= 3 * (StateParts / PartsBetweenLooks), $"It was looked only {_watch.Looks} times.");
-        Assert.InRange(_watch.Peak, 0, MostBeside);
+        Assert.True(_watch.SampleCount >= 3 * (StateParts / PartsBetweenSamples), $"It was looked only {_watch.SampleCount} times.");
+        Assert.InRange(_watch.Peak, 0, MaxOverhead);
     }
 
-    private SnapshotMeta Take()
+    private SnapshotMeta SaveOnLeader()
     {
         var machine = StartMachine(_leader);
         var filled = new Entry(Meta(1).Id, EntryKind.Command, 0, 0, UserPayload.Encode(Sys.Serialization, "fill"));
@@ -77,7 +77,7 @@ public sealed class SnapshotMemoryTests : SnapshotTest
 
         _leaderStore.Tell(new BeginSnapshot(Meta(1)));
         machine.Tell(new TakeSnapshot(Meta(1), _leaderStore));
-        return Replica.ExpectMsg<SnapshotStored>(Patience).Snapshot;
+        return Replica.ExpectMsg<SnapshotStored>(WaitTimeout).Snapshot;
     }
 
     private void Send(SnapshotMeta taken)
@@ -86,14 +86,14 @@ public sealed class SnapshotMemoryTests : SnapshotTest
         var relay = Sys.ActorOf(Relay.Props(_leaderStore, _followerStore, 1, 0, counts));
         _followerStore.Tell(new StageSnapshotFrom(Member(1), taken));
         _leaderStore.Tell(new SendSnapshotTo(Member(2), relay, taken));
-        Replica.ExpectMsgAllOf<object>(Patience, new SnapshotStagedHere(taken.Transfer), new SnapshotSent(Member(2).Member, taken.Transfer, true));
+        Replica.ExpectMsgAllOf<object>(WaitTimeout, new SnapshotStagedHere(taken.Transfer), new SnapshotSent(Member(2).Member, taken.Transfer, true));
     }
 
     private void Restore(SnapshotMeta taken)
     {
         var machine = StartMachine(_follower);
         machine.Tell(new RestoreSnapshot(taken, _followerStore));
-        _follower.ExpectMsg<EntriesApplied>(Patience);
+        _follower.ExpectMsg<EntriesApplied>(WaitTimeout);
         machine.Tell(new RunQueries(new[] { new PendingQuery(1, UserPayload.Encode(Sys.Serialization, Array.Empty<byte>())) }));
         var answer = _follower.ExpectMsg<QueriesRun>().Outcomes.Span[0];
         Assert.Equal($"{StateParts} parts", UserPayload.Decode(Sys.Serialization, answer.Payload));
@@ -101,7 +101,7 @@ public sealed class SnapshotMemoryTests : SnapshotTest
 
     private IActorRef StartMachine(TestProbe replica)
     {
-        var machine = Sys.ActorOf(Foster.Props(Props.Create(() => new Reel(StateParts, OnPart)), replica.Ref));
+        var machine = Sys.ActorOf(ForwardingParent.Props(Props.Create(() => new GeneratedStateMachine(StateParts, OnPart)), replica.Ref));
         machine.Tell(new StartMachine(Large));
         replica.ExpectMsg<MachineStarted>();
         return machine;
@@ -109,14 +109,14 @@ public sealed class SnapshotMemoryTests : SnapshotTest
 
     private void OnPart(int number)
     {
-        if (number % PartsBetweenLooks == 0)
-            _watch.Look();
+        if (number % PartsBetweenSamples == 0)
+            _watch.Sample();
     }
 
     private void OnChunk(SnapshotChunk chunk, int number)
     {
         Assert.InRange(Sys.Serialization.FindSerializerFor(chunk).ToBinary(chunk).Length, 1, FrameBytes - EnvelopeBytes);
-        if (number % ChunksBetweenLooks == 0)
-            _watch.Look();
+        if (number % ChunksBetweenSamples == 0)
+            _watch.Sample();
     }
 }

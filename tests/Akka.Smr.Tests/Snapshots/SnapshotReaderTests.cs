@@ -14,71 +14,71 @@ public sealed class SnapshotReaderTests : SnapshotTest
     [Fact]
     [Hazard(39)]
     [Hazard(44)]
-    public void A_piece_with_a_bit_turned_is_unreadable_and_the_sentence_says_which()
+    public void Piece_with_a_flipped_bit_is_unreadable_and_named_in_the_error()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         var torn = Bytes(450)[200..300];
         torn[7] ^= 4;
         Script.Replace(Script.RowsOf(Nine)[2], new SnapshotPiece(torn));
         Machine.Send(store, new ReadSnapshot(stored, 1));
         Machine.ExpectMsg<SnapshotRead>();
-        Assert.Contains("Piece 2", ReadInVain(store, stored, 2), StringComparison.Ordinal);
-        Assert.Contains("corrupt", ReadInVain(store, stored, 2), StringComparison.Ordinal);
+        Assert.Contains("Piece 2", ExpectReadFailure(store, stored, 2), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ExpectReadFailure(store, stored, 2), StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(44)]
-    public void A_piece_that_is_cut_off_is_unreadable()
+    public void Truncated_piece_is_unreadable()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Replace(Script.RowsOf(Nine)[4], new SnapshotPiece(Bytes(450).AsMemory(400, 49)));
-        Assert.Contains("corrupt", ReadInVain(store, stored, 4), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ExpectReadFailure(store, stored, 4), StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard("44a")]
-    public void A_piece_that_is_missing_is_unreadable_and_no_other_is_taken_for_it()
+    public void Missing_piece_is_unreadable_and_not_replaced_by_another()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Replace(Script.RowsOf(Nine)[3], null);
-        Assert.Contains("Piece 3", ReadInVain(store, stored, 3), StringComparison.Ordinal);
-        Assert.Contains("missing", ReadInVain(store, stored, 3), StringComparison.Ordinal);
+        Assert.Contains("Piece 3", ExpectReadFailure(store, stored, 3), StringComparison.Ordinal);
+        Assert.Contains("missing", ExpectReadFailure(store, stored, 3), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_manifest_that_lists_less_than_the_snapshot_has_is_unreadable()
+    public void Manifest_that_lists_too_few_pieces_is_unreadable()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         var row = Script.RowsOf(Nine)[^1];
         var manifest = (SnapshotManifest)row.Snapshot;
         Script.Replace(row, manifest with { Pieces = [.. manifest.Pieces.Skip(1)] });
-        Assert.Contains("corrupt", ReadInVain(store, stored), StringComparison.Ordinal);
+        Assert.Contains("corrupt", ExpectReadFailure(store, stored), StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(33)]
-    public void A_snapshot_of_another_group_or_other_bytes_is_not_the_one_that_was_asked_for()
+    public void Read_with_another_group_digest_or_invalid_piece_number_fails()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
-        Assert.Contains("another snapshot", ReadInVain(store, stored with { Digest = 1 }), StringComparison.Ordinal);
-        Assert.Contains("another snapshot", ReadInVain(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
-        Assert.Contains("no piece 5", ReadInVain(store, stored, 5, isDamage: false), StringComparison.Ordinal);
-        Assert.Contains("no piece -1", ReadInVain(store, stored, -1, isDamage: false), StringComparison.Ordinal);
-        Assert.Contains("missing", ReadInVain(store, Sealed(Meta(8), Bytes(450))), StringComparison.Ordinal);
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
+        Assert.Contains("another snapshot", ExpectReadFailure(store, stored with { Digest = 1 }), StringComparison.Ordinal);
+        Assert.Contains("another snapshot", ExpectReadFailure(store, stored with { Group = new GroupId(default, 2) }), StringComparison.Ordinal);
+        Assert.Contains("no piece 5", ExpectReadFailure(store, stored, 5, isDamage: false), StringComparison.Ordinal);
+        Assert.Contains("no piece -1", ExpectReadFailure(store, stored, -1, isDamage: false), StringComparison.Ordinal);
+        Assert.Contains("missing", ExpectReadFailure(store, WithDigest(Meta(8), Bytes(450))), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_store_that_fails_twice_is_asked_a_third_time()
+    public void Load_is_retried_after_two_failures()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(450));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         var failures = 0;
-        Script.Rule = call => call.Act == StoreAct.Load && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal) && failures++ % 3 != 2
+        Script.Rule = call => call.Operation == StoreOperation.Load && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal) && failures++ % 3 != 2
             ? StoreFault.Fails
             : StoreFault.None;
         Assert.Equal(Bytes(450), Read(store, stored));
@@ -86,25 +86,25 @@ public sealed class SnapshotReaderTests : SnapshotTest
     }
 
     [Fact]
-    public void A_store_that_keeps_failing_is_told_as_it_is()
+    public void Persistent_store_failure_is_reported_and_is_not_corruption()
     {
-        var store = Store(settings: Impatient);
-        var stored = Take(store, Meta(9), Bytes(450));
+        var store = Store(settings: ShortTimeout);
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Rule = _ => StoreFault.Fails;
-        Assert.Contains("the disk is full", ReadInVain(store, stored, isDamage: false), StringComparison.Ordinal);
+        Assert.Contains("the disk is full", ExpectReadFailure(store, stored, isDamage: false), StringComparison.Ordinal);
         Script.Rule = _ => StoreFault.Hangs;
-        Assert.Contains("not answered", ReadInVain(store, stored, isDamage: false), StringComparison.Ordinal);
+        Assert.Contains("not answered", ExpectReadFailure(store, stored, isDamage: false), StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(44)]
-    public void A_row_of_which_the_store_can_make_nothing_is_damaged_too()
+    public void Row_that_the_store_cannot_decode_is_reported_as_corrupt()
     {
-        var store = Store(settings: Impatient);
-        var stored = Take(store, Meta(9), Bytes(450));
+        var store = Store(settings: ShortTimeout);
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Rule = _ => StoreFault.Garbles;
-        Assert.Contains("is corrupt: the bytes are malformed", ReadInVain(store, stored), StringComparison.Ordinal);
-        Script.Rule = _ => StoreFault.FindsDamage;
-        Assert.Contains("is corrupt: the file is malformed", ReadInVain(store, stored), StringComparison.Ordinal);
+        Assert.Contains("is corrupt: the bytes are malformed", ExpectReadFailure(store, stored), StringComparison.Ordinal);
+        Script.Rule = _ => StoreFault.FindsCorruption;
+        Assert.Contains("is corrupt: the file is malformed", ExpectReadFailure(store, stored), StringComparison.Ordinal);
     }
 }

@@ -22,12 +22,12 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     public SnapshotReceiverTests()
     {
         _peer = CreateTestProbe("peer");
-        _meta = Sealed(Meta(9, creator: 2), _bytes);
+        _meta = WithDigest(Meta(9, creator: 2), _bytes);
     }
 
     [Fact]
     [Hazard(39)]
-    public void A_chunk_is_acknowledged_when_it_is_stored_and_the_last_one_when_the_manifest_is()
+    public void Chunk_is_acknowledged_when_stored_and_the_last_chunk_when_the_manifest_is_stored()
     {
         var store = Expecting(_meta);
         Script.Rule = call => call.Record is SnapshotPiece or SnapshotManifest ? StoreFault.Held : StoreFault.None;
@@ -54,7 +54,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void What_came_before_is_acknowledged_again_and_a_gap_is_told()
+    public void Duplicate_chunk_is_acknowledged_again_and_a_gap_is_reported()
     {
         var store = Expecting(_meta);
         Send(store, 1);
@@ -77,7 +77,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     [Fact]
     [Hazard(33)]
     [Hazard(58)]
-    public void What_is_meant_for_others_is_dropped_in_silence()
+    public void Misaddressed_or_invalid_chunks_are_dropped_without_a_reply()
     {
         var store = Expecting(_meta);
         var right = Chunk(0);
@@ -95,7 +95,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void A_new_leader_goes_on_where_the_old_one_was()
+    public void New_leader_resumes_the_transfer_of_the_old_one()
     {
         var store = Expecting(_meta);
         Send(store, 0);
@@ -104,7 +104,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
         ExpectReceived(200);
         store.Tell(new StageSnapshotFrom(Member(3), _meta));
         Deliver(store, Chunk(0) with { From = Member(3) });
-        Assert.Equal((200, Member(3)), _peer.ExpectMsg<SnapshotChunkReceived>() is var told ? (told.Received, told.To) : default);
+        Assert.Equal((200, Member(3)), _peer.ExpectMsg<SnapshotChunkReceived>() is var ack ? (ack.Received, ack.To) : default);
         SendRest(store, 2);
         Replica.ExpectMsg(new SnapshotStagedHere(_meta.Transfer));
         Assert.Equal(5, Script.Calls.Count(call => call.Record is SnapshotPiece));
@@ -113,12 +113,12 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void Another_snapshot_takes_the_place_of_one_that_is_not_complete()
+    public void New_snapshot_replaces_an_incomplete_one()
     {
         var store = Expecting(_meta);
         Send(store, 0);
         ExpectReceived(100);
-        var newer = Sealed(Meta(12, creator: 3), Bytes(150, 2));
+        var newer = WithDigest(Meta(12, creator: 3), Bytes(150, 2));
         store.Tell(new StageSnapshotFrom(Member(3), newer));
         Send(store, 1);
         Deliver(store, new SnapshotChunk(Group, Member(3), Member(1), newer.Transfer, 0, Bytes(150, 2)));
@@ -130,12 +130,12 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void Another_snapshot_leaves_one_that_is_complete()
+    public void New_snapshot_does_not_replace_a_complete_one()
     {
         var store = Expecting(_meta);
         SendRest(store, 0);
         Replica.ExpectMsg<SnapshotStagedHere>();
-        store.Tell(new StageSnapshotFrom(Member(3), Sealed(Meta(12, creator: 3), Bytes(150, 2))));
+        store.Tell(new StageSnapshotFrom(Member(3), WithDigest(Meta(12, creator: 3), Bytes(150, 2))));
         Assert.Equal(_bytes, Read(store, _meta));
     }
 
@@ -143,7 +143,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     [Hazard(43)]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_store_that_fails_loses_what_has_come_and_the_transfer_begins_anew(bool atTheManifest)
+    public void Store_failure_restarts_the_transfer(bool atTheManifest)
     {
         var failures = 0;
         Script.Rule = call => (atTheManifest ? call.Record is SnapshotManifest : call.Record is SnapshotPiece && Script.RowsOf(Nine).Count == 3) && failures++ == 0
@@ -157,7 +157,7 @@ public sealed class SnapshotReceiverTests : SnapshotTest
         AwaitAssert(() =>
         {
             Send(store, 0);
-            _peer.FishForMessage<SnapshotChunkReceived>(told => told.Received == 100 && Script.Calls.Count(IsFirstPiece) > 1, TimeSpan.FromMilliseconds(500));
+            _peer.FishForMessage<SnapshotChunkReceived>(ack => ack.Received == 100 && Script.Calls.Count(IsFirstPiece) > 1, TimeSpan.FromMilliseconds(500));
         });
         Assert.False(Replica.HasMessages);
         SendRest(store, 1);
@@ -169,17 +169,17 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(44)]
-    public void Bytes_that_are_not_those_that_were_announced_are_never_claimed()
+    public void Snapshot_with_a_wrong_digest_is_never_staged()
     {
         var store = Expecting(_meta);
         for (var chunk = 0; chunk < 4; chunk++)
             Send(store, chunk);
         Deliver(store, Chunk(4) with { Bytes = new byte[50] });
-        _peer.FishForMessage<SnapshotChunkReceived>(told => told is { Received: 0, IsGap: true });
+        _peer.FishForMessage<SnapshotChunkReceived>(ack => ack is { Received: 0, IsGap: true });
         AwaitAssert(() =>
         {
             Send(store, 0);
-            _peer.FishForMessage<SnapshotChunkReceived>(told => told.Received == 100, TimeSpan.FromMilliseconds(500));
+            _peer.FishForMessage<SnapshotChunkReceived>(ack => ack.Received == 100, TimeSpan.FromMilliseconds(500));
         });
         Assert.False(Replica.HasMessages);
         SendRest(store, 1);
@@ -189,10 +189,10 @@ public sealed class SnapshotReceiverTests : SnapshotTest
 
     [Fact]
     [Hazard(58)]
-    public void What_a_flood_brings_beyond_the_bound_is_dropped()
+    public void Chunks_beyond_the_buffer_limit_are_dropped()
     {
         var bytes = Bytes(5000);
-        var meta = Sealed(Meta(9, creator: 2), bytes);
+        var meta = WithDigest(Meta(9, creator: 2), bytes);
         var store = Expecting(meta);
         Script.Rule = call => call.Record is SnapshotPiece ? StoreFault.Held : StoreFault.None;
         for (var offset = 0; offset < 5000; offset += 100)
@@ -201,25 +201,25 @@ public sealed class SnapshotReceiverTests : SnapshotTest
         AwaitAssert(() =>
         {
             Script.Release();
-            _peer.FishForMessage<SnapshotChunkReceived>(told => told.Received == 800, TimeSpan.FromMilliseconds(500));
+            _peer.FishForMessage<SnapshotChunkReceived>(ack => ack.Received == 800, TimeSpan.FromMilliseconds(500));
         });
         Assert.Equal(8, Script.RowsOf(Nine).Count);
     }
 
     [Fact]
-    public void A_snapshot_without_bytes_is_complete_at_once()
+    public void Empty_snapshot_is_staged_immediately()
     {
-        var meta = Sealed(Meta(9, creator: 2), []);
+        var meta = WithDigest(Meta(9, creator: 2), []);
         var store = Expecting(meta);
         Replica.ExpectMsg(new SnapshotStagedHere(meta.Transfer));
         Assert.Empty(Read(store, meta));
     }
 
     [Fact]
-    public void What_is_covered_meanwhile_is_not_expected_any_more()
+    public void Transfer_is_abandoned_if_a_newer_snapshot_covers_it()
     {
         var store = Store();
-        var kept = Take(store, Meta(10), Bytes(500));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         store.Tell(new StageSnapshotFrom(Member(2), _meta));
         Send(store, 0);
         ExpectReceived(100);
@@ -252,5 +252,5 @@ public sealed class SnapshotReceiverTests : SnapshotTest
     private void Deliver(IActorRef store, SnapshotChunk chunk) => store.Tell(new FromPeer(_peer.Ref, chunk));
 
     private void ExpectReceived(long received, bool isGap = false) =>
-        _peer.FishForMessage<SnapshotChunkReceived>(told => (told.Received, told.IsGap, told.From, told.To) == (received, isGap, Member(1), Member(2)));
+        _peer.FishForMessage<SnapshotChunkReceived>(ack => (ack.Received, ack.IsGap, ack.From, ack.To) == (received, isGap, Member(1), Member(2)));
 }

@@ -14,7 +14,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     private readonly Spy _spy = new();
 
     [Fact]
-    public void A_replica_that_is_restored_goes_on_like_one_that_ran_everything()
+    public void Restored_replica_behaves_like_one_that_applied_the_whole_log()
     {
         var first = StartLedger(_spy);
         Run(first, 40);
@@ -39,7 +39,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     }
 
     [Fact]
-    public void Applies_that_come_during_a_restore_wait_in_order()
+    public void Entries_that_arrive_during_a_restore_are_applied_afterwards_in_order()
     {
         var first = StartLedger(_spy);
         Run(first, 20);
@@ -54,7 +54,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     }
 
     [Fact]
-    public void A_restore_overrides_the_one_before()
+    public void New_restore_supersedes_the_one_in_progress()
     {
         var first = StartLedger(_spy);
         Run(first, 10);
@@ -78,7 +78,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     }
 
     [Fact]
-    public void A_founding_of_no_bytes_is_the_state_that_the_constructor_made()
+    public void Empty_bootstrap_snapshot_restores_the_initial_state()
     {
         var replica = StartLedger(_spy);
         Run(replica, 3);
@@ -90,7 +90,7 @@ public sealed class SnapshotRestorerTests : MachineTest
 
     [Fact]
     [Hazard(39)]
-    public void A_damaged_snapshot_stops_the_machine_wherever_it_is_damaged()
+    public void Corruption_anywhere_in_a_snapshot_stops_the_state_machine()
     {
         var first = StartLedger(_spy);
         Run(first, 3);
@@ -109,7 +109,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     [InlineData(true)]
     [InlineData(false)]
     [Hazard(39)]
-    public void An_unreadable_snapshot_stops_the_machine_and_says_why_and_whether_it_is_damaged(bool isDamage)
+    public void Unreadable_snapshot_stops_the_state_machine_and_distinguishes_corruption(bool isDamage)
     {
         var replica = StartLedger(_spy);
         var at = new EntryId(new LogIndex(7), new Term(2));

@@ -14,13 +14,13 @@ public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
     [InlineData((3 * PieceBytes) + 1, 7)]
     [InlineData(3 * PieceBytes, 1000)]
     [InlineData(2345, 333)]
-    public void What_was_taken_is_read_back(int length, int pieceBytes)
+    public void Saved_snapshot_is_read_back(int length, int pieceBytes)
     {
         var store = Store();
         var bytes = Bytes(length);
         var meta = Meta(9);
-        var stored = Take(store, meta, bytes, pieceBytes);
-        Assert.Equal(Sealed(meta, bytes), stored);
+        var stored = SaveSnapshotBytes(store, meta, bytes, pieceBytes);
+        Assert.Equal(WithDigest(meta, bytes), stored);
         Assert.Equal(bytes, Read(store, stored));
 
         StopAndWait(store);
@@ -28,23 +28,23 @@ public abstract class SnapshotRoundTrip(string config) : SnapshotTest(config)
     }
 
     [Fact]
-    public void The_newest_of_two_with_one_index_is_read_back()
+    public void Newer_of_two_snapshots_at_one_index_is_read_back()
     {
         var store = Store();
-        var former = Take(store, Meta(9), Bytes(1000, 1));
-        var stored = Take(store, Meta(9), Bytes(500, 2));
+        var former = SaveSnapshotBytes(store, Meta(9), Bytes(1000, 1));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(500, 2));
         Assert.Equal(Bytes(500, 2), Read(store, stored));
-        Assert.Contains("belongs to another snapshot", ReadInVain(store, former), StringComparison.Ordinal);
+        Assert.Contains("belongs to another snapshot", ExpectReadFailure(store, former), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void What_is_older_than_the_one_to_keep_is_deleted()
+    public void Snapshots_older_than_the_retained_one_are_deleted()
     {
         var store = Store();
-        var old = Take(store, Meta(9), Bytes(60_000));
-        var kept = Take(store, Meta(10), Bytes(500));
+        var old = SaveSnapshotBytes(store, Meta(9), Bytes(60_000));
+        var kept = SaveSnapshotBytes(store, Meta(10), Bytes(500));
         store.Tell(new DeleteSnapshotsBelow(kept));
-        AwaitAssert(() => Assert.Contains("missing", ReadInVain(store, old), StringComparison.Ordinal));
+        AwaitAssert(() => Assert.Contains("missing", ExpectReadFailure(store, old), StringComparison.Ordinal));
         Assert.Equal(Bytes(500), Read(store, kept));
     }
 }

@@ -14,21 +14,21 @@ public sealed class SnapshotSaverTests : SnapshotTest
     [Fact]
     [Hazard(51)]
     [Hazard("54b")]
-    public void Pieces_of_one_size_are_written_one_at_a_time_and_the_manifest_last()
+    public void Fixed_size_pieces_are_written_one_at_a_time_and_the_manifest_last()
     {
-        Take(Store(), Meta(9), Bytes(1050));
-        var saves = Script.Calls.Where(call => call.Act == StoreAct.Save && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal)).ToList();
+        SaveSnapshotBytes(Store(), Meta(9), Bytes(1050));
+        var saves = Script.Calls.Where(call => call.Operation == StoreOperation.Save && call.PersistenceId.EndsWith(Nine, StringComparison.Ordinal)).ToList();
         var sizes = saves.Select(save => (save.Record as SnapshotPiece)?.Bytes.Length);
         Assert.Equal([.. Enumerable.Repeat<int?>(PieceBytes, 10), 50, null], sizes);
         Assert.IsType<SnapshotManifest>(saves[^1].Record);
         Assert.Equal(saves.Select(save => save.Number).Order(), saves.Select(save => save.Number));
 
         // The cleanup at startup, or the deletion of older snapshot lists, may run concurrently.
-        Assert.InRange(Script.MostUnderWay, 1, 2);
+        Assert.InRange(Script.MaxConcurrentCalls, 1, 2);
     }
 
     [Fact]
-    public void The_machine_goes_on_when_what_it_gave_is_stored()
+    public void Append_is_acknowledged_only_after_the_piece_is_stored()
     {
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
@@ -44,7 +44,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
     [Fact]
     [Hazard(39)]
     [Hazard("54b")]
-    public void A_crash_before_the_manifest_leaves_nothing_that_could_be_read_and_nothing_for_long()
+    public void Crash_before_the_manifest_leaves_no_readable_snapshot_and_its_pieces_are_cleaned_up()
     {
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
@@ -53,9 +53,9 @@ public sealed class SnapshotSaverTests : SnapshotTest
         StopAndWait(store);
         Assert.NotEmpty(Script.RowsOf(Nine));
 
-        Script.Rule = call => call.Act == StoreAct.DeleteUpTo ? StoreFault.Fails : StoreFault.None;
+        Script.Rule = call => call.Operation == StoreOperation.DeleteUpTo ? StoreFault.Fails : StoreFault.None;
         store = Store();
-        Assert.Contains("missing", ReadInVain(store, Sealed(Meta(9), Bytes(1000))), StringComparison.Ordinal);
+        Assert.Contains("missing", ExpectReadFailure(store, WithDigest(Meta(9), Bytes(1000))), StringComparison.Ordinal);
         StopAndWait(store);
 
         Script.Rule = _ => StoreFault.None;
@@ -70,14 +70,14 @@ public sealed class SnapshotSaverTests : SnapshotTest
     [InlineData(3)]
     [InlineData(-1)]
     [InlineData(-2)]
-    public void What_the_store_refuses_is_told_to_both_who_wait(int refused)
+    public void Save_failure_is_reported_to_the_replica_and_the_state_machine(int refused)
     {
         var seen = 0;
         Script.Rule = call => Matches(call) ? StoreFault.Fails : StoreFault.None;
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
-        AppendUntilTold(store, Bytes(1000));
-        Assert.Equal(Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>(told => Assert.Contains("the disk is full", told.Reason, StringComparison.Ordinal)).Id);
+        AppendUntilFailure(store, Bytes(1000));
+        Assert.Equal(Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>(failure => Assert.Contains("the disk is full", failure.Reason, StringComparison.Ordinal)).Id);
         Script.Rule = _ => StoreFault.None;
         AwaitAssert(() => Assert.DoesNotContain(Script.RowsOf(Nine), row => row.Snapshot is SnapshotManifest));
 
@@ -90,16 +90,16 @@ public sealed class SnapshotSaverTests : SnapshotTest
     }
 
     [Fact]
-    public void A_store_that_never_answers_is_given_up_and_what_lands_late_harms_nothing()
+    public void Save_times_out_and_its_late_completion_does_not_affect_a_newer_snapshot()
     {
-        var store = Store(settings: Impatient);
+        var store = Store(settings: ShortTimeout);
         Script.Rule = call => call.Record is SnapshotPiece { Bytes: var bytes } && bytes.Span.SequenceEqual(Bytes(PieceBytes, 1)) ? StoreFault.Held : StoreFault.None;
         store.Tell(new BeginSnapshot(Meta(9)));
         Machine.Send(store, new AppendSnapshot(Meta(9).Id, Bytes(PieceBytes, 1), IsLast: true));
         Machine.ExpectMsg<SnapshotNotStored>();
         Assert.Contains("not answered", Replica.ExpectMsg<SnapshotNotStored>().Reason, StringComparison.Ordinal);
 
-        var second = Take(store, Meta(9), Bytes(PieceBytes, 2));
+        var second = SaveSnapshotBytes(store, Meta(9), Bytes(PieceBytes, 2));
         var rows = Script.RowsOf(Nine).Count;
         Script.Release();
         AwaitCondition(() => Script.RowsOf(Nine).Count > rows);
@@ -109,7 +109,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
     }
 
     [Fact]
-    public void What_a_former_life_still_writes_is_not_taken_for_the_present()
+    public void Late_write_of_a_previous_incarnation_does_not_replace_the_current_snapshot_list()
     {
         var store = Store();
         Script.Rule = call => call.Record is SnapshotList ? StoreFault.Held : StoreFault.None;
@@ -121,19 +121,19 @@ public sealed class SnapshotSaverTests : SnapshotTest
 
         Script.Rule = _ => StoreFault.None;
         store = Store();
-        Take(store, Meta(10), Bytes(300));
+        SaveSnapshotBytes(store, Meta(10), Bytes(300));
         Script.Release();
         AwaitCondition(() => Script.RowsOf("-snaps").Any(row => ((SnapshotList)row.Snapshot).Snapshots.Any(known => known.Name.Index.Value == 9)));
         StopAndWait(store);
 
         store = Store();
-        store.Tell(new DeleteSnapshotsBelow(Take(store, Meta(11), Bytes(300))));
+        store.Tell(new DeleteSnapshotsBelow(SaveSnapshotBytes(store, Meta(11), Bytes(300))));
         AwaitAssert(() => Assert.Empty(Script.RowsOf("-snap-a1-10")));
     }
 
     [Fact]
     [Hazard("44a")]
-    public void A_manifest_that_was_confirmed_and_is_not_there_counts_for_nothing()
+    public void Acknowledged_manifest_that_cannot_be_read_back_fails_the_snapshot()
     {
         Script.Rule = call => call.Record is SnapshotManifest ? StoreFault.Loses : StoreFault.None;
         var store = Store();
@@ -144,7 +144,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void One_that_is_begun_takes_the_place_of_one_that_is_not_finished()
+    public void New_snapshot_replaces_an_unfinished_one()
     {
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
@@ -163,7 +163,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
     }
 
     [Fact]
-    public void One_that_the_machine_abandons_is_told_and_deleted()
+    public void Abandoned_snapshot_is_reported_and_deleted()
     {
         var store = Store();
         store.Tell(new BeginSnapshot(Meta(9)));
@@ -175,10 +175,10 @@ public sealed class SnapshotSaverTests : SnapshotTest
     }
 
     [Fact]
-    public void The_one_that_is_kept_is_never_overwritten()
+    public void Retained_snapshot_is_never_overwritten()
     {
         var store = Store();
-        var kept = Take(store, Meta(9), Bytes(300));
+        var kept = SaveSnapshotBytes(store, Meta(9), Bytes(300));
         store.Tell(new DeleteSnapshotsBelow(kept));
         store.Tell(new BeginSnapshot(Meta(9)));
         Assert.Equal(Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>().Id);
@@ -186,7 +186,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
     }
 
     /// <summary>Appends pieces until the store reports a failure or all pieces are sent.</summary>
-    private void AppendUntilTold(IActorRef store, byte[] bytes)
+    private void AppendUntilFailure(IActorRef store, byte[] bytes)
     {
         for (var offset = 0; offset < bytes.Length; offset += PieceBytes)
         {

@@ -18,16 +18,16 @@ public sealed class SnapshotSenderTests : SnapshotTest
     private readonly TestProbe _peer;
 
     /// <summary>Settings with a retry interval so long that nothing is resent, however slowly a test runs.</summary>
-    private static readonly GroupSettings NothingAgain = Settings with { SnapshotRetryInterval = TimeSpan.FromMinutes(1) };
+    private static readonly GroupSettings NoResend = Settings with { SnapshotRetryInterval = TimeSpan.FromMinutes(1) };
 
     public SnapshotSenderTests() => _peer = CreateTestProbe("peer");
 
     [Fact]
     [Hazard(52)]
-    public void No_more_than_the_window_is_on_its_way_and_it_is_sent_again()
+    public void Unacknowledged_chunks_are_limited_to_the_window_and_resent()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(1000));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         Assert.Equal([0L, 100, 200, 300], Offsets(4));
 
@@ -38,10 +38,10 @@ public sealed class SnapshotSenderTests : SnapshotTest
     }
 
     [Fact]
-    public void Chunks_carry_what_they_should()
+    public void Chunks_carry_the_transfer_id_offset_and_bytes()
     {
-        var store = Store(settings: NothingAgain);
-        var stored = Take(store, Meta(9), Bytes(250));
+        var store = Store(settings: NoResend);
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(250));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         for (var offset = 0; offset < 250; offset += 100)
         {
@@ -56,11 +56,11 @@ public sealed class SnapshotSenderTests : SnapshotTest
     }
 
     [Fact]
-    public void Peers_are_served_each_at_its_own_pace()
+    public void Transfers_to_different_peers_are_independent()
     {
-        var store = Store(settings: NothingAgain);
+        var store = Store(settings: NoResend);
         var other = CreateTestProbe();
-        var stored = Take(store, Meta(9), Bytes(250));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(250));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         store.Tell(new SendSnapshotTo(Member(3), other.Ref, stored));
         Assert.Equal([0L, 100, 200], Offsets(3));
@@ -72,19 +72,19 @@ public sealed class SnapshotSenderTests : SnapshotTest
     }
 
     [Fact]
-    public void A_peer_that_is_silent_for_too_long_has_ended_it()
+    public void Transfer_fails_if_the_peer_does_not_respond_in_time()
     {
         var store = Store(settings: Settings with { Raft = new RaftOptions { SnapshotTransferTimeout = TimeSpan.FromMilliseconds(300) } });
-        var stored = Take(store, Meta(9), Bytes(1000));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         Replica.ExpectMsg(new SnapshotSent(Member(2).Member, stored.Transfer, false));
     }
 
     [Fact]
-    public void What_is_not_meant_for_this_transfer_moves_nothing()
+    public void Acknowledgements_that_do_not_match_the_transfer_are_ignored()
     {
-        var store = Store(settings: NothingAgain);
-        var stored = Take(store, Meta(9), Bytes(1000));
+        var store = Store(settings: NoResend);
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         Offsets(4);
         Acknowledge(store, stored.Transfer with { Digest = 1 }, 1000);
@@ -99,10 +99,10 @@ public sealed class SnapshotSenderTests : SnapshotTest
     }
 
     [Fact]
-    public void What_is_cancelled_is_neither_sent_nor_told_of()
+    public void Canceled_transfer_is_neither_continued_nor_reported()
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(1000));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
         Offsets(4);
         store.Tell(new CancelSnapshotTo(Member(2), stored.Transfer));
@@ -115,12 +115,12 @@ public sealed class SnapshotSenderTests : SnapshotTest
     [Hazard(44)]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_snapshot_that_is_damaged_or_missing_is_not_sent(bool isMissing)
+    public void Corrupt_or_missing_snapshot_is_not_sent(bool isMissing)
     {
         var store = Store();
-        var stored = Take(store, Meta(9), Bytes(1000));
+        var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         if (isMissing)
-            stored = Sealed(Meta(8), Bytes(10));
+            stored = WithDigest(Meta(8), Bytes(10));
         else
             Script.Replace(Script.RowsOf("-snap-a1-9")[1], new SnapshotPiece(Bytes(100, 2)));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));

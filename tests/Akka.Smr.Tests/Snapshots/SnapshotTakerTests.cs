@@ -14,7 +14,7 @@ public sealed class SnapshotTakerTests : MachineTest
     private readonly Spy _spy = new();
 
     [Fact]
-    public void A_snapshot_shows_the_state_as_of_its_index_whatever_is_applied_meanwhile()
+    public void Snapshot_reflects_its_index_despite_entries_applied_during_the_capture()
     {
         var first = StartLedger(_spy);
         Run(first, 40);
@@ -34,15 +34,15 @@ public sealed class SnapshotTakerTests : MachineTest
     }
 
     [Fact]
-    public void No_more_than_a_piece_is_made_before_the_store_has_taken_the_last()
+    public void Next_piece_is_not_produced_until_the_store_accepts_the_previous_one()
     {
         var replica = StartLedger(_spy);
         Run(replica, 100);
-        var before = _spy.PartsTaken;
+        var before = _spy.PartsSaved;
         replica.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), replica.Probe.Ref));
         replica.Probe.ExpectMsg<AppendSnapshot>();
         replica.Digest();
-        Assert.InRange(_spy.PartsTaken - before, 1, 3);
+        Assert.InRange(_spy.PartsSaved - before, 1, 3);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class SnapshotTakerTests : MachineTest
     }
 
     [Fact]
-    public void A_snapshot_of_another_index_than_the_present_one_is_not_taken()
+    public void Snapshot_request_for_an_earlier_index_is_abandoned()
     {
         var replica = StartLedger(_spy);
         Run(replica, 2);
@@ -72,7 +72,7 @@ public sealed class SnapshotTakerTests : MachineTest
     }
 
     [Fact]
-    public void A_state_that_cannot_be_taken_spoils_its_snapshot_alone()
+    public void Exception_during_a_capture_fails_only_the_snapshot()
     {
         var replica = Start(Props.Create(() => new Unsteady()));
         replica.Apply(Script.Command(new Add("a", 1)));
@@ -84,7 +84,7 @@ public sealed class SnapshotTakerTests : MachineTest
     }
 
     [Fact]
-    public void One_object_is_a_snapshot_as_well()
+    public void Single_object_snapshot_round_trips()
     {
         var first = Start(Props.Create(() => new Unsteady(true)));
         first.Apply(Script.Command(new Add("a", 41)));

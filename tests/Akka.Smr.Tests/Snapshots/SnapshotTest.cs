@@ -65,7 +65,7 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
     /// Settings with a short timeout, for tests of a store that never answers. Other tests use a long one, so that a slow machine is not
     /// mistaken for a hanging store.
     /// </summary>
-    private protected static GroupSettings Impatient { get; } = Settings with { JournalWriteTimeout = TimeSpan.FromMilliseconds(300) };
+    private protected static GroupSettings ShortTimeout { get; } = Settings with { JournalWriteTimeout = TimeSpan.FromMilliseconds(300) };
 
     private protected static Identity Member(long number) => new(new MemberId(number), new StorageId(0xA0 + number));
 
@@ -86,12 +86,12 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
         return bytes;
     }
 
-    private protected static SnapshotMeta Sealed(SnapshotMeta meta, byte[] bytes) => meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
+    private protected static SnapshotMeta WithDigest(SnapshotMeta meta, byte[] bytes) => meta with { Length = bytes.Length, Digest = SnapshotDigest.Of(bytes) };
 
     private protected IActorRef Store(long member = 1, GroupSettings? settings = null, TestProbe? replica = null)
     {
         var own = (settings ?? Settings) with { NodeName = $"n{member}" };
-        return Sys.ActorOf(Foster.Props(SnapshotsActor.Props(own, Group, Member(member)), (replica ?? Replica).Ref));
+        return Sys.ActorOf(ForwardingParent.Props(SnapshotsActor.Props(own, Group, Member(member)), (replica ?? Replica).Ref));
     }
 
     private protected void StopAndWait(IActorRef store)
@@ -102,7 +102,7 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Saves a snapshot in pieces of the given size and returns its stored metadata.</summary>
-    private protected SnapshotMeta Take(IActorRef store, SnapshotMeta meta, byte[] bytes, int pieceBytes = PieceBytes, TestProbe? replica = null)
+    private protected SnapshotMeta SaveSnapshotBytes(IActorRef store, SnapshotMeta meta, byte[] bytes, int pieceBytes = PieceBytes, TestProbe? replica = null)
     {
         store.Tell(new BeginSnapshot(meta), Machine.Ref);
         Append(store, meta, bytes, pieceBytes);
@@ -140,11 +140,11 @@ public abstract class SnapshotTest : Akka.TestKit.Xunit2.TestKit
     }
 
     /// <summary>Expects a read to fail and returns the reason.</summary>
-    private protected string ReadInVain(IActorRef store, SnapshotMeta meta, int piece = 0, bool isDamage = true)
+    private protected string ExpectReadFailure(IActorRef store, SnapshotMeta meta, int piece = 0, bool isDamage = true)
     {
         Machine.Send(store, new ReadSnapshot(meta, piece));
         var failure = Machine.ExpectMsg<SnapshotUnreadable>().Failure;
-        Assert.Equal(isDamage, failure.IsDamage);
+        Assert.Equal(isDamage, failure.IsCorrupt);
         return failure.Reason;
     }
 

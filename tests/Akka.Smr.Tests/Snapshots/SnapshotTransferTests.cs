@@ -25,27 +25,27 @@ public sealed class SnapshotTransferTests : SnapshotTest
     [InlineData(4, 250, 100)]
     [InlineData(5, 100, 64)]
     [InlineData(6, 77, 100)]
-    public void A_wire_that_loses_doubles_and_reorders_brings_it_all_the_same(int seed, int senderPieceBytes, int receiverPieceBytes)
+    public void Transfer_completes_despite_lost_duplicated_and_reordered_messages(int seed, int senderPieceBytes, int receiverPieceBytes)
     {
         var settings = Settings with { SnapshotRetryInterval = TimeSpan.FromMilliseconds(20) };
         var leader = Store(1, settings with { SnapshotChunkBytes = senderPieceBytes });
         var follower = Store(2, settings with { SnapshotChunkBytes = receiverPieceBytes }, _follower);
         var counts = new RelayCounts();
-        var stored = Take(leader, Meta(9), Bytes(3333, seed));
+        var stored = SaveSnapshotBytes(leader, Meta(9), Bytes(3333, seed));
         Transfer(leader, follower, stored, Relay(leader, follower, seed, 40, counts));
         Replica.ExpectMsg(new SnapshotSent(Member(2).Member, stored.Transfer, true));
         Assert.Equal(Bytes(3333, seed), Read(follower, stored));
         Assert.True(counts.Chunks > 3333 / senderPieceBytes, "Nothing was ever sent again: the wire was too good.");
-        Assert.InRange(counts.MostBytesUnderWay, 1, 4 * senderPieceBytes);
+        Assert.InRange(counts.MaxBytesInFlight, 1, 4 * senderPieceBytes);
     }
 
     [Fact]
     [Hazard(36)]
-    public void A_new_leader_of_other_settings_brings_the_rest()
+    public void New_leader_with_another_chunk_size_completes_the_transfer()
     {
         var first = Store(1);
         var follower = Store(2, replica: _follower);
-        var stored = Take(first, Meta(9), Bytes(3333));
+        var stored = SaveSnapshotBytes(first, Meta(9), Bytes(3333));
 
         // The second leader receives the snapshot from the first.
         var third = CreateTestProbe();
@@ -68,17 +68,17 @@ public sealed class SnapshotTransferTests : SnapshotTest
 
     [Fact]
     [Hazard(36)]
-    public void Of_two_in_quick_succession_the_second_is_staged()
+    public void Second_of_two_consecutive_transfers_is_staged()
     {
         var leader = Store(1);
         var follower = Store(2, replica: _follower);
-        var old = Take(leader, Meta(9), Bytes(3333));
+        var old = SaveSnapshotBytes(leader, Meta(9), Bytes(3333));
         Script.Rule = call => IsTwelfthOfFollower(call) ? StoreFault.Held : StoreFault.None;
         var relay = Relay(leader, follower, 1, 0, new RelayCounts());
         follower.Tell(new StageSnapshotFrom(Member(1), old));
         leader.Tell(new SendSnapshotTo(Member(2), relay, old));
         AwaitCondition(() => Script.Calls.Any(IsTwelfthOfFollower));
-        var stored = Take(leader, Meta(12), Bytes(2222, 2));
+        var stored = SaveSnapshotBytes(leader, Meta(12), Bytes(2222, 2));
         leader.Tell(new CancelSnapshotTo(Member(2), old.Transfer));
         leader.Tell(new DeleteSnapshotsBelow(stored));
         follower.Tell(new StageSnapshotFrom(Member(1), stored));
@@ -94,13 +94,13 @@ public sealed class SnapshotTransferTests : SnapshotTest
 
     [Fact]
     [Hazard(43)]
-    public void A_store_that_fails_in_the_middle_delays_it_only()
+    public void Store_failure_during_a_transfer_only_delays_it()
     {
         var leader = Store(1);
         var follower = Store(2, replica: _follower);
-        var stored = Take(leader, Meta(9), Bytes(3333));
+        var stored = SaveSnapshotBytes(leader, Meta(9), Bytes(3333));
         var failures = 0;
-        Script.Rule = call => call is { Act: StoreAct.Save, Record: SnapshotPiece } && SnapshotNumbers.PiecesBelow(call.Number) == 20 && failures++ < 2
+        Script.Rule = call => call is { Operation: StoreOperation.Save, Record: SnapshotPiece } && SnapshotNumbers.PiecesBelow(call.Number) == 20 && failures++ < 2
             ? StoreFault.Fails
             : StoreFault.None;
         Transfer(leader, follower, stored, Relay(leader, follower, 1, 10, new RelayCounts()));
@@ -111,7 +111,7 @@ public sealed class SnapshotTransferTests : SnapshotTest
 
     [Fact]
     [Hazard(52)]
-    public void Fifty_megabytes_pass_with_no_more_than_the_window_on_the_way()
+    public void Fifty_megabytes_are_transferred_with_at_most_one_window_in_flight()
     {
         const int PieceSize = 64 * 1024;
         const int Length = 50 << 20;
@@ -120,14 +120,14 @@ public sealed class SnapshotTransferTests : SnapshotTest
         var follower = Store(2, settings, _follower);
         var bytes = Bytes(Length);
         var counts = new RelayCounts();
-        var stored = Take(leader, Meta(9), bytes, pieceBytes: PieceSize);
+        var stored = SaveSnapshotBytes(leader, Meta(9), bytes, pieceBytes: PieceSize);
         Transfer(leader, follower, stored, Relay(leader, follower, 1, 0, counts));
         Replica.ExpectMsg(new SnapshotSent(Member(2).Member, stored.Transfer, true), TimeSpan.FromSeconds(60));
         Assert.Equal(Length / PieceSize, counts.Chunks);
-        Assert.InRange(counts.MostBytesUnderWay, PieceSize, 8L * PieceSize);
+        Assert.InRange(counts.MaxBytesInFlight, PieceSize, 8L * PieceSize);
 
         // One read on the leader and one write on the follower, plus their cleanups at startup.
-        Assert.InRange(Script.MostUnderWay, 1, 4);
+        Assert.InRange(Script.MaxConcurrentCalls, 1, 4);
         Assert.Equal(SnapshotDigest.Of(bytes), SnapshotDigest.Of(Read(follower, stored)));
     }
 
@@ -141,6 +141,6 @@ public sealed class SnapshotTransferTests : SnapshotTest
         (staged ?? _follower).ExpectMsg(new SnapshotStagedHere(stored.Transfer), TimeSpan.FromSeconds(60));
     }
 
-    private IActorRef Relay(IActorRef leader, IActorRef follower, int seed, int troublePercent, RelayCounts counts) =>
-        Sys.ActorOf(Snapshots.Relay.Props(leader, follower, seed, troublePercent, counts));
+    private IActorRef Relay(IActorRef leader, IActorRef follower, int seed, int faultPercent, RelayCounts counts) =>
+        Sys.ActorOf(Snapshots.Relay.Props(leader, follower, seed, faultPercent, counts));
 }

@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>The kind of a snapshot store operation.</summary>
-internal enum StoreAct
+internal enum StoreOperation
 {
     Load,
     Save,
@@ -14,7 +14,7 @@ internal enum StoreAct
 }
 
 /// <summary>One call to the store. <paramref name="Number"/> is the highest sequence number that it covers.</summary>
-internal sealed record StoreCall(StoreAct Act, string PersistenceId, long Number, object? Record);
+internal sealed record StoreCall(StoreOperation Operation, string PersistenceId, long Number, object? Record);
 
 /// <summary>A fault to inject into a call.</summary>
 internal enum StoreFault
@@ -28,7 +28,7 @@ internal enum StoreFault
     Garbles,
 
     /// <summary>The store finds its own file corrupt.</summary>
-    FindsDamage,
+    FindsCorruption,
 
     /// <summary>The call never completes and has no effect.</summary>
     Hangs,
@@ -50,7 +50,7 @@ internal sealed class StoreScript : IExtension
     private readonly List<StoreCall> _calls = [];
     private List<TaskCompletionSource> _held = [];
     private Func<StoreCall, StoreFault> _rule = static _ => StoreFault.None;
-    private int _underWay;
+    private int _inProgress;
 
     /// <summary>Chooses the fault for each call. Runs on the store's thread.</summary>
     public Func<StoreCall, StoreFault> Rule
@@ -62,7 +62,7 @@ internal sealed class StoreScript : IExtension
     public IReadOnlyList<StoreCall> Calls => Locked(() => (IReadOnlyList<StoreCall>)[.. _calls]);
 
     /// <summary>The maximum number of calls that were in progress at the same time.</summary>
-    public int MostUnderWay { get; private set; }
+    public int MaxConcurrentCalls { get; private set; }
 
     /// <summary>The stored rows, ordered by persistence id and sequence number.</summary>
     public IReadOnlyList<SelectedSnapshot> Rows => Locked(() => (IReadOnlyList<SelectedSnapshot>)[.. _rows.Values]);
@@ -107,12 +107,12 @@ internal sealed class StoreScript : IExtension
         await Task.Yield();
         return Locked(() =>
         {
-            _underWay--;
+            _inProgress--;
             return fault switch
             {
                 StoreFault.Fails => throw new IOException("the disk is full"),
                 StoreFault.Garbles => throw new InvalidOperationException("the row", new CorruptBytesException("the bytes are malformed")),
-                StoreFault.FindsDamage => throw new InvalidDataException("the file is malformed"),
+                StoreFault.FindsCorruption => throw new InvalidDataException("the file is malformed"),
                 StoreFault.Loses => nothing,
                 _ => work(_rows),
             };
@@ -122,15 +122,15 @@ internal sealed class StoreScript : IExtension
     private (StoreFault Fault, TaskCompletionSource? Released) Begin(StoreCall call)
     {
         _calls.Add(call);
-        MostUnderWay = Math.Max(MostUnderWay, ++_underWay);
+        MaxConcurrentCalls = Math.Max(MaxConcurrentCalls, ++_inProgress);
         var fault = _rule(call);
         if (fault is not (StoreFault.Hangs or StoreFault.Held))
             return (fault, null);
-        _underWay--;
+        _inProgress--;
         var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (fault == StoreFault.Held)
         {
-            _underWay++;
+            _inProgress++;
             _held.Add(released);
         }
 

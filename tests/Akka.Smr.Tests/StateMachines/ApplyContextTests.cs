@@ -9,20 +9,20 @@ namespace Akka.Smr.Tests.StateMachines;
 [Hazard(59)]
 public sealed class ApplyContextTests : MachineTest
 {
-    private readonly Props _witness = Props.Create(() => new Observer());
+    private readonly Props _observer = Props.Create(() => new Observer());
 
     [Fact]
     public void A_handler_sees_index_term_and_both_times_of_its_entry()
     {
         Script.Term = 3;
         Script.ClusterTime = TimeSpan.FromSeconds(90);
-        Assert.Equal("1 3 00:01:30 2026-01-01T00:01:30.0000000+00:00", Start(_witness).Reply(Script.Command(new Misuse("times"))));
+        Assert.Equal("1 3 00:01:30 2026-01-01T00:01:30.0000000+00:00", Start(_observer).Reply(Script.Command(new Misuse("times"))));
     }
 
     [Fact]
-    public void A_query_sees_those_of_the_last_entry()
+    public void Query_sees_the_index_term_and_times_of_the_last_entry()
     {
-        var replica = Start(_witness);
+        var replica = Start(_observer);
         Script.Term = 3;
         Script.ClusterTime = TimeSpan.FromSeconds(90);
         replica.Apply(Script.Noop(), Script.Noop());
@@ -30,26 +30,26 @@ public sealed class ApplyContextTests : MachineTest
     }
 
     [Fact]
-    public void Chance_is_the_same_on_every_replica_and_another_in_every_entry()
+    public void Random_numbers_are_equal_across_replicas_and_differ_between_entries()
     {
         var first = Script.Command(new Misuse("chance"));
         var second = Script.Command(new Misuse("chance"));
-        var here = Start(_witness).Apply(first, second).Select(outcome => Decode(outcome)).ToArray();
-        var there = Start(_witness).Apply(first, second).Select(outcome => Decode(outcome)).ToArray();
+        var here = Start(_observer).Apply(first, second).Select(outcome => Decode(outcome)).ToArray();
+        var there = Start(_observer).Apply(first, second).Select(outcome => Decode(outcome)).ToArray();
         Assert.Equal(here, there);
         Assert.NotEqual(here[0], here[1]);
     }
 
     [Fact]
-    public void Chance_is_drawn_in_commands_only()
+    public void Random_numbers_are_unavailable_in_queries()
     {
-        var outcome = Start(_witness).Ask(new Get("chance"));
+        var outcome = Start(_observer).Ask(new Get("chance"));
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
         Assert.Contains("Generate them in a command", Text(outcome), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Numbers_never_change_from_version_to_version()
+    public void Random_sequence_is_stable_across_versions()
     {
         var random = new ReplicatedRandom(1, 2, 3);
         Assert.Equal([8362582858855705859UL, 15962466024085613382UL, 12715713896864878112UL], [random.NextUInt64(), random.NextUInt64(), random.NextUInt64()]);
@@ -63,7 +63,7 @@ public sealed class ApplyContextTests : MachineTest
     }
 
     [Fact]
-    public void Numbers_lie_in_their_range_and_reach_all_of_it()
+    public void Random_numbers_stay_within_and_cover_their_range()
     {
         var random = new ReplicatedRandom(1, 1, 1);
         var seen = new SortedSet<int>();
@@ -78,7 +78,7 @@ public sealed class ApplyContextTests : MachineTest
     [Fact]
     public void A_new_guid_is_of_version_four()
     {
-        var guid = Guid.Parse((string)Start(_witness).Reply(Script.Command(new Misuse("guid")))!);
+        var guid = Guid.Parse((string)Start(_observer).Reply(Script.Command(new Misuse("guid")))!);
         Assert.Equal(4, guid.Version);
         Assert.InRange(guid.Variant, 8, 11);
     }

@@ -14,7 +14,7 @@ public sealed class ApplyTests : MachineTest
     public ApplyTests() => _replica = StartLedger();
 
     [Fact]
-    public void A_machine_says_what_it_handles_in_the_order_of_declaration()
+    public void Handled_types_are_reported_in_declaration_order()
     {
         var other = Create(Props.Create(() => new Ledger(new Spy())));
         other.Tell(new StartMachine(Settings));
@@ -34,7 +34,7 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void Outcomes_that_nobody_waits_for_are_not_collected()
+    public void Outcomes_are_not_collected_unless_replies_are_wanted()
     {
         _replica.Tell(new ApplyEntries(new[] { Script.Command(new Add("a", 1)) }, WantReplies: false));
         var applied = _replica.Probe.ExpectMsg<EntriesApplied>();
@@ -44,7 +44,7 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void A_gap_stops_the_machine()
+    public void Gap_in_the_log_stops_the_state_machine()
     {
         Script.Noop();
         _replica.Tell(new ApplyEntries(new[] { Script.Noop() }, WantReplies: true));
@@ -54,7 +54,7 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void An_entry_that_comes_twice_stops_the_machine()
+    public void Duplicate_entry_stops_the_state_machine()
     {
         var entry = Script.Command(new Add("a", 1));
         _replica.Apply(entry);
@@ -63,14 +63,14 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void An_entry_without_its_bytes_stops_the_machine()
+    public void Entry_without_its_payload_stops_the_state_machine()
     {
         _replica.Tell(new ApplyEntries(new[] { Script.Command(new Add("a", 1)).Stripped() }, WantReplies: true));
         Assert.Contains("without its bytes", _replica.ExpectFailed().Cause.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_failed_machine_does_nothing_more()
+    public void Failed_state_machine_ignores_further_messages()
     {
         Script.Noop();
         _replica.Tell(new ApplyEntries(new[] { Script.Noop() }, WantReplies: true));
@@ -82,7 +82,7 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void Queries_see_the_present_state_and_its_index()
+    public void Query_sees_the_current_state_and_its_index()
     {
         _replica.Apply(Script.Command(new Add("a", 5)), Script.Noop());
         var outcome = _replica.Ask(new Get("a"));
@@ -91,7 +91,7 @@ public sealed class ApplyTests : MachineTest
     }
 
     [Fact]
-    public void A_query_that_throws_fails_alone()
+    public void Query_that_throws_does_not_affect_the_state()
     {
         _replica.Apply(Script.Command(new Add("a", 5)));
         var outcome = _replica.Ask(new GetBroken());
@@ -102,9 +102,9 @@ public sealed class ApplyTests : MachineTest
 
     [Fact]
     [Hazard(58)]
-    public void Hostile_payloads_are_invalid_and_harm_nothing()
+    public void Malformed_payloads_are_invalid_and_change_nothing()
     {
-        Entry[] hostile =
+        Entry[] malformed =
         [
             Script.Write(EntryKind.Command, []),
             Script.Write(EntryKind.Command, [1, 2, 3]),
@@ -119,7 +119,7 @@ public sealed class ApplyTests : MachineTest
             Script.InSession("", 1, new Add("a", 1)),
             Script.InSession("s", -1, new Add("a", 1)),
         ];
-        var outcomes = _replica.Apply(hostile);
+        var outcomes = _replica.Apply(malformed);
         Assert.All(outcomes, outcome => Assert.Equal(ReplyKind.Invalid, outcome.Kind));
         Assert.All(outcomes, outcome => Assert.NotEmpty(Text(outcome)));
         Assert.Equal(new Sum(1), _replica.Reply(Script.Command(new Add("a", 1))));
@@ -127,7 +127,7 @@ public sealed class ApplyTests : MachineTest
 
     [Fact]
     [Hazard(58)]
-    public void A_hostile_query_is_invalid()
+    public void Unhandled_query_is_invalid()
     {
         Assert.Equal(ReplyKind.Invalid, _replica.Ask(new Add("a", 1)).Kind);
         Assert.Equal(ReplyKind.Invalid, _replica.Ask("a string is no query").Kind);

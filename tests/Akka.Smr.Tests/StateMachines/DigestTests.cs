@@ -12,7 +12,7 @@ namespace Akka.Smr.Tests.StateMachines;
 public sealed class DigestTests : MachineTest
 {
     [Fact]
-    public void A_digest_does_not_depend_on_how_entries_came_in_batches()
+    public void Digest_does_not_depend_on_entry_batching()
     {
         Entry[] entries = [.. Enumerable.Range(0, 500).Select(i => Script.Command(i % 50 == 3 ? new Break("a") : new Add($"key-{i % 7}", i)))];
         var one = StartLedger();
@@ -27,7 +27,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void One_reply_that_differs_makes_the_digest_differ_for_ever()
+    public void One_differing_reply_changes_the_digest_chain_permanently()
     {
         var entries = Enumerable.Range(0, 200).Select(i => i == 5 ? Script.Command(new Misuse("")) : Script.Command(new Add("a", i))).ToArray();
         var here = StartLedger(new Spy { Act = _ => new Sum(1) });
@@ -42,7 +42,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void The_words_of_an_exception_are_no_part_of_the_digest()
+    public void Exception_message_is_not_part_of_the_digest()
     {
         var entry = Script.Command(new Misuse(""));
         var here = StartLedger(new Spy { Act = _ => throw new InvalidOperationException("in one language") });
@@ -54,7 +54,7 @@ public sealed class DigestTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void Sessions_that_end_sooner_on_one_member_make_its_digest_differ_while_the_rest_is_equal()
+    public void Different_session_expiry_changes_only_the_session_digest()
     {
         Entry[] entries = [Script.OpenSession(), Script.InSession("s", 1, new Add("a", 1))];
         var here = StartLedger();
@@ -76,7 +76,7 @@ public sealed class DigestTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void A_table_of_many_sessions_has_one_digest_however_it_came_about()
+    public void Restored_session_table_has_the_same_digest_as_the_original()
     {
         var first = StartLedger();
         for (var i = 0; i < 300; i++)
@@ -94,7 +94,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void The_replica_is_told_the_digest_at_every_multiple_of_the_interval()
+    public void Digest_is_reported_at_every_multiple_of_the_interval()
     {
         Settings = Settings with { DigestIntervalEntries = 3 };
         var replica = StartLedger();
@@ -111,7 +111,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void The_chain_never_changes_from_version_to_version()
+    public void Digest_chain_is_stable_across_versions()
     {
         var chain = new DigestChain();
         Assert.Equal("66687AADF862BD776C8FC18B8E9F8E20089714856EE233B3902A591D0D5F2925", Convert.ToHexString(chain.Digest()));
@@ -121,7 +121,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void A_saved_chain_goes_on_as_the_first_would()
+    public void Loaded_digest_chain_continues_like_the_original()
     {
         var chain = new DigestChain();
         for (var i = 1; i <= 300; i++)
@@ -139,9 +139,9 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void A_state_that_cannot_be_written_has_the_chain_alone()
+    public void Digest_has_only_the_chain_if_the_state_digest_throws()
     {
-        var replica = Start(Props.Create(() => new Illegible()));
+        var replica = Start(Props.Create(() => new FailingDigestMachine()));
         var digest = replica.Digest();
         Assert.Null(digest.State);
         Assert.NotEmpty(digest.Chain);
@@ -149,7 +149,7 @@ public sealed class DigestTests : MachineTest
     }
 
     [Fact]
-    public void Null_has_a_form_of_its_own()
+    public void Null_payload_has_its_own_encoding()
     {
         Assert.Null(UserPayload.Decode(Sys.Serialization, UserPayload.Encode(Sys.Serialization, null)));
         Assert.Single(UserPayload.Encode(Sys.Serialization, null));
@@ -157,9 +157,9 @@ public sealed class DigestTests : MachineTest
         Assert.Throws<InvalidDataException>(() => UserPayload.Decode(Sys.Serialization, new byte[] { 0, 0 }));
     }
 
-    private sealed class Illegible : StateMachineActor
+    private sealed class FailingDigestMachine : StateMachineActor
     {
-        public Illegible()
+        public FailingDigestMachine()
         {
             Command<Add>(_ => null);
             Snapshot(() => new Sum(0), _ => { });

@@ -19,29 +19,29 @@ public sealed class EquivalenceTests : MachineTest
     [InlineData(4, 300, 1000)]
     [InlineData(5, 0, 1 << 20)]
     [InlineData(6, 0, 1000)]
-    public void Snapshots_restarts_and_rollbacks_leave_no_trace(long seed, int rollbackCheckpointBytes, int maxReplyBytes)
+    public void Snapshots_restarts_and_rollbacks_do_not_change_outcomes_or_digests(long seed, int rollbackCheckpointBytes, int maxReplyBytes)
     {
         Settings = Settings with { Sessions = Settings.Sessions with { MaxReplyBytes = maxReplyBytes } };
-        var straight = StartLedger();
+        var baseline = StartLedger();
         Settings = Settings with { RollbackCheckpointBytes = rollbackCheckpointBytes, RollbackLogBytes = 2000 };
-        var winding = StartLedger();
-        var chance = new ReplicatedRandom(seed, 0, 0);
+        var restarting = StartLedger();
+        var random = new ReplicatedRandom(seed, 0, 0);
         var stored = new Stored(this);
         for (var round = 0; round < 60; round++)
         {
-            Entry[] batch = [.. Enumerable.Range(0, chance.Next(1, 6)).Select(_ => Any(chance))];
-            var expected = straight.Apply(batch);
-            winding.Tell(new ApplyEntries(batch, WantReplies: true));
-            var actual = stored.ServeUntilApplied(winding).Outcomes.ToArray();
+            Entry[] batch = [.. Enumerable.Range(0, random.Next(1, 6)).Select(_ => RandomEntry(random))];
+            var expected = baseline.Apply(batch);
+            restarting.Tell(new ApplyEntries(batch, WantReplies: true));
+            var actual = stored.ServeUntilApplied(restarting).Outcomes.ToArray();
             Assert.Equal(
                 expected.Select(outcome => (outcome.Kind, outcome.At, Convert.ToHexString(outcome.Payload.Span))),
                 actual.Select(outcome => (outcome.Kind, outcome.At, Convert.ToHexString(outcome.Payload.Span))));
-            Assert.Equal(straight.Digest(), winding.Digest());
+            Assert.Equal(baseline.Digest(), restarting.Digest());
 
-            if (chance.Next(5) == 0)
-                stored.Take(winding, Script.All[^1].Id);
-            if (chance.Next(10) == 0 && stored.Pieces.Count > 0)
-                winding = Restart(winding, stored);
+            if (random.Next(5) == 0)
+                stored.Save(restarting, Script.All[^1].Id);
+            if (random.Next(10) == 0 && stored.Pieces.Count > 0)
+                restarting = Restart(restarting, stored);
         }
     }
 
@@ -60,19 +60,19 @@ public sealed class EquivalenceTests : MachineTest
         return restarted;
     }
 
-    private Entry Any(ReplicatedRandom chance)
+    private Entry RandomEntry(ReplicatedRandom random)
     {
-        Script.ClusterTime += TimeSpan.FromMinutes(chance.Next(10) == 0 ? 40 : 1);
-        var key = string.Create(CultureInfo.InvariantCulture, $"key-{chance.Next(20)}");
-        return chance.Next(8) switch
+        Script.ClusterTime += TimeSpan.FromMinutes(random.Next(10) == 0 ? 40 : 1);
+        var key = string.Create(CultureInfo.InvariantCulture, $"key-{random.Next(20)}");
+        return random.Next(8) switch
         {
             0 => Script.Command(new Break(key)),
-            1 => Script.InSession(key, 1 + chance.Next(3), new Break(key)),
-            2 => Script.InSession(key, 1 + chance.Next(3), new Add(key, 1)),
+            1 => Script.InSession(key, 1 + random.Next(3), new Break(key)),
+            2 => Script.InSession(key, 1 + random.Next(3), new Add(key, 1)),
             3 => Script.OpenSession(),
-            4 => Script.CloseSession(1 + chance.Next((int)Script.Last + 1)),
+            4 => Script.CloseSession(1 + random.Next((int)Script.Last + 1)),
             5 => Script.Write(EntryKind.Command, [9, 9]),
-            _ => Script.Command(new Add(key, chance.Next(1000))),
+            _ => Script.Command(new Add(key, random.Next(1000))),
         };
     }
 
@@ -83,7 +83,7 @@ public sealed class EquivalenceTests : MachineTest
 
         public List<byte[]> Pieces { get; private set; } = [];
 
-        public void Take(Replica replica, EntryId at)
+        public void Save(Replica replica, EntryId at)
         {
             if (at == At)
                 return;

@@ -29,11 +29,11 @@ internal sealed class Spy
 {
     public int Commands { get; set; }
 
-    public int Takes { get; set; }
+    public int Snapshots { get; set; }
 
     public int Clears { get; set; }
 
-    public int PartsTaken { get; set; }
+    public int PartsSaved { get; set; }
 
     /// <summary>The handler of <see cref="Misuse"/>.</summary>
     public Func<string, object?> Act { get; set; } = _ => null;
@@ -55,7 +55,7 @@ internal sealed class Ledger : StateMachineActor
         Command<Misuse>(command => _spy.Act(command.What));
         Query<Get>(query => new Sum(_sums.GetValueOrDefault(query.Key)));
         Query<GetBroken>(_ => throw new InvalidOperationException("the query is broken"));
-        Snapshot(Take, Clear, part => _sums = _sums.SetItem(part.Key, part.Value));
+        Snapshot(SaveParts, Clear, part => _sums = _sums.SetItem(part.Key, part.Value));
         Digest(Write);
     }
 
@@ -73,12 +73,12 @@ internal sealed class Ledger : StateMachineActor
         throw new InvalidOperationException($"{command.Key} is broken");
     }
 
-    private IEnumerable<Account> Take()
+    private IEnumerable<Account> SaveParts()
     {
-        _spy.Takes++;
+        _spy.Snapshots++;
         foreach (var (key, value) in _sums)
         {
-            _spy.PartsTaken++;
+            _spy.PartsSaved++;
             yield return new Account(key, value);
         }
     }

@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.StateMachines;
 /// <summary>Builds the sequence of entries that a group would commit.</summary>
 internal sealed class LogScript(ActorSystem system)
 {
-    private static readonly DateTime Founded = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+    private static readonly DateTime StartTime = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
     private readonly List<Entry> _entries = [];
 
     public TimeSpan ClusterTime { get; set; } = TimeSpan.FromSeconds(1);
@@ -37,7 +37,7 @@ internal sealed class LogScript(ActorSystem system)
     public Entry Write(EntryKind kind, byte[] payload)
     {
         var id = new EntryId(new LogIndex(_entries.Count + 1), new Term(Term));
-        var entry = new Entry(id, kind, ClusterTime.Ticks, (Founded + ClusterTime).Ticks, payload);
+        var entry = new Entry(id, kind, ClusterTime.Ticks, (StartTime + ClusterTime).Ticks, payload);
         _entries.Add(entry);
         return entry;
     }

@@ -76,7 +76,7 @@ public sealed class PayloadLimitTests : MachineTest
 
     [Fact]
     [Hazard(83)]
-    public void Entry_of_version_1_0_with_a_deep_reply_in_the_first_form_replays_with_the_same_bytes()
+    public void Entry_of_version_1_0_with_a_deep_reply_in_the_first_format_replays_with_the_same_bytes()
     {
         var outcome = Run(Start(Props.Create<Producer>()), EntryKind.VettedCommand, new Produce("reply", 200), isFirstForm: true);
 
@@ -86,7 +86,7 @@ public sealed class PayloadLimitTests : MachineTest
 
     [Fact]
     [Hazard(83)]
-    public void First_form_without_a_depth_limit_throws_before_the_stack_overflows()
+    public void First_format_without_a_depth_limit_throws_before_the_stack_overflows()
     {
         Exception? thrown = null;
         var thread = new Thread(
@@ -131,7 +131,7 @@ public sealed class PayloadLimitTests : MachineTest
         var at = Run(replica, Checked, new Produce("state", OverflowsTheStack), isFirstForm: false).At;
         var store = CreateTestProbe();
 
-        replica.Tell(new TakeSnapshot(MetaOf(at), store.Ref) { Form = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second });
+        replica.Tell(new TakeSnapshot(MetaOf(at), store.Ref) { FormatVersion = isFirstForm ? PayloadFormatVersion.First : PayloadFormatVersion.Second });
 
         object next;
         while ((next = store.ExpectMsg<object>()) is AppendSnapshot)

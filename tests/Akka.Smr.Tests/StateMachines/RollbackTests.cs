@@ -34,7 +34,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void The_next_exception_does_not_pay_for_the_commands_again()
+    public void Second_exception_does_not_replay_the_same_commands_again()
     {
         var replica = StartLedger(_spy);
         for (var i = 0; i < 100; i++)
@@ -48,7 +48,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_checkpoint_is_taken_when_so_much_was_run()
+    public void Checkpoint_is_taken_after_rollback_log_bytes()
     {
         var entry = Script.Command(new Add("a", 1));
         Settings = Settings with { RollbackLogBytes = 10 * entry.Size };
@@ -72,7 +72,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_reply_that_cannot_be_serialized_is_an_exception_as_well()
+    public void Unserializable_reply_is_rolled_back_like_an_exception()
     {
         _spy.Act = _ => new Unserializable();
         var replica = StartLedger(_spy);
@@ -83,7 +83,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_long_failure_is_cut()
+    public void Long_failure_message_is_truncated()
     {
         _spy.Act = _ => throw new InvalidOperationException(new string('x', 100_000));
         var replica = StartLedger(_spy);
@@ -91,7 +91,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_command_that_cannot_be_run_again_stops_the_machine()
+    public void Command_that_fails_on_replay_stops_the_state_machine()
     {
         _spy.Act = what => _spy.Clears > 0 ? throw new InvalidOperationException(what) : null;
         var replica = StartLedger(_spy);
@@ -100,7 +100,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_checkpoint_that_cannot_be_taken_leaves_the_older_one()
+    public void Failed_checkpoint_keeps_the_previous_one()
     {
         var replica = Start(Props.Create(() => new OnceSaved()));
         replica.Apply(Script.Command(new Add("", 1)), Script.Command(new Break("")));
@@ -110,7 +110,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_state_that_is_returned_needs_no_rollback()
+    public void Immutable_state_needs_no_rollback()
     {
         var replica = Start(Props.Create(() => new Counter()));
         var outcomes = replica.Apply(
@@ -171,7 +171,7 @@ public sealed class RollbackTests : MachineTest
     }
 
     [Fact]
-    public void A_snapshot_installed_during_a_rollback_replaces_all_of_it()
+    public void Snapshot_installed_during_a_rollback_supersedes_it()
     {
         Settings = Settings with { RollbackCheckpointBytes = 10 };
         var replica = StartLedger(_spy);

@@ -18,7 +18,7 @@ public sealed class SessionTests : MachineTest
     }
 
     [Fact]
-    public void A_repeated_command_runs_once_and_gets_its_first_outcome_from_its_first_place()
+    public void Duplicate_command_runs_once_and_returns_the_original_outcome_and_index()
     {
         _replica.Apply(Script.OpenSession());
         var first = _replica.Apply(Script.InSession(1, 1, new Add("a", 5)))[0];
@@ -31,7 +31,7 @@ public sealed class SessionTests : MachineTest
     }
 
     [Fact]
-    public void A_repeated_failure_is_the_first_failure()
+    public void Duplicate_of_a_failed_command_returns_the_original_failure()
     {
         _replica.Apply(Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
         var again = _replica.Apply(Script.InSession("s", 1, new Break("a")), Script.InSession("s", 2, new Refuse("no")), Script.InSession("s", 3, "nonsense"));
@@ -43,7 +43,7 @@ public sealed class SessionTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void A_session_expires_by_cluster_time_and_is_not_taken_for_a_new_one()
+    public void Session_expires_by_cluster_time_and_is_not_reopened()
     {
         _replica.Apply(Script.OpenSession(), Script.InSession(1, 1, new Add("a", 5)));
         Script.ClusterTime += TimeSpan.FromSeconds(59);
@@ -56,7 +56,7 @@ public sealed class SessionTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void Entries_that_are_no_commands_expire_sessions_as_well()
+    public void Non_command_entries_also_expire_sessions()
     {
         _replica.Apply(Script.OpenSession(), Script.OpenSession());
         Assert.Equal(ReplyKind.SessionTableFull, _replica.Apply(Script.OpenSession())[0].Kind);
@@ -67,7 +67,7 @@ public sealed class SessionTests : MachineTest
     }
 
     [Fact]
-    public void What_a_session_has_forgotten_or_does_not_take_is_not_run()
+    public void Stale_out_of_window_and_unknown_session_commands_are_not_run()
     {
         var outcomes = _replica.Apply(
             Script.InSession("s", 1, new Add("a", 1)),
@@ -85,7 +85,7 @@ public sealed class SessionTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void A_command_whose_reply_is_forgotten_is_not_run_again_and_told_how_it_ended()
+    public void Command_with_an_evicted_reply_is_not_rerun_and_reports_its_outcome_kind()
     {
         // Room for two of these replies, but not for three.
         Settings = Settings with { Sessions = Settings.Sessions with { MaxReplyBytes = 500 } };
@@ -105,7 +105,7 @@ public sealed class SessionTests : MachineTest
 
     [Fact]
     [Hazard(40)]
-    public void Replicas_forget_the_same_replies_whatever_words_their_exceptions_have()
+    public void Reply_eviction_does_not_depend_on_exception_messages()
     {
         Settings = Settings with { Sessions = new SessionOptions { MaxReplyBytes = 10_000 } };
         var others = new Spy();
@@ -131,7 +131,7 @@ public sealed class SessionTests : MachineTest
     }
 
     [Fact]
-    public void A_closed_session_is_over()
+    public void Closed_session_is_reported_as_expired()
     {
         var outcomes = _replica.Apply(Script.OpenSession(), Script.CloseSession(1), Script.CloseSession(1), Script.InSession(1, 1, new Add("a", 1)));
         Assert.Equal(

@@ -32,7 +32,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
     [Theory]
     [MemberData(nameof(States))]
-    public void What_people_ordinarily_write_comes_back_out_of_snapshots_of_earlier_versions(object state)
+    public void Common_state_types_are_read_from_snapshots_of_earlier_versions(object state)
     {
         byte[] stored = [1, 1, 0, 0, 0, 0, 0, .. new NewtonSoftJsonSerializer((ExtendedActorSystem)Sys).ToBinary(state)];
 
@@ -43,7 +43,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
     [Theory]
     [MemberData(nameof(States))]
-    public void What_people_ordinarily_write_can_be_saved(object state)
+    public void Common_state_types_round_trip(object state)
     {
         var parts = new StateCodec(Sys.Serialization, state.GetType());
         foreach (var form in Enum.GetValues<PayloadFormatVersion>())
@@ -51,9 +51,9 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     }
 
     [Fact]
-    public void A_machine_whose_state_can_not_come_in_again_is_refused_at_its_start_with_the_type_and_what_to_do()
+    public void Unreadable_initial_state_is_refused_at_start_with_its_type_and_a_remedy()
     {
-        var replica = Create(Props.Create(() => new Keeper("tea")));
+        var replica = Create(Props.Create(() => new UnreadableStateMachine("tea")));
         replica.Tell(new StartMachine(Settings));
 
         var refusal = replica.ExpectFailed().Cause.Message;
@@ -63,22 +63,22 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     }
 
     [Fact]
-    public void A_snapshot_is_handed_over_with_what_must_be_read_back_first()
+    public void Snapshot_pieces_carry_a_read_back_check()
     {
-        var replica = Start(Props.Create(() => new Keeper("")));
-        Assert.Null(TroubleOf(replica, Script.OpenSession()));
+        var replica = Start(Props.Create(() => new UnreadableStateMachine("")));
+        Assert.Null(ReadBackErrorAfter(replica, Script.OpenSession()));
 
-        var trouble = TroubleOf(replica, Script.Command(new Add("tea", 1)));
+        var error = ReadBackErrorAfter(replica, Script.Command(new Add("tea", 1)));
 
-        Assert.Contains(typeof(OneWay).ToString(), trouble, StringComparison.Ordinal);
-        Assert.Contains("akka.actor.serialization-bindings", trouble, StringComparison.Ordinal);
+        Assert.Contains(typeof(OneWay).ToString(), error, StringComparison.Ordinal);
+        Assert.Contains("akka.actor.serialization-bindings", error, StringComparison.Ordinal);
     }
 
     [Fact]
     [Hazard(55)]
-    public void Exceptions_are_rolled_back_by_the_log_where_no_checkpoint_can_be_read_back()
+    public void Rollback_replays_the_log_if_no_checkpoint_is_readable()
     {
-        var replica = Start(Props.Create(() => new Keeper("")));
+        var replica = Start(Props.Create(() => new UnreadableStateMachine("")));
         replica.Apply(Script.Command(new Add("tea", 1)), Script.Command(new Break("tea")));
         ExpectErrorLogged();
         replica.Apply(Script.Command(new Break("tea")), Script.Command(new Add("tea", 2)), Script.Command(new Break("tea")));
@@ -87,13 +87,13 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
     [Fact]
     [Hazard(62)]
-    public void A_stored_state_that_can_not_be_read_is_not_called_damaged_and_the_failure_says_what_may_help()
+    public void Unreadable_stored_state_is_not_reported_as_corrupt_and_the_error_suggests_a_remedy()
     {
-        var replica = Start(Props.Create(() => new Keeper("")));
+        var replica = Start(Props.Create(() => new UnreadableStateMachine("")));
         replica.Apply(Script.Command(new Add("tea", 1)));
         var at = Script.All[^1].Id;
         var pieces = replica.Capture(at);
-        var next = Start(Props.Create(() => new Keeper("")));
+        var next = Start(Props.Create(() => new UnreadableStateMachine("")));
         next.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), next.Probe.Ref));
         next.Serve(at, pieces);
 
@@ -107,13 +107,13 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
 
     [Fact]
     [Hazard(55)]
-    public void A_machine_that_can_not_restore_itself_makes_way_for_one_that_relies_on_the_log_alone()
+    public void State_machine_that_fails_to_restore_is_replaced_by_one_that_uses_only_the_log()
     {
-        var machine = Props.Create(() => new Stubborn());
+        var machine = Props.Create(() => new FailingRestoreMachine());
         var first = Start(machine);
         first.Apply(Script.Command(new Add("", 1)), Script.Command(new Break("")));
         first.Tell(new ApplyEntries(new[] { Script.Command(new Break("")) }, WantReplies: true));
-        Assert.True(first.ExpectFailed().BlamesCheckpoint);
+        Assert.True(first.ExpectFailed().IsCausedByCheckpoint);
 
         var second = Create(machine);
         second.Tell(new StartMachine(Settings) { TrustsCheckpoints = false });
@@ -129,14 +129,14 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     }
 
     /// <summary>Applies an entry, takes a snapshot, and returns the error that the store would get when reading it back, if any.</summary>
-    private static string? TroubleOf(Replica replica, Raft.Log.Entry entry)
+    private static string? ReadBackErrorAfter(Replica replica, Raft.Log.Entry entry)
     {
         replica.Apply(entry);
         replica.Tell(new TakeSnapshot(MetaOf(entry.Id), replica.Probe.Ref));
         for (var append = replica.Probe.ExpectMsg<AppendSnapshot>(); ; append = replica.Probe.ExpectMsg<AppendSnapshot>())
         {
-            if (append.ReadBack!() is var trouble && (append.IsLast || trouble is not null))
-                return trouble;
+            if (append.ReadBack!() is var error && (append.IsLast || error is not null))
+                return error;
             replica.Tell(new SnapshotAppended(entry.Id));
         }
     }
@@ -155,11 +155,11 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     public sealed record ById(ImmutableDictionary<int, Order> All);
 
     /// <summary>A state machine whose snapshot is readable only while its state is empty.</summary>
-    private sealed class Keeper : StateMachineActor
+    private sealed class UnreadableStateMachine : StateMachineActor
     {
         private long _sum;
 
-        public Keeper(string item)
+        public UnreadableStateMachine(string item)
         {
             Command<Add>(command => new Sum(_sum += command.Number));
             Command<Break>(_ => throw new InvalidOperationException($"{_sum = -1}"));
@@ -169,11 +169,11 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     }
 
     /// <summary>A state machine whose restore handler throws unless the state is empty.</summary>
-    private sealed class Stubborn : StateMachineActor
+    private sealed class FailingRestoreMachine : StateMachineActor
     {
         private long _sum;
 
-        public Stubborn()
+        public FailingRestoreMachine()
         {
             Command<Add>(command => new Sum(_sum += command.Number));
             Command<Break>(_ => throw new InvalidOperationException($"{_sum = -1}"));

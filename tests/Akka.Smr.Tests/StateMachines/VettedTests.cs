@@ -33,7 +33,7 @@ public sealed class VettedTests() : MachineTest("""
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void One_that_is_not_handled_stops_the_machine_which_names_it(bool isInSession)
+    public void Unhandled_vetted_command_stops_the_state_machine_and_names_its_type(bool isInSession)
     {
         var replica = StartLedger();
         replica.Apply(Script.Command(new Add("a", 1)));
@@ -48,7 +48,7 @@ public sealed class VettedTests() : MachineTest("""
     [InlineData("unknown-type")]
     [InlineData("unknown-assembly")]
     [InlineData("other")]
-    public void One_that_can_not_be_read_stops_the_machine_which_names_its_serializer(string how)
+    public void Unreadable_vetted_command_stops_the_state_machine_and_names_its_serializer(string how)
     {
         var replica = StartLedger();
         replica.Tell(new ApplyEntries(new[] { Vetted(new Poison(how)) }, WantReplies: true));
@@ -58,7 +58,7 @@ public sealed class VettedTests() : MachineTest("""
     [Theory]
     [InlineData("memory", typeof(OutOfMemoryException))]
     [InlineData("stack", typeof(InsufficientExecutionStackException))]
-    public void Want_of_memory_while_one_is_read_stops_the_machine_and_is_no_matter_of_versions(string how, Type thrown)
+    public void Out_of_memory_while_reading_a_vetted_command_is_not_reported_as_a_version_problem(string how, Type thrown)
     {
         var replica = StartLedger();
         replica.Tell(new ApplyEntries(new[] { Vetted(new Poison(how)) }, WantReplies: true));
@@ -66,15 +66,15 @@ public sealed class VettedTests() : MachineTest("""
     }
 
     [Fact]
-    public void A_moment_without_memory_while_one_of_the_older_kinds_is_read_passes()
+    public void Transient_out_of_memory_while_reading_an_unvetted_command_is_retried()
     {
         var replica = StartLedger();
-        PoisonSerializer.Moments = 1;
+        PoisonSerializer.TransientFailures = 1;
         Assert.Equal(ReplyKind.Done, replica.Apply(Script.Command(new Poison("a moment")))[0].Kind);
     }
 
     [Fact]
-    public void What_was_passed_over_before_there_was_any_vetting_is_passed_over_with_the_same_digest()
+    public void Invalid_unvetted_commands_are_skipped_with_an_unchanged_digest()
     {
         var replica = StartLedger();
         var outcomes = replica.Apply(
@@ -88,18 +88,18 @@ public sealed class VettedTests() : MachineTest("""
     }
 
     [Fact]
-    public void What_the_replica_has_read_is_not_read_again_and_is_the_very_object()
+    public void Command_decoded_by_the_replica_is_not_decoded_again()
     {
         var seen = new List<object>();
         var misuse = new Misuse("this");
-        var replica = Start(Akka.Actor.Props.Create(() => new Witness(seen)));
-        replica.Tell(new ApplyEntries(new[] { Script.Noop(), Script.Write(EntryKind.VettedCommand, [7]) }, WantReplies: true) { Read = new object?[] { null, misuse } });
+        var replica = Start(Akka.Actor.Props.Create(() => new RecordingMachine(seen)));
+        replica.Tell(new ApplyEntries(new[] { Script.Noop(), Script.Write(EntryKind.VettedCommand, [7]) }, WantReplies: true) { DecodedCommands = new object?[] { null, misuse } });
         Assert.Equal(ReplyKind.Done, replica.Probe.ExpectMsg<EntriesApplied>().Outcomes.Span[1].Kind);
         Assert.Same(misuse, Assert.Single(seen));
     }
 
     [Fact]
-    public void What_is_remembered_of_a_command_that_can_not_be_run_any_more_is_told()
+    public void Recorded_outcome_of_a_command_that_is_no_longer_supported_is_returned()
     {
         var replica = StartLedger();
         var done = replica.Apply(Script.InSession("s", 1, new Add("a", 5)))[0];
@@ -127,9 +127,9 @@ public sealed class VettedTests() : MachineTest("""
     private Entry VettedInSession(long sequence, object command) =>
         Script.Write(EntryKind.VettedSessionCommand, new SessionCommand(0, "s"u8.ToArray(), sequence, 0, Encode(command)).Encode());
 
-    private sealed class Witness : StateMachineActor
+    private sealed class RecordingMachine : StateMachineActor
     {
-        public Witness(List<object> seen)
+        public RecordingMachine(List<object> seen)
         {
             Command<Misuse>(command =>
             {

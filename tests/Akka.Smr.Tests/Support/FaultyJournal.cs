@@ -51,7 +51,7 @@ internal sealed record JournalReached(string What, string PersistenceId, long Se
 /// <summary>
 /// Request to, and reply from, a <see cref="FaultyJournal"/>: the largest number of events in one replay, and the number stored.
 /// </summary>
-internal sealed record CountReplays(int Most = 0, int Stored = 0);
+internal sealed record CountReplays(int MaxReplayed = 0, int Stored = 0);
 
 /// <summary>
 /// An in-memory journal that can be made to fail, reject, hang or lose events. Like a database, it refuses duplicate sequence numbers and
@@ -77,7 +77,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
     private readonly Akka.Serialization.Serialization _serialization = Context.System.Serialization;
     private JournalFaults _faults = JournalFaults.None;
     private IActorRef _observer = ActorRefs.Nobody;
-    private int _mostReplayed;
+    private int _maxReplayed;
 
     protected override bool ReceivePluginInternal(object message)
     {
@@ -89,7 +89,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
             case JournalFaults faults:
                 _faults = faults;
                 if (faults.Wipe)
-                    Forget();
+                    Clear();
                 if (faults.LoseLast)
                     LoseLast();
                 if (!faults.HangWrites)
@@ -101,7 +101,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
                 break;
             case CountReplays:
                 lock (_gate)
-                    Sender.Tell(new CountReplays(_mostReplayed, _events.Count));
+                    Sender.Tell(new CountReplays(_maxReplayed, _events.Count));
                 return true;
             default:
                 return false;
@@ -111,7 +111,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
         return true;
     }
 
-    private void Forget()
+    private void Clear()
     {
         lock (_gate)
         {
@@ -156,7 +156,7 @@ internal sealed class FaultyJournal : AsyncWriteJournal
         List<IPersistentRepresentation> found;
         lock (_gate)
             found = [.. _events.Where(e => e.Key.Id == persistenceId && e.Key.SequenceNr >= fromSequenceNr && e.Key.SequenceNr <= toSequenceNr).Select(e => e.Value)];
-        _mostReplayed = Math.Max(_mostReplayed, found.Count);
+        _maxReplayed = Math.Max(_maxReplayed, found.Count);
         found.ForEach(recoveryCallback);
     }
 
@@ -174,19 +174,19 @@ internal sealed class FaultyJournal : AsyncWriteJournal
         }
     }
 
-    private static Task Wait(bool hang, List<TaskCompletionSource> kept)
+    private static Task Wait(bool hang, List<TaskCompletionSource> held)
     {
         if (!hang)
             return Task.CompletedTask;
         var gate = new TaskCompletionSource();
-        kept.Add(gate);
+        held.Add(gate);
         return gate.Task;
     }
 
-    private static void Release(List<TaskCompletionSource> kept)
+    private static void Release(List<TaskCompletionSource> held)
     {
-        kept.ForEach(gate => gate.SetResult());
-        kept.Clear();
+        held.ForEach(gate => gate.SetResult());
+        held.Clear();
     }
 
     private void Store(List<AtomicWrite> writes)

@@ -39,7 +39,7 @@ internal sealed record StoreFaults
 }
 
 /// <summary>Published when a <see cref="FaultySnapshotStore"/> holds a save.</summary>
-internal sealed record SaveKept(SnapshotMetadata Metadata);
+internal sealed record SaveHeld(SnapshotMetadata Metadata);
 
 /// <summary>An in-memory snapshot store that can be made to fail, hang or lose data.</summary>
 internal sealed class FaultySnapshotStore : SnapshotStore
@@ -54,7 +54,7 @@ internal sealed class FaultySnapshotStore : SnapshotStore
     public const string PluginId = "akka.persistence.snapshot-store.faulty";
 
     private readonly List<SelectedSnapshot> _snapshots = [];
-    private readonly List<TaskCompletionSource> _kept = [];
+    private readonly List<TaskCompletionSource> _held = [];
     private readonly ActorSystem _system = Context.System;
     private StoreFaults _faults = StoreFaults.None;
 
@@ -69,8 +69,8 @@ internal sealed class FaultySnapshotStore : SnapshotStore
 
         if (faults is { HangSaves: false, HangManifests: false })
         {
-            _kept.ForEach(gate => gate.SetResult());
-            _kept.Clear();
+            _held.ForEach(gate => gate.SetResult());
+            _held.Clear();
         }
 
         Sender.Tell(message);
@@ -106,8 +106,8 @@ internal sealed class FaultySnapshotStore : SnapshotStore
         if (faults.HangSaves || (faults.HangManifests && Is<SnapshotManifest>(snapshot)))
         {
             var gate = new TaskCompletionSource();
-            _kept.Add(gate);
-            _system.EventStream.Publish(new SaveKept(metadata));
+            _held.Add(gate);
+            _system.EventStream.Publish(new SaveHeld(metadata));
             await gate.Task;
         }
 

@@ -108,9 +108,9 @@ public sealed class FourthPurse : StateMachineActor<int>
 
 /// <summary>Version 3 without any support for earlier versions.</summary>
 [StateMachineVersion(3)]
-public sealed class ForgetfulPurse : StateMachineActor<int>
+public sealed class NoUpgradePurse : StateMachineActor<int>
 {
-    public ForgetfulPurse()
+    public NoUpgradePurse()
         : base(100)
     {
         Command<Pay>((sum, pay) => (sum + pay.Amount, new SumOf(sum + pay.Amount)));

@@ -14,7 +14,7 @@ namespace Akka.Smr.Tests.Versions;
 public sealed class VersionChangeTests : MachineTest
 {
     [Fact]
-    public void Entries_are_run_by_the_version_that_was_in_force()
+    public void Entries_are_run_by_the_version_active_at_their_index()
     {
         var purse = Start(Props.Create<SecondPurse>());
         Assert.Equal(new SumOf(10), purse.Reply(Script.Command(new Pay(10))));
@@ -31,7 +31,7 @@ public sealed class VersionChangeTests : MachineTest
     }
 
     [Fact]
-    public void The_state_goes_through_the_versions_in_between()
+    public void Upgrade_passes_the_state_through_intermediate_versions()
     {
         var purse = Start(Props.Create<FourthPurse>());
         purse.Apply(Script.Command(new Pay(10)));
@@ -57,7 +57,7 @@ public sealed class VersionChangeTests : MachineTest
 
     [Fact]
     [Hazard(55)]
-    public void What_throws_behind_the_change_is_brought_back_to_it()
+    public void Exception_after_a_version_change_rolls_back_to_the_upgraded_state()
     {
         var purse = Start(Props.Create<SecondPurse>());
         purse.Apply(Script.Command(new Pay(10)), Script.Command(new Spoil(1)), Script.Command(new Pay(5)));
@@ -69,7 +69,7 @@ public sealed class VersionChangeTests : MachineTest
     }
 
     [Fact]
-    public void Timers_go_on()
+    public void Timers_survive_a_version_change()
     {
         var purse = Start(Props.Create<SecondPurse>());
         purse.Apply(Script.Command(new IsOpen()));
@@ -81,7 +81,7 @@ public sealed class VersionChangeTests : MachineTest
     }
 
     [Fact]
-    public void Snapshots_are_of_their_version_and_the_first_has_the_form_that_it_always_had()
+    public void Snapshots_record_their_version_and_version_one_keeps_the_original_format()
     {
         var purse = Start(Props.Create<SecondPurse>());
         purse.Apply(Script.Command(new Pay(10)));
@@ -103,7 +103,7 @@ public sealed class VersionChangeTests : MachineTest
     }
 
     [Fact]
-    public void A_node_that_is_too_old_for_its_group_stops_and_says_so()
+    public void Node_without_the_version_of_its_group_stops_with_an_error()
     {
         var purse = Start(Props.Create<FirstPurse>());
         purse.Tell(new ApplyEntries(new[] { Change(2) }, WantReplies: false));
@@ -113,16 +113,16 @@ public sealed class VersionChangeTests : MachineTest
     }
 
     [Fact]
-    public void Code_that_has_forgotten_the_version_in_force_can_only_found_a_group()
+    public void Code_without_the_active_version_can_only_bootstrap_a_new_group()
     {
-        var founded = Create(Props.Create<ForgetfulPurse>());
-        founded.Tell(new StartMachine(Settings));
-        var waits = founded.Probe.ExpectMsg<MachineStarted>();
+        var bootstrapped = Create(Props.Create<NoUpgradePurse>());
+        bootstrapped.Tell(new StartMachine(Settings));
+        var waits = bootstrapped.Probe.ExpectMsg<MachineStarted>();
         Assert.Equal((null, 0, 3), (waits.Reader, waits.Handled.Count, waits.Newest));
-        Assert.NotNull(SwitchTo(3, founded).Reader);
-        Assert.Equal(new SumOf(101), founded.Reply(Script.Command(new Pay(1))));
+        Assert.NotNull(SwitchTo(3, bootstrapped).Reader);
+        Assert.Equal(new SumOf(101), bootstrapped.Reply(Script.Command(new Pay(1))));
 
-        var joined = Create(Props.Create<ForgetfulPurse>());
+        var joined = Create(Props.Create<NoUpgradePurse>());
         joined.Tell(new StartMachine(Settings));
         joined.Probe.ExpectMsg<MachineStarted>();
         joined.Tell(new ApplyEntries(new[] { new LogScript(Sys).Command(new Pay(1)) }, WantReplies: false));

@@ -21,7 +21,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 /// </summary>
 internal readonly struct AggregateEnvelopeCodec
 {
-    private const int ExpectedHead = 64;
+    private const int ExpectedHeaderBytes = 64;
 
     /// <summary>Decodes an envelope.</summary>
     public AggregateEnvelopeCodec(byte[] bytes, Akka.Serialization.Serialization serialization)
@@ -44,7 +44,7 @@ internal readonly struct AggregateEnvelopeCodec
                     IsPeriodic = reader.Bool();
                     break;
                 case 5:
-                    Born = reader.Count();
+                    CreatedAtIndex = reader.Count();
                     break;
             }
         }
@@ -64,22 +64,22 @@ internal readonly struct AggregateEnvelopeCodec
 
     public bool IsPeriodic { get; }
 
-    public long Born { get; }
+    public long CreatedAtIndex { get; }
 
-    public static byte[] Write(AggregateEnvelope carrier, Akka.Serialization.Serialization serialization)
+    public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
-        var message = UserPayload.Encode(serialization, carrier.Message, PayloadUse.Request, PayloadFormatVersion.Second);
-        var writer = new ProtoWriter(ExpectedHead + message.Length);
-        writer.String(1, carrier.Id);
+        var message = UserPayload.Encode(serialization, envelope.Message, PayloadUse.Request, PayloadFormatVersion.Second);
+        var writer = new ProtoWriter(ExpectedHeaderBytes + message.Length);
+        writer.String(1, envelope.Id);
         writer.Bytes(2, message);
-        if (carrier is AggregateTimer timer)
+        if (envelope is AggregateTimer timer)
         {
             writer.String(3, timer.Key);
             writer.Bool(4, timer.IsPeriodic);
         }
 
-        writer.String(3, (carrier as AggregateCall)?.Key);
-        writer.Int64(5, (carrier as AggregateCall)?.Born ?? (carrier as AggregateAnswer)?.Born ?? 0);
+        writer.String(3, (envelope as AggregateEffect)?.Key);
+        writer.Int64(5, (envelope as AggregateEffect)?.CreatedAtIndex ?? (envelope as AggregateEffectResult)?.CreatedAtIndex ?? 0);
         return writer.ToArray();
     }
 
@@ -92,7 +92,7 @@ internal readonly struct AggregateEnvelopeCodec
     /// <summary>Returns an effect's payload with the given idempotency key added, unless it already has one.</summary>
     public static byte[] KeepKey(ReadOnlyMemory<byte> payload, string key)
     {
-        var writer = new ProtoWriter(ExpectedHead);
+        var writer = new ProtoWriter(ExpectedHeaderBytes);
         if (Find(payload, 3).IsEmpty)
             writer.String(3, key);
         return [.. payload.Span, .. writer.ToArray()];

@@ -19,12 +19,12 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Command = "c1";
     private const string Query = "q1";
     private const string Timer = "t1";
-    private const string Call = "o1";
-    private const string Answer = "a1";
+    private const string Effect = "o1";
+    private const string EffectResultManifest = "a1";
     private const string Event = "e1";
     private const string Part = "p1";
-    private const string Past = "h1";
-    private const string AdaptedPast = "h2";
+    private const string Import = "h1";
+    private const string AdaptedImportManifest = "h2";
     private const string EndedImportQuery = "i1";
 
     private static readonly Config Binding = ConfigurationFactory.FromResource<AggregateSerializer>("Akka.Smr.Aggregates.serialization.conf");
@@ -51,12 +51,12 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         AggregateCommand => Command,
         AggregateQuery => Query,
         AggregateTimer => Timer,
-        AggregateCall => Call,
-        AggregateAnswer => Answer,
+        AggregateEffect => Effect,
+        AggregateEffectResult => EffectResultManifest,
         AggregateEvent => Event,
         ShardPart => Part,
-        ImportEvents => Past,
-        AdaptedImport => AdaptedPast,
+        ImportEvents => Import,
+        AdaptedImport => AdaptedImportManifest,
         GetEndedImport => EndedImportQuery,
         _ => throw Unknown(o),
     };
@@ -68,11 +68,11 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return obj switch
             {
-                AggregateEnvelope carrier => AggregateEnvelopeCodec.Write(carrier, system.Serialization),
-                AggregateEvent happened => EventCodec.Write(happened, system.Serialization),
+                AggregateEnvelope envelope => AggregateEnvelopeCodec.Write(envelope, system.Serialization),
+                AggregateEvent aggregateEvent => EventCodec.Write(aggregateEvent, system.Serialization),
                 ShardPart part => PartCodec.Write(part),
-                ImportEvents history => ImportEventsCodec.Write(history, system.Serialization),
-                AdaptedImport adapted => ImportEventsCodec.Write(adapted.History, system.Serialization),
+                ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
+                AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
                 GetEndedImport => [],
                 _ => throw Unknown(obj),
             };
@@ -90,11 +90,11 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or Query or Timer or Call or Answer => Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
+                Command or Query or Timer or Effect or EffectResultManifest => Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 Part => PartCodec.Read(bytes),
-                Past => ImportEventsCodec.Read(bytes, system.Serialization),
-                AdaptedPast => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
+                Import => ImportEventsCodec.Read(bytes, system.Serialization),
+                AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
                 _ => throw new SerializationException($"Unknown aggregate message manifest '{manifest}'. A newer version or another program may have written it."),
             };
@@ -107,15 +107,15 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
 
     private static AggregateEnvelope Read(in AggregateEnvelopeCodec read, string manifest)
     {
-        AggregateEnvelope carrier = manifest switch
+        AggregateEnvelope envelope = manifest switch
         {
             Command => new AggregateCommand(read.Id, read.Message),
             Query => new AggregateQuery(read.Id, read.Message),
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
-            Call => new AggregateCall(read.Id, read.Message, read.Born) { Key = read.Key },
-            _ => new AggregateAnswer(read.Id, read.Message, read.Born),
+            Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key },
+            _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };
-        return carrier with { Payload = read.Payload };
+        return envelope with { Payload = read.Payload };
     }
 
     private static SerializationException Unknown(object message) => new($"{message?.GetType().ToString() ?? "null"} is not a message type of the aggregate serializer.");

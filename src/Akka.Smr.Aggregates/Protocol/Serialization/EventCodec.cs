@@ -23,24 +23,24 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 /// </summary>
 internal static class EventCodec
 {
-    private const int ExpectedHead = 96;
+    private const int ExpectedHeaderBytes = 96;
 
-    public static byte[] Write(AggregateEvent happened, Akka.Serialization.Serialization serialization)
+    public static byte[] Write(AggregateEvent @event, Akka.Serialization.Serialization serialization)
     {
-        var body = UserPayload.Encode(serialization, happened.Event, PayloadUse.Request, PayloadFormatVersion.Second);
-        var writer = new ProtoWriter(ExpectedHead + body.Length);
-        writer.String(1, happened.AggregateId);
-        writer.Int64(2, happened.Sequence);
+        var body = UserPayload.Encode(serialization, @event.Event, PayloadUse.Request, PayloadFormatVersion.Second);
+        var writer = new ProtoWriter(ExpectedHeaderBytes + body.Length);
+        writer.String(1, @event.AggregateId);
+        writer.Int64(2, @event.Sequence);
         writer.Bytes(3, body);
-        writer.Fixed64(4, happened.At.UtcTicks);
-        foreach (var tag in happened.Tags)
+        writer.Fixed64(4, @event.At.UtcTicks);
+        foreach (var tag in @event.Tags)
             writer.String(5, tag);
-        writer.Bool(6, happened.IsLast);
-        foreach (var place in happened.Follows)
+        writer.Bool(6, @event.IsLast);
+        foreach (var position in @event.Follows)
         {
             var start = writer.Begin(7);
-            writer.Int64(1, place.Shard);
-            writer.Int64(2, place.Offset);
+            writer.Int64(1, position.Shard);
+            writer.Int64(2, position.Offset);
             writer.End(start);
         }
 
@@ -51,7 +51,7 @@ internal static class EventCodec
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         List<string>? tags = null;
-        List<FeedPlace>? follows = null;
+        List<ShardFeedOffset>? follows = null;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -76,15 +76,15 @@ internal static class EventCodec
                     isLast = reader.Bool();
                     break;
                 case 7:
-                    (follows ??= []).Add(ReadPlace(reader.Message()));
+                    (follows ??= []).Add(ReadOffset(reader.Message()));
                     break;
             }
         }
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event has an invalid timestamp");
-        var happened = Decode(body, id, sequence, serialization);
-        return new AggregateEvent(id, sequence, happened)
+        var @event = Decode(body, id, sequence, serialization);
+        return new AggregateEvent(id, sequence, @event)
         {
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
             Tags = tags ?? (IReadOnlyList<string>)[],
@@ -94,18 +94,18 @@ internal static class EventCodec
     }
 
     /// <summary>Converts an event to its current type.</summary>
-    public static object Today(object happened)
+    public static object Upcast(object @event)
     {
-        while (happened is IFormerEvent former)
-            happened = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} was upgraded to null instead of a current event.");
-        return happened;
+        while (@event is IFormerEvent former)
+            @event = former.Today() ?? throw new InvalidOperationException($"{former.GetType()} was upgraded to null instead of a current event.");
+        return @event;
     }
 
     private static object Decode(ReadOnlyMemory<byte> body, string id, long sequence, Akka.Serialization.Serialization serialization)
     {
         try
         {
-            return Today(UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing"));
+            return Upcast(UserPayload.Decode(serialization, body) ?? throw ProtoReader.Malformed("an event is missing"));
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
@@ -114,17 +114,17 @@ internal static class EventCodec
         }
     }
 
-    private static FeedPlace ReadPlace(ProtoReader reader)
+    private static ShardFeedOffset ReadOffset(ProtoReader reader)
     {
-        var place = default(FeedPlace);
+        var position = default(ShardFeedOffset);
         while (reader.Next())
         {
             if (reader.Field == 1)
-                place = place with { Shard = reader.Small(int.MaxValue) };
+                position = position with { Shard = reader.Small(int.MaxValue) };
             else if (reader.Field == 2)
-                place = place with { Offset = reader.Count() };
+                position = position with { Offset = reader.Count() };
         }
 
-        return place;
+        return position;
     }
 }

@@ -21,7 +21,7 @@ internal static class PackedPlan
 {
     private const int Word = sizeof(long);
 
-    public static PlanPage PageOf(RegionPlan plan, ReadPlan asked)
+    public static PlanPage PageOf(RegionPlan plan, ReadPlan request)
     {
         using var packed = new MemoryStream();
         using var writer = new BinaryWriter(packed);
@@ -30,13 +30,13 @@ internal static class PackedPlan
             writer.Write(node.HeardAt.Ticks);
         var head = (int)packed.Length;
         using (var deflated = new DeflateStream(packed, CompressionLevel.Optimal, leaveOpen: true))
-            JsonSerializer.Serialize(deflated, plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] }, PlanSerializer.Form);
+            JsonSerializer.Serialize(deflated, plan with { Nodes = [.. plan.Nodes.Select(static node => node with { HeardAt = default })] }, PlanSerializer.JsonOptions);
 
         // The stamp is a hash and not the version, because two replicas may deflate one plan differently and both may be queried.
         var bytes = packed.ToArray();
         var stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(bytes.AsSpan(head)));
-        var from = Math.Clamp(asked.Offset, 0, bytes.Length);
-        return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(asked.MostBytes, 0, bytes.Length - from))]);
+        var from = Math.Clamp(request.Offset, 0, bytes.Length);
+        return new PlanPage(stamp, bytes.Length, bytes[from..(from + Math.Clamp(request.MostBytes, 0, bytes.Length - from))]);
     }
 
     /// <summary>Decodes a plan from all pages of one stamp. Throws <see cref="SerializationException"/> for malformed bytes.</summary>
@@ -48,9 +48,9 @@ internal static class PackedPlan
         var plan = Inflate(bytes, (int)(1 + nodes) * Word);
         if (plan?.Nodes is null || plan.Nodes.Count != nodes || plan.Nodes.Any(static node => node is null))
             throw new SerializationException($"The pages of a plan do not describe the {nodes} nodes that they announce.");
-        return plan with { Nodes = [.. plan.Nodes.Select((node, place) => node with { HeardAt = new TimeSpan(WordAt(1 + place)) })] };
+        return plan with { Nodes = [.. plan.Nodes.Select((node, index) => node with { HeardAt = new TimeSpan(WordAt(1 + index)) })] };
 
-        long WordAt(int place) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(place * Word));
+        long WordAt(int index) => BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(index * Word));
     }
 
     private static RegionPlan? Inflate(byte[] bytes, int start)
@@ -58,7 +58,7 @@ internal static class PackedPlan
         try
         {
             using var deflated = new DeflateStream(new MemoryStream(bytes, start, bytes.Length - start), CompressionMode.Decompress);
-            return JsonSerializer.Deserialize<RegionPlan>(deflated, PlanSerializer.Form);
+            return JsonSerializer.Deserialize<RegionPlan>(deflated, PlanSerializer.JsonOptions);
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidDataException)
         {

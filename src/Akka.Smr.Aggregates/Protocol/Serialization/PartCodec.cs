@@ -17,11 +17,11 @@ internal static class PartCodec
     public static byte[] Write(ShardPart part)
     {
         var writer = new ProtoWriter(ExpectedBytes);
-        foreach (var (id, life) in part.Aggregates)
+        foreach (var (id, record) in part.Aggregates)
         {
-            var start = writer.Begin(1, id.Length + life.Length + 6);
+            var start = writer.Begin(1, id.Length + record.Length + 6);
             writer.String(1, id);
-            writer.Bytes(2, life.Span);
+            writer.Bytes(2, record.Span);
             writer.End(start);
         }
 
@@ -68,15 +68,15 @@ internal static class PartCodec
 
     private static (string Id, ReadOnlyMemory<byte> Record) ReadOne(ProtoReader reader)
     {
-        var (id, life) = ("", ReadOnlyMemory<byte>.Empty);
+        var (id, record) = ("", ReadOnlyMemory<byte>.Empty);
         while (reader.Next())
         {
             if (reader.Field == 1)
                 id = reader.String();
             else if (reader.Field == 2)
-                life = reader.Bytes();
+                record = reader.Bytes();
         }
 
-        return id.Length > 0 ? (id, life) : throw ProtoReader.Malformed("an aggregate has no id");
+        return id.Length > 0 ? (id, record) : throw ProtoReader.Malformed("an aggregate has no id");
     }
 }

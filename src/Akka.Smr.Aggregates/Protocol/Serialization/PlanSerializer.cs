@@ -49,16 +49,16 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["elsewhere-1"] = typeof(WrongShard),
         ["give-1"] = typeof(AdvanceHandover),
         ["giving-1"] = typeof(HandoverProgress),
-        ["read-cargo-1"] = typeof(ReadCargo),
+        ["read-cargo-1"] = typeof(ReadTransferChunk),
         ["piece-1"] = typeof(TransferChunk),
-        ["refuse-leg-1"] = typeof(RefuseLeg),
+        ["refuse-leg-1"] = typeof(RejectTransferBatch),
         ["receipt-1"] = typeof(TransferAck),
         ["holdings-1"] = typeof(SliceOwnership),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
 
-    public static JsonSerializerOptions Form { get; } = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitWhatIsEmpty } } };
+    public static JsonSerializerOptions JsonOptions { get; } = new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitEmptyProperties } } };
 
     /// <inheritdoc />
     public override int Identifier => 4111;
@@ -68,7 +68,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         o is not null && Manifests.TryGetValue(o.GetType(), out var manifest) ? manifest : throw new SerializationException($"{o?.GetType().ToString() ?? "null"} is not a region message.");
 
     /// <inheritdoc />
-    public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, Types[Manifest(obj)], Form);
+    public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes(obj, Types[Manifest(obj)], JsonOptions);
 
     /// <inheritdoc />
     public override object FromBinary(byte[] bytes, string manifest)
@@ -77,7 +77,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
             throw new SerializationException($"Unknown region message manifest '{manifest}'. A newer version or another program may have written it.");
         try
         {
-            return JsonSerializer.Deserialize(bytes, type, Form) ?? throw new SerializationException("A region message is null.");
+            return JsonSerializer.Deserialize(bytes, type, JsonOptions) ?? throw new SerializationException("A region message is null.");
         }
         catch (JsonException malformed)
         {
@@ -85,7 +85,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         }
     }
 
-    private static void OmitWhatIsEmpty(JsonTypeInfo type)
+    private static void OmitEmptyProperties(JsonTypeInfo type)
     {
         foreach (var member in type.Properties.Where(static member => member.AttributeProvider?.IsDefined(typeof(OmittedWhileEmptyAttribute), inherit: false) == true))
             member.ShouldSerialize = static (_, value) => value is not (null or 0 or false or ICollection { Count: 0 });

@@ -16,12 +16,12 @@ namespace Akka.Smr.Coordination.Keys.Caching;
 internal sealed class CacheManager : UntypedActor
 {
     // A range that was just written is likely to be written again.
-    private static readonly TimeSpan RestAfterRecall = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RestAfterFailure = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ShortRest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan DelayAfterRecall = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly ActorTimers _timers = new(Context);
-    private readonly Dictionary<KeySpan, Place> _places = [];
+    private readonly Dictionary<KeySpan, CachedRange> _ranges = [];
     private readonly StoreClient _store;
     private readonly NodeTime _time;
     private readonly CacheLimits _limits;
@@ -44,28 +44,28 @@ internal sealed class CacheManager : UntypedActor
     {
         switch (message)
         {
-            case CacheWanted wanted:
-                Want(wanted.Cache);
+            case KeyCacheMissed wanted:
+                Acquire(wanted.Cache);
                 break;
-            case CacheSession opened:
-                Begin(opened.Session);
+            case CacheSessionOpened opened:
+                OnSessionOpened(opened.Session);
                 break;
-            case Answered { Question: Taking taking } answer:
-                OnTaken(taking, answer.Result);
+            case StoreRequestCompleted { Correlation: Acquisition acquisition } answer:
+                OnAcquired(acquisition, answer.Result);
                 break;
-            case Answered { Question: ReadChanges } answer:
-                OnHeard(answer.Result);
+            case StoreRequestCompleted { Correlation: ReadChanges } answer:
+                OnRecalls(answer.Result);
                 break;
-            case Answered { Question: Step.Listen }:
-                Ask();
+            case StoreRequestCompleted { Correlation: Step.Listen }:
+                PollRecalls();
                 break;
             case Step.Listen:
-                _store.WaitForNews(_index, Self, Step.Listen);
+                _store.WaitForIndexAfter(_index, Self, Step.Listen);
                 break;
             case Step.CleanUp:
                 CleanUp();
                 break;
-            case Answered { Question: Step.Return }:
+            case StoreRequestCompleted { Correlation: Step.Return }:
                 // If the return failed, the range is recalled again.
                 break;
             default:
@@ -77,74 +77,74 @@ internal sealed class CacheManager : UntypedActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        foreach (var place in _places.Values)
-            place.LetGo();
+        foreach (var range in _ranges.Values)
+            range.Invalidate();
 
         // Without this actor, the session's ranges would never be returned.
         _session?.End();
     }
 
-    private void Want(KeyCache cache)
+    private void Acquire(KeyCache cache)
     {
         var (key, end) = KeyBytes.Of(cache.Keys);
         var span = new KeySpan { Key = key, RangeEnd = end };
-        if (!_places.TryGetValue(span, out var place))
-            _places.Add(span, place = new Place(cache, span));
-        if (cache.IsHeld || place.IsTaking || _time.Now < place.RestsUntil)
+        if (!_ranges.TryGetValue(span, out var range))
+            _ranges.Add(span, range = new CachedRange(cache, span));
+        if (cache.IsHeld || range.IsAcquiring || _time.Now < range.NextAttemptAt)
             return;
         if (_session is { IsAlive: true } session)
         {
-            place.IsTaking = true;
-            _store.Execute<RangeResponse>(new TakeCache { Session = session.Id, Span = span }, Self, new Taking(place, place.Recalls, session));
+            range.IsAcquiring = true;
+            _store.Execute<RangeResponse>(new TakeCache { Session = session.Id, Span = span }, Self, new Acquisition(range, range.Recalls, session));
         }
         else if (!_isOpening)
         {
             _isOpening = true;
             var self = Self;
             _ = _open(new SessionOptions { TimeToLive = _limits.TimeToLive }).ContinueWith(
-                opened => self.Tell(new CacheSession(opened.IsCompletedSuccessfully ? opened.Result : null), ActorRefs.NoSender),
+                opened => self.Tell(new CacheSessionOpened(opened.IsCompletedSuccessfully ? opened.Result : null), ActorRefs.NoSender),
                 CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         }
     }
 
-    private void Begin(Session? session)
+    private void OnSessionOpened(Session? session)
     {
         _isOpening = false;
         if (session is null)
             return;
         _session = session;
         _timers.StartSingleTimer(Step.CleanUp, Step.CleanUp, _limits.KeepFor / 4);
-        foreach (var place in _places.Values.Where(place => _time.Now - place.Cache.ReadAt < _limits.KeepFor).ToList())
-            Want(place.Cache);
+        foreach (var range in _ranges.Values.Where(range => _time.Now - range.Cache.ReadAt < _limits.KeepFor).ToList())
+            Acquire(range.Cache);
     }
 
-    private void OnTaken(Taking taking, in SmrResult<object?> result)
+    private void OnAcquired(Acquisition acquisition, in SmrResult<object?> result)
     {
-        var place = taking.Place;
-        place.IsTaking = false;
+        var range = acquisition.CachedRange;
+        range.IsAcquiring = false;
         if (!result.IsDone)
         {
             // The group may have granted the range, with values that were too large for a reply.
             if (result.Outcome == SmrOutcome.Unknown)
-                Return(taking.Session, [place.Span]);
-            place.RestsUntil = _time.Now + RestAfterFailure;
+                Return(acquisition.Session, [range.Span]);
+            range.NextAttemptAt = _time.Now + DelayAfterFailure;
             return;
         }
 
         // A range that was recalled before this reply arrived has been returned, and may have been written since.
-        if (place.Recalls != taking.Recalls || taking.Session != _session)
+        if (range.Recalls != acquisition.Recalls || acquisition.Session != _session)
             return;
         var read = (RangeResponse)result.Value!;
-        place.Cache.Hold(new CachedKeys(KeyList.Of(read, read.Header.Revision), taking.Session));
+        range.Cache.Hold(new CachedKeys(KeyList.Of(read, read.Header.Revision), acquisition.Session));
         (_revision, _index) = (Math.Max(_revision, read.Header.Revision), Math.Max(_index, result.Index));
         if (_isListening)
             return;
         _isListening = true;
-        Ask();
+        PollRecalls();
     }
 
     /// <summary>Polls for recalled ranges only, not for key changes.</summary>
-    private void Ask()
+    private void PollRecalls()
     {
         if (_session is not { IsAlive: true } session)
         {
@@ -152,32 +152,32 @@ internal sealed class CacheManager : UntypedActor
             return;
         }
 
-        var question = new ReadChanges { AfterRevision = _revision, Session = session.Id };
-        _store.Query<Changes>(question, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, question);
+        var query = new ReadChanges { AfterRevision = _revision, Session = session.Id };
+        _store.Query<Changes>(query, StoreClient.Fresh.And(ReadBound.AtLeast(_index)), Self, query);
     }
 
-    private void OnHeard(in SmrResult<object?> result)
+    private void OnRecalls(in SmrResult<object?> result)
     {
-        var rest = ChangeReader.LongRest;
+        var delay = ChangeReader.RetryDelay;
         if (result.IsDone)
         {
             var found = (Changes)result.Value!;
-            (_revision, _index, rest) = (Math.Max(_revision, found.Header.Revision), result.Index, ShortRest);
+            (_revision, _index, delay) = (Math.Max(_revision, found.Header.Revision), result.Index, PollDelay);
             if (found.Recalled.Count > 0 && _session is { } session)
                 Return(session, found.Recalled);
         }
 
-        _timers.StartSingleTimer(Step.Listen, Step.Listen, rest);
+        _timers.StartSingleTimer(Step.Listen, Step.Listen, delay);
     }
 
     private void Return(Session session, IReadOnlyCollection<KeySpan> spans)
     {
         foreach (var span in spans)
         {
-            if (!_places.TryGetValue(span, out var place))
+            if (!_ranges.TryGetValue(span, out var range))
                 continue;
-            place.LetGo();
-            place.RestsUntil = _time.Now + RestAfterRecall;
+            range.Invalidate();
+            range.NextAttemptAt = _time.Now + DelayAfterRecall;
         }
 
         _store.Execute<CacheHolders>(new ReturnCache { Session = session.Id, Spans = { spans } }, Self, Step.Return);
@@ -189,8 +189,8 @@ internal sealed class CacheManager : UntypedActor
         if (_session is not { } session)
             return;
         var now = _time.Now;
-        KeySpan[] unread = [.. _places.Values.Where(place => now - place.Cache.ReadAt >= _limits.KeepFor).Select(place => place.Span)];
-        if (unread.Length < _places.Count)
+        KeySpan[] unread = [.. _ranges.Values.Where(range => now - range.Cache.ReadAt >= _limits.KeepFor).Select(range => range.Span)];
+        if (unread.Length < _ranges.Count)
         {
             if (unread.Length > 0)
                 Return(session, unread);
@@ -198,14 +198,14 @@ internal sealed class CacheManager : UntypedActor
         }
         else
         {
-            foreach (var place in _places.Values)
-                place.LetGo();
+            foreach (var range in _ranges.Values)
+                range.Invalidate();
             _session = null;
             _ = session.DisposeAsync().AsTask();
         }
 
         foreach (var span in unread)
-            _places.Remove(span);
+            _ranges.Remove(span);
     }
 
     private enum Step
@@ -216,25 +216,25 @@ internal sealed class CacheManager : UntypedActor
     }
 
     /// <summary>The state of a key range that is read on this node.</summary>
-    private sealed class Place(KeyCache cache, KeySpan span)
+    private sealed class CachedRange(KeyCache cache, KeySpan span)
     {
         public KeyCache Cache => cache;
 
         public KeySpan Span => span;
 
-        public bool IsTaking { get; set; }
+        public bool IsAcquiring { get; set; }
 
         /// <summary>The number of times that the range was invalidated.</summary>
         public int Recalls { get; private set; }
 
-        public TimeSpan RestsUntil { get; set; } = TimeSpan.MinValue;
+        public TimeSpan NextAttemptAt { get; set; } = TimeSpan.MinValue;
 
-        public void LetGo()
+        public void Invalidate()
         {
             Recalls++;
-            cache.LetGo();
+            cache.Invalidate();
         }
     }
 
-    private sealed record Taking(Place Place, int Recalls, Session Session);
+    private sealed record Acquisition(CachedRange CachedRange, int Recalls, Session Session);
 }

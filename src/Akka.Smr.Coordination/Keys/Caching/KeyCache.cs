@@ -18,11 +18,11 @@ public sealed class KeyCache
 {
     private readonly KeyStore _store;
     private readonly NodeTime _time;
-    private readonly IActorRef _keeper;
+    private readonly IActorRef _manager;
     private CachedKeys? _held;
     private long _readAt;
 
-    internal KeyCache(KeyRange keys, KeyStore store, NodeTime time, IActorRef keeper) => (Keys, _store, _time, _keeper) = (keys, store, time, keeper);
+    internal KeyCache(KeyRange keys, KeyStore store, NodeTime time, IActorRef manager) => (Keys, _store, _time, _manager) = (keys, store, time, manager);
 
     /// <summary>The range of keys that this cache covers.</summary>
     public KeyRange Keys { get; }
@@ -59,14 +59,14 @@ public sealed class KeyCache
     internal void Hold(CachedKeys keys) => Volatile.Write(ref _held, keys);
 
     /// <summary>Sends subsequent reads to the group. Reads from memory that happened before this method returns are still valid.</summary>
-    internal void LetGo() => Volatile.Write(ref _held, null);
+    internal void Invalidate() => Volatile.Write(ref _held, null);
 
     private CachedKeys? Read()
     {
         Volatile.Write(ref _readAt, _time.Now.Ticks);
         if (Held is { } held)
             return held;
-        _keeper.Tell(new CacheWanted(this), ActorRefs.NoSender);
+        _manager.Tell(new KeyCacheMissed(this), ActorRefs.NoSender);
         return null;
     }
 }

@@ -9,28 +9,28 @@ internal sealed class DurationWindow(TimeProvider time)
     private const int Slots = 12;
     private const int BucketsPerDoubling = 4;
     private const int Buckets = 27 * BucketsPerDoubling;
-    private const double SmallestSeconds = 1e-6;
+    private const double MinSeconds = 1e-6;
 
     private static readonly TimeSpan SlotLength = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _gate = new();
+    private readonly Lock _lock = new();
     private readonly long[,] _counts = new long[Slots, Buckets];
     private readonly long[] _slots = new long[Slots];
 
     public void Add(double seconds)
     {
-        var bucket = seconds <= SmallestSeconds ? 0 : Math.Min(Buckets - 1, (int)Math.Round(Math.Log2(seconds / SmallestSeconds) * BucketsPerDoubling));
-        lock (_gate)
-            _counts[Turn(), bucket]++;
+        var bucket = seconds <= MinSeconds ? 0 : Math.Min(Buckets - 1, (int)Math.Round(Math.Log2(seconds / MinSeconds) * BucketsPerDoubling));
+        lock (_lock)
+            _counts[CurrentSlot(), bucket]++;
     }
 
     /// <summary>Returns the statistics; null if the window is empty.</summary>
     public DurationsView? Read()
     {
         var sums = new long[Buckets];
-        lock (_gate)
+        lock (_lock)
         {
-            var now = _slots[Turn()];
+            var now = _slots[CurrentSlot()];
             for (var slot = 0; slot < Slots; slot++)
             {
                 for (var bucket = 0; bucket < Buckets && _slots[slot] > now - Slots; bucket++)
@@ -43,7 +43,7 @@ internal sealed class DurationWindow(TimeProvider time)
     }
 
     /// <summary>Returns the current slot, after clearing its counts from a minute ago.</summary>
-    private int Turn()
+    private int CurrentSlot()
     {
         // The offset makes a slot that was never used count as expired.
         var number = 1 + Slots + (long)(time.GetElapsedTime(0) / SlotLength);
@@ -64,6 +64,6 @@ internal sealed class DurationWindow(TimeProvider time)
         var bucket = 0;
         while ((left -= sums[bucket]) > 0)
             bucket++;
-        return Math.Round(SmallestSeconds * 1000 * Math.Pow(2, (double)bucket / BucketsPerDoubling), 3);
+        return Math.Round(MinSeconds * 1000 * Math.Pow(2, (double)bucket / BucketsPerDoubling), 3);
     }
 }

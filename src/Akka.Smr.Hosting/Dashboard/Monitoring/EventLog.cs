@@ -6,12 +6,12 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// <summary>Keeps descriptions of the recent events of a node's replicas.</summary>
 internal sealed class EventLog(TimeProvider time)
 {
-    private const int MostOfAGroup = 50;
+    private const int MaxEventsPerGroup = 50;
 
     private readonly Dictionary<string, LinkedList<EventView>> _events = new(StringComparer.Ordinal);
 
     /// <summary>Subscribes to the event stream until the returned actor is stopped.</summary>
-    public IActorRef Follow(ActorSystem system)
+    public IActorRef Subscribe(ActorSystem system)
     {
         var listener = system.ActorOf(Props.Create(() => new Listener(this)));
         system.EventStream.Subscribe(listener, typeof(SmrEvent));
@@ -25,22 +25,22 @@ internal sealed class EventLog(TimeProvider time)
             return _events.TryGetValue(group, out var events) ? [.. events] : [];
     }
 
-    public void Add(SmrEvent happened)
+    public void Add(SmrEvent smrEvent)
     {
-        var (weight, text) = Describe(happened);
+        var (severity, text) = Describe(smrEvent);
         lock (_events)
         {
-            if (!_events.TryGetValue(happened.Group, out var events))
-                _events.Add(happened.Group, events = []);
+            if (!_events.TryGetValue(smrEvent.Group, out var events))
+                _events.Add(smrEvent.Group, events = []);
             if (events.First?.Value.Text == text)
                 return;
-            events.AddFirst(new EventView(time.GetUtcNow(), weight, text));
-            if (events.Count > MostOfAGroup)
+            events.AddFirst(new EventView(time.GetUtcNow(), severity, text));
+            if (events.Count > MaxEventsPerGroup)
                 events.RemoveLast();
         }
     }
 
-    private static (string Weight, string Text) Describe(SmrEvent happened) => happened switch
+    private static (string Weight, string Text) Describe(SmrEvent smrEvent) => smrEvent switch
     {
         SmrRoleChanged { Leader: { } leader } role => ("good", $"{leader} leads in term {role.Term}."),
         SmrRoleChanged { Role: "Candidate" or "PreCandidate" } role => ("plain", $"There is no leader. This node is campaigning after term {role.Term}."),
@@ -51,7 +51,7 @@ internal sealed class EventLog(TimeProvider time)
         SmrSnapshotFailed failed => ("bad", $"The snapshot failed: {failed.Reason}"),
         SmrMembershipChanged change => ("plain", $"Members: {string.Join(", ", change.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(Describe))}."),
         SmrDiverged diverged => ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
-        _ => ("plain", happened.ToString()),
+        _ => ("plain", smrEvent.ToString()),
     };
 
     private static string Describe(GroupMember member) => member.Kind == "voter" ? member.Name : $"{member.Name} ({member.Kind})";
@@ -60,8 +60,8 @@ internal sealed class EventLog(TimeProvider time)
     {
         protected override void OnReceive(object message)
         {
-            if (message is SmrEvent happened)
-                log.Add(happened);
+            if (message is SmrEvent smrEvent)
+                log.Add(smrEvent);
             else
                 Unhandled(message);
         }

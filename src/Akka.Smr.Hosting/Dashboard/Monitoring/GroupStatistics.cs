@@ -3,9 +3,9 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// <summary>The request latencies, journal write latencies and commit rate of one group on one node. Thread-safe.</summary>
 internal sealed class GroupStatistics(TimeProvider time)
 {
-    private const int MostRates = 120;
+    private const int MaxRates = 120;
 
-    private readonly Queue<double> _rates = new(MostRates);
+    private readonly Queue<double> _rates = new(MaxRates);
     private (long Index, long At)? _last;
 
     public DurationWindow Commands { get; } = new(time);
@@ -23,7 +23,7 @@ internal sealed class GroupStatistics(TimeProvider time)
             // A restarted replica first reports a commit index of zero. The jump that follows was not committed in this second.
             if (_last is { Index: > 0 } last && index >= last.Index)
             {
-                if (_rates.Count == MostRates)
+                if (_rates.Count == MaxRates)
                     _rates.Dequeue();
                 _rates.Enqueue(Math.Round((index - last.Index) / Math.Max(0.1, time.GetElapsedTime(last.At, now).TotalSeconds), 1));
             }

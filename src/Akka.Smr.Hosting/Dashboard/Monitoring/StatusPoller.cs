@@ -4,31 +4,31 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// Polls one member's status on demand, with a short timeout. After a timeout, callers do not wait at all until a reply has arrived. Only
 /// one request is in flight, however many callers poll.
 /// </summary>
-internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider time)
+internal sealed class StatusPoller(Func<Task<GroupStatus>> getStatus, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _gate = new();
-    private Task _question = Task.CompletedTask;
+    private readonly Lock _lock = new();
+    private Task _request = Task.CompletedTask;
     private (GroupStatus Status, long At)? _last;
     private bool _isSilent;
 
     /// <summary>The last reported status; null if there is none.</summary>
-    public GroupStatus? Said
+    public GroupStatus? LastStatus
     {
         get
         {
-            lock (_gate)
+            lock (_lock)
                 return _last?.Status;
         }
     }
 
     /// <summary>True if the last request was answered in time.</summary>
-    public bool Answers
+    public bool IsResponding
     {
         get
         {
-            lock (_gate)
+            lock (_lock)
                 return !_isSilent && _last is not null;
         }
     }
@@ -38,48 +38,48 @@ internal sealed class StatusPoller(Func<Task<GroupStatus>> ask, TimeProvider tim
     {
         get
         {
-            lock (_gate)
+            lock (_lock)
                 return _last is { } last ? time.GetElapsedTime(last.At) : null;
         }
     }
 
     /// <summary>Requests the status, and waits briefly unless the member is known to be unresponsive.</summary>
-    public async Task Ask()
+    public async Task Poll()
     {
-        Task question;
-        lock (_gate)
+        Task request;
+        lock (_lock)
         {
-            if (_question.IsCompleted)
-                _question = Question();
+            if (_request.IsCompleted)
+                _request = RequestStatus();
             if (_isSilent)
                 return;
-            question = _question;
+            request = _request;
         }
 
         try
         {
-            await question.WaitAsync(Patience, time).ConfigureAwait(false);
+            await request.WaitAsync(ReplyTimeout, time).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            lock (_gate)
-                _isSilent |= !question.IsCompleted;
+            lock (_lock)
+                _isSilent |= !request.IsCompleted;
         }
     }
 
-    private async Task Question()
+    private async Task RequestStatus()
     {
         // The caller holds the lock, so the request must not run synchronously.
         await Task.Yield();
         try
         {
-            var status = await ask().ConfigureAwait(false);
-            lock (_gate)
+            var status = await getStatus().ConfigureAwait(false);
+            lock (_lock)
                 (_last, _isSilent) = ((status, time.GetTimestamp()), false);
         }
         catch (Exception failure) when (failure is SmrRejectedException or OperationCanceledException)
         {
-            lock (_gate)
+            lock (_lock)
                 _isSilent = true;
         }
     }

@@ -26,7 +26,7 @@ internal sealed class TrafficListener : IDisposable
             if (instrument.Meter.Name == SmrMetrics.MeterName && instrument.Name is Requests or Writes or CommitIndex)
                 listener.EnableMeasurementEvents(instrument);
         };
-        _listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) => Took(instrument.Name, seconds, tags));
+        _listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) => RecordDuration(instrument.Name, seconds, tags));
         _listener.SetMeasurementEventCallback<long>((_, index, tags, _) => Of(Tag(tags, "smr.group"), Tag(tags, "smr.node")).Committed(index));
         _listener.Start();
         _timer = time.CreateTimer(_ => _listener.RecordObservableInstruments(), null, Interval, Interval);
@@ -40,7 +40,7 @@ internal sealed class TrafficListener : IDisposable
         _listener.Dispose();
     }
 
-    private void Took(string instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    private void RecordDuration(string instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         var traffic = Of(Tag(tags, "smr.group"), Tag(tags, "smr.node"));
         var window = instrument == Writes ? traffic.Writes : Tag(tags, "smr.kind") == "query" ? traffic.Queries : traffic.Commands;

@@ -31,7 +31,7 @@ internal readonly record struct FrameBudget(long FrameBytes)
     private const int SessionHeaderBytes = 64;
 
     /// <summary>The bytes available for the plugin's content.</summary>
-    public long Room => FrameBytes - EnvelopeBytes;
+    public long AvailableBytes => FrameBytes - EnvelopeBytes;
 
     /// <summary>Returns the budget of an actor system; null if it does not use remoting.</summary>
     public static FrameBudget? Of(ExtendedActorSystem system)
@@ -43,7 +43,7 @@ internal readonly record struct FrameBudget(long FrameBytes)
 
     /// <summary>Returns the size of the largest command that fits in an append with a single entry.</summary>
     public int LargestCommand(SessionOptions sessions) =>
-        (int)Math.Clamp(Room - BytesPerEntry - SessionHeaderBytes - sessions.MaxNameBytes, 0, 1 << 30);
+        (int)Math.Clamp(AvailableBytes - BytesPerEntry - SessionHeaderBytes - sessions.MaxNameBytes, 0, 1 << 30);
 
     /// <summary>Returns the size of a command in the log, including its session header.</summary>
     public static int WithSession(int commandBytes, SessionOptions sessions) => (int)Math.Min(int.MaxValue, (long)commandBytes + SessionHeaderBytes + sessions.MaxNameBytes);

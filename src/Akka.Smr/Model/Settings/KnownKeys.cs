@@ -15,7 +15,7 @@ internal static class KnownKeys
         ["akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.coordination.etcd.users"];
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
-    private static readonly string[] SectionsOfOthers =
+    private static readonly string[] SectionsOfOtherPackages =
         ["akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.region", "akka.smr.regions"];
 
     /// <summary>
@@ -53,25 +53,25 @@ internal static class KnownKeys
         var keys = known.GetObject().Items;
         foreach (var (key, value) in written.GetObject().Items)
         {
-            if (key == except || SectionsOfOthers.Contains($"{path}.{key}"))
+            if (key == except || SectionsOfOtherPackages.Contains($"{path}.{key}"))
                 continue;
             if (!keys.ContainsKey(key) && key.Split()[0] is var word && ValueText.IsUnit(word))
                 throw new ConfigurationException($"{path} has the unit \"{word}\" in place of a key. {SettingsReader.NoBreakSpaceHint}");
             if (!keys.TryGetValue(key, out var reference))
-                throw new ConfigurationException($"{path}.{key} is not a known setting. {Advise(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
+                throw new ConfigurationException($"{path}.{key} is not a known setting. {Suggest(key, [.. keys.Keys.Order(StringComparer.Ordinal)])}");
             if (reference.IsObject() && !OpenSections.Contains($"{path}.{key}"))
                 Check(value, reference, $"{path}.{key}");
         }
     }
 
-    private static string Advise(string key, string[] known) =>
-        known.MinBy(other => Slips(key.ToLowerInvariant(), other)) is { } nearest
-        && Slips(key.ToLowerInvariant(), nearest) <= Math.Max(1, key.Length / 3)
+    private static string Suggest(string key, string[] known) =>
+        known.MinBy(other => EditDistance(key.ToLowerInvariant(), other)) is { } nearest
+        && EditDistance(key.ToLowerInvariant(), nearest) <= Math.Max(1, key.Length / 3)
             ? $"The closest valid key is {nearest}."
             : $"The valid keys are: {string.Join(", ", known)}.";
 
     /// <summary>Returns the Levenshtein distance between two words.</summary>
-    private static int Slips(string from, string to)
+    private static int EditDistance(string from, string to)
     {
         var row = Enumerable.Range(0, to.Length + 1).ToArray();
         for (var i = 1; i <= from.Length; i++)

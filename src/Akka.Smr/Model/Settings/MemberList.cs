@@ -26,8 +26,8 @@ internal static partial class MemberList
         var list = ValueText.Trim(text);
         if (list is ['[', .., ']'])
             list = list[1..^1];
-        var lines = Line().Matches(list).Select(static line => line.Value.Trim().Trim('"')).Where(static line => line.Length > 0);
-        return [.. lines.Select(line => Parse(line, key))];
+        var entries = Line().Matches(list).Select(static entry => entry.Value.Trim().Trim('"')).Where(static entry => entry.Length > 0);
+        return [.. entries.Select(entry => Parse(entry, key))];
     }
 
     /// <summary>
@@ -59,36 +59,36 @@ internal static partial class MemberList
 
         // An address contains no space or '=', and a name contains no '=' or '/'.
         var scheme = text.IndexOf("://", StringComparison.Ordinal);
-        var end = scheme < 0 ? text.Length : scheme + text[scheme..].TakeWhile(letter => !char.IsWhiteSpace(letter)).Count();
+        var end = scheme < 0 ? text.Length : scheme + text[scheme..].TakeWhile(c => !char.IsWhiteSpace(c)).Count();
         var at = text.IndexOf('=', 0, end);
         var address = text[(at + 1)..end].Trim();
         if (!Address.TryParse(address, out var parsed))
             throw new ConfigurationException($"{key}: \"{text}\" is not a member, as in: {Example}.");
-        var spelled = NodeAddress.Spell(parsed);
-        var line = new MemberAddress(at < 0 ? NameOf(spelled) : text[..at].Trim(), spelled.ToString());
+        var normalized = NodeAddress.Normalize(parsed);
+        var entry = new MemberAddress(at < 0 ? NameOf(normalized) : text[..at].Trim(), normalized.ToString());
         foreach (var word in text[end..].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
-            line = With(line, word, key);
-        return line;
+            entry = With(entry, word, key);
+        return entry;
     }
 
-    private static MemberAddress With(MemberAddress line, string word, string key)
+    private static MemberAddress With(MemberAddress entry, string word, string key)
     {
         if (word.Equals("witness", StringComparison.OrdinalIgnoreCase))
-            return line with { IsWitness = true };
+            return entry with { IsWitness = true };
         if (word.StartsWith(PriorityWord, StringComparison.OrdinalIgnoreCase)
             && byte.TryParse(word[PriorityWord.Length..], out var priority) && priority <= Member.MaxPriority)
         {
-            return line with { Priority = priority };
+            return entry with { Priority = priority };
         }
 
-        throw new ConfigurationException($"{key}: \"{word}\" is not allowed after the address of {line.Name}. The valid options are witness and priority=0 to priority={Member.MaxPriority}.");
+        throw new ConfigurationException($"{key}: \"{word}\" is not allowed after the address of {entry.Name}. The valid options are witness and priority=0 to priority={Member.MaxPriority}.");
     }
 
     /// <summary>Returns the default name of a node.</summary>
     public static string NameOf(Address address) => address.Host is null ? address.System : $"{address.Host}:{address.Port}";
 
     /// <summary>Returns true if an entry has only an address. Such an entry matches the node at that address, whatever its name.</summary>
-    public static bool IsNameless(MemberAddress line) => Address.TryParse(line.Address, out var address) && NameOf(address) == line.Name;
+    public static bool IsNameless(MemberAddress entry) => Address.TryParse(entry.Address, out var address) && NameOf(address) == entry.Name;
 
     // A name may contain a comma or a semicolon, but an address may not. So an entry ends at the first separator after its address.
     [GeneratedRegex(@"[^,;\s][^\n]*?://[^,;\n]*|[^,;\s][^\n]*")]

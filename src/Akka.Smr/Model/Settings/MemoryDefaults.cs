@@ -7,25 +7,25 @@ namespace Akka.Smr.Model.Settings;
 /// <param name="AvailableBytes">The memory available to .NET in this process.</param>
 internal readonly record struct MemoryDefaults(long AvailableBytes)
 {
-    private const long MostLogBytes = 256L << 20;
-    private const long MostPartBytes = MostLogBytes / 4;
-    private const long LeastBytes = 1L << 20;
+    private const long MaxLogBytes = 256L << 20;
+    private const long MaxPartBytes = MaxLogBytes / 4;
+    private const long MinBytes = 1L << 20;
 
     /// <summary>The defaults for this process.</summary>
-    public static MemoryDefaults Here { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static MemoryDefaults Current { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>The log size limit: an eighth of the available memory.</summary>
-    public long LogBytes => Math.Clamp(AvailableBytes / 8, LeastBytes, MostLogBytes);
+    public long LogBytes => Math.Clamp(AvailableBytes / 8, MinBytes, MaxLogBytes);
 
     /// <summary>The limit for parts of the log and for pending requests: a quarter of the log size limit.</summary>
-    public long PartBytes => Math.Clamp(AvailableBytes / 32, LeastBytes, MostPartBytes);
+    public long PartBytes => Math.Clamp(AvailableBytes / 32, MinBytes, MaxPartBytes);
 
     /// <summary>Returns a warning if a group's limits are too large for the available memory; otherwise null.</summary>
-    public string? ComplaintAbout(GroupSettings settings)
+    public string? WarningFor(GroupSettings settings)
     {
-        var most = settings.Raft.MaxLogBytes + settings.MaxPendingBytes + settings.Sessions.MaxReplyBytes;
-        return most <= AvailableBytes / 2
+        var totalBytes = settings.Raft.MaxLogBytes + settings.MaxPendingBytes + settings.Sessions.MaxReplyBytes;
+        return totalBytes <= AvailableBytes / 2
             ? null
-            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = {settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) may take {most} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes available to .NET in this process. Give the process more memory, or lower these limits.";
+            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = {settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) may take {totalBytes} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes available to .NET in this process. Give the process more memory, or lower these limits.";
     }
 }

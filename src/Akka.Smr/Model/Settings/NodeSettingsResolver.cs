@@ -12,29 +12,29 @@ internal static class NodeSettingsResolver
     private const int LocalCommandBytes = 1 << 20;
 
     /// <summary>Fills in unset values. Does not validate: invalid values pass through unchanged.</summary>
-    public static GroupSettings Complete(ExtendedActorSystem system, GroupSettings asked, bool hostsReplica)
+    public static GroupSettings Complete(ExtendedActorSystem system, GroupSettings requested, bool hostsReplica)
     {
         var own = system.Provider.DefaultAddress;
-        IReadOnlyList<MemberAddress> members = [.. asked.Members.Select(member => member with { Address = NodeAddress.Spell(member.Address) })];
-        if (hostsReplica && members.Count == 0 && asked.BootstrapExpect == 0 && own.Host is null)
-            members = [new MemberAddress(asked.NodeName.Length > 0 ? asked.NodeName : MemberList.NameOf(own), own.ToString())];
-        if (asked.NodeName.Length > 0 && !members.Any(member => member.Name == asked.NodeName))
-            members = [.. members.Select(member => IsOwnNameless(member) ? member with { Name = asked.NodeName } : member)];
+        IReadOnlyList<MemberAddress> members = [.. requested.Members.Select(member => member with { Address = NodeAddress.Normalize(member.Address) })];
+        if (hostsReplica && members.Count == 0 && requested.BootstrapExpect == 0 && own.Host is null)
+            members = [new MemberAddress(requested.NodeName.Length > 0 ? requested.NodeName : MemberList.NameOf(own), own.ToString())];
+        if (requested.NodeName.Length > 0 && !members.Any(member => member.Name == requested.NodeName))
+            members = [.. members.Select(member => IsOwnNameless(member) ? member with { Name = requested.NodeName } : member)];
 
-        var nodeName = asked.NodeName.Length > 0
-            ? asked.NodeName
+        var nodeName = requested.NodeName.Length > 0
+            ? requested.NodeName
             : members.FirstOrDefault(member => member.Address == own.ToString())?.Name ?? MemberList.NameOf(own);
-        var maxCommandBytes = asked.MaxCommandBytes > 0 ? asked.MaxCommandBytes : LargestCommand(system, asked);
-        return asked with
+        var maxCommandBytes = requested.MaxCommandBytes > 0 ? requested.MaxCommandBytes : LargestCommand(system, requested);
+        return requested with
         {
             Members = members,
             NodeName = nodeName,
             MaxCommandBytes = maxCommandBytes,
-            Raft = asked.Raft with { MaxCommandBytes = FrameBudget.WithSession(maxCommandBytes, asked.Sessions) },
+            Raft = requested.Raft with { MaxCommandBytes = FrameBudget.WithSession(maxCommandBytes, requested.Sessions) },
         };
 
         // In a list of bare addresses, each node supplies its own name.
-        bool IsOwnNameless(MemberAddress line) => line.Address == own.ToString() && MemberList.IsNameless(line);
+        bool IsOwnNameless(MemberAddress entry) => entry.Address == own.ToString() && MemberList.IsNameless(entry);
     }
 
     private static int LargestCommand(ExtendedActorSystem system, GroupSettings settings) =>

@@ -17,7 +17,7 @@ internal sealed class SettingsReader(Config section, string path)
     private static readonly string[] RetentionKeys = ["max-age", "erase-after", "expire-after"];
 
     public string Text(string key) => section.GetValue(key) is { Values.Count: > 0 } value && !value.IsString()
-        ? throw Refuse(key, "a string", "\"name\"")
+        ? throw InvalidValue(key, "a string", "\"name\"")
         : section.GetString(key, "") ?? "";
 
     /// <summary>The path of a file or directory, with a leading "~" expanded.</summary>
@@ -27,7 +27,7 @@ internal sealed class SettingsReader(Config section, string path)
     {
         // HOCON would read anything else as an empty list.
         if (section.GetValue(key) is { } value && (value.IsString() || value.IsObject()))
-            throw Refuse(key, "a list of strings", "[\"first\", \"second\"]");
+            throw InvalidValue(key, "a list of strings", "[\"first\", \"second\"]");
         return section.GetStringList(key, []);
     }
 
@@ -42,7 +42,7 @@ internal sealed class SettingsReader(Config section, string path)
 
     public int Count(string key) => LongCount(key) is >= int.MinValue and <= int.MaxValue and var count
         ? (int)count
-        : throw Refuse(key, $"a whole number up to {int.MaxValue}", "1000");
+        : throw InvalidValue(key, $"a whole number up to {int.MaxValue}", "1000");
 
     public long LongCount(string key) => Read(key, "a whole number", "1000", ValueText.Count);
 
@@ -54,7 +54,7 @@ internal sealed class SettingsReader(Config section, string path)
 
     public int Bytes(string key) => LongBytes(key) is >= int.MinValue and <= int.MaxValue and var bytes
         ? (int)bytes
-        : throw Refuse(key, "a size below 2 GiB", "64 KiB");
+        : throw InvalidValue(key, "a size below 2 GiB", "64 KiB");
 
     /// <summary>A duration. <see cref="SettingsWarnings"/> reports the durations without a unit that this method accepts.</summary>
     public TimeSpan Time(string key)
@@ -79,7 +79,7 @@ internal sealed class SettingsReader(Config section, string path)
                 return value;
         }
 
-        throw Refuse(key, "one of the allowed values", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
+        throw InvalidValue(key, "one of the allowed values", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
     }
 
     public SettingsReader Section(string key) => new(section.GetConfig(key), $"{path}.{key}");
@@ -88,16 +88,16 @@ internal sealed class SettingsReader(Config section, string path)
     public static string KeyOf<T>(T value)
         where T : struct, Enum => value.ToString().ToLower(CultureInfo.InvariantCulture);
 
-    private T Read<T>(string key, string form, string example, Func<string, T?> parse)
+    private T Read<T>(string key, string expected, string example, Func<string, T?> parse)
         where T : struct
     {
         if (section.GetValue(key) is not { } value)
             return default;
-        return value.GetString() is { } text && parse(text) is { } read ? read : throw Refuse(key, form, example);
+        return value.GetString() is { } text && parse(text) is { } read ? read : throw InvalidValue(key, expected, example);
     }
 
-    private ConfigurationException Refuse(string key, string form, string example) =>
-        new($"{path}.{key} = {Written(key)} is not {form}, as in: {example}.");
+    private ConfigurationException InvalidValue(string key, string expected, string example) =>
+        new($"{path}.{key} = {Written(key)} is not {expected}, as in: {example}.");
 
     private string Written(string key)
     {

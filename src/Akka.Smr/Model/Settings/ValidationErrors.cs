@@ -8,22 +8,22 @@ namespace Akka.Smr.Model.Settings;
 /// </summary>
 internal sealed class ValidationErrors(string path)
 {
-    private readonly List<string> _sentences = [];
+    private readonly List<string> _errors = [];
 
-    public void Require(bool isRight, string key, object? value, string rule)
+    public void Require(bool isValid, string key, object? value, string rule)
     {
-        if (!isRight)
-            _sentences.Add($"{path}.{key} = {Show(value)}: {rule}.");
+        if (!isValid)
+            _errors.Add($"{path}.{key} = {Show(value)}: {rule}.");
     }
 
-    public void Between(string key, long value, long least, long most) =>
-        Require(value >= least && value <= most, key, value, $"it must be between {least} and {most}");
+    public void Between(string key, long value, long min, long max) =>
+        Require(value >= min && value <= max, key, value, $"it must be between {min} and {max}");
 
-    public void Between(string key, TimeSpan value, TimeSpan least, TimeSpan most) =>
-        Require(value >= least && value <= most, key, value, $"it must be between {Show(least)} and {Show(most)}");
+    public void Between(string key, TimeSpan value, TimeSpan min, TimeSpan max) =>
+        Require(value >= min && value <= max, key, value, $"it must be between {Show(min)} and {Show(max)}");
 
     /// <summary>All errors, one per line; null if there are none.</summary>
-    public string? Text => _sentences.Count > 0 ? string.Join(Environment.NewLine, _sentences) : null;
+    public string? Text => _errors.Count > 0 ? string.Join(Environment.NewLine, _errors) : null;
 
     /// <summary>Throws <see cref="ConfigurationException"/> if there are errors.</summary>
     public void Throw()

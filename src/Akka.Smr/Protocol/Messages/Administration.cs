@@ -86,7 +86,7 @@ internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string
     public const string NoLiveMajority = "it would leave no live majority";
 
     /// <summary>True if the request was not started, for a transient reason. It should be retried, at the leader if one is named.</summary>
-    public bool TryAgain { get; init; }
+    public bool IsRetryable { get; init; }
 }
 
 /// <summary>
@@ -95,8 +95,8 @@ internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string
 internal sealed record DigestReport(string Member, LogIndex Applied, ReadOnlyMemory<byte> Chain) : ISmrMessage;
 
 /// <summary>Asks a replica for the next part of a backup.</summary>
-/// <param name="Place">The cursor that the previous part returned; empty for the first part.</param>
-internal sealed record ReadBackup(ReadOnlyMemory<byte> Place) : ISmrMessage;
+/// <param name="Cursor">The cursor that the previous part returned; empty for the first part.</param>
+internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage;
 
 /// <summary>The answer to <see cref="ReadBackup"/>.</summary>
 /// <param name="Bytes">The bytes of this part.</param>

@@ -6,12 +6,12 @@ namespace Akka.Smr.Protocol.Messages;
 /// </summary>
 /// <param name="Id">The correlation id.</param>
 /// <param name="After">
-/// The sequence number of the last event that the sender has; <see cref="FromFirstLeft"/> to start at the oldest retained event.
+/// The sequence number of the last event that the sender has; <see cref="FromOldest"/> to start at the oldest retained event.
 /// </param>
 /// <param name="Wait">The maximum time for which the replica waits if there are no events yet.</param>
 internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMessage
 {
-    public const long FromFirstLeft = -1;
+    public const long FromOldest = -1;
 
     /// <summary>True if the sender understands <see cref="EventsAnswer.BeyondEnd"/>. Version 1.0.0 neither sets nor reads it.</summary>
     public bool ChecksPosition { get; init; }
@@ -46,5 +46,5 @@ internal enum EventsAnswer : byte
 /// <param name="Events">The events, encoded by <see cref="Records.EventBytes"/>.</param>
 internal sealed record EventsPage(long Id, EventsAnswer Kind, long First, ReadOnlyMemory<byte> Events) : ILongPollResponse
 {
-    public bool IsNotHere => Kind == EventsAnswer.NotHere;
+    public bool IsUnavailable => Kind == EventsAnswer.NotHere;
 }

@@ -9,12 +9,12 @@ namespace Akka.Smr.Protocol.Messages;
 /// </summary>
 /// <param name="GroupName">The group's name.</param>
 /// <param name="Self">The replica's member id, storage id and address.</param>
-/// <param name="MayFound">True if the replica may take part in a bootstrap; false if it waits to be added.</param>
+/// <param name="MayBootstrap">True if the replica may take part in a bootstrap; false if it waits to be added.</param>
 /// <param name="Group">
 /// The group to which its storage belongs, because the replica is a member, was removed, or was told that the group exists; the default for
 /// none. The replica ignores any other group.
 /// </param>
-internal sealed record BootstrapHello(string GroupName, Member Self, bool MayFound, GroupId Group) : ISmrMessage
+internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBootstrap, GroupId Group) : ISmrMessage
 {
     /// <summary>
     /// The newest entry format version that the replica reads; zero if it does not report one, which means a version before 3.
@@ -30,10 +30,10 @@ internal sealed record BootstrapCompleted(string GroupName, SnapshotMeta Foundin
 /// <summary>Tells a replica that the group exists and does not know its storage id, so it must be added as a new member.</summary>
 /// <param name="GroupName">The group's name.</param>
 /// <param name="Group">The group's id.</param>
-/// <param name="Without">
+/// <param name="RemovedAt">
 /// For a former member: the index of the committed configuration that excludes it. Zero in the reply to a <see cref="BootstrapHello"/>.
 /// </param>
-internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Without) : ISmrMessage;
+internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex RemovedAt) : ISmrMessage;
 
 /// <summary>
 /// Asks the replica at an address for its <see cref="BootstrapHello"/>. A member can be added to a configuration only with its storage id.

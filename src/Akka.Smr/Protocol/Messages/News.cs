@@ -7,7 +7,7 @@ internal interface ILongPollResponse : ISmrMessage
     long Id { get; }
 
     /// <summary>True if this replica cannot serve the request; another replica may.</summary>
-    bool IsNotHere { get; }
+    bool IsUnavailable { get; }
 }
 
 /// <summary>
@@ -26,5 +26,5 @@ internal sealed record AwaitIndex(long Id, long After, TimeSpan Wait) : ISmrMess
 /// </param>
 internal sealed record IndexKnown(long Id, long Index) : ILongPollResponse
 {
-    public bool IsNotHere => Index == 0;
+    public bool IsUnavailable => Index == 0;
 }

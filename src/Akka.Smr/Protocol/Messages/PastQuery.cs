@@ -13,5 +13,5 @@ internal sealed record PastQuery(Request Request, StateAt At) : ISmrMessage
     /// The time limit for both the caller and the replica. Replaying a copy of the state machine to a historical state takes as long as a
     /// recovery.
     /// </summary>
-    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(60);
+    public static TimeSpan QueryTimeout { get; } = TimeSpan.FromSeconds(60);
 }

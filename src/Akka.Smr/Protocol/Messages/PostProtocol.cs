@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>Asks the node's message batch actor to send a message to a plugin actor on another node, on behalf of the sender.</summary>
-internal sealed record SendLetter(IActorRef To, object Message) : ILocalMessage;
+internal sealed record SendBatched(IActorRef To, object Message) : ILocalMessage;
 
 /// <summary>Identifies a plugin actor that is a direct child of <c>/system</c>.</summary>
 /// <param name="Name">The last element of its path.</param>
@@ -20,4 +20,4 @@ internal readonly record struct ActorEndpoint(string Name, long Uid)
 internal readonly record struct BatchedMessage(ActorEndpoint To, ActorEndpoint From, string Manifest, byte[] Message);
 
 /// <summary>Messages of any groups, in send order, from one node's message batch actor to another's.</summary>
-internal sealed record MessageBatch(IReadOnlyList<BatchedMessage> Letters) : ISmrMessage;
+internal sealed record MessageBatch(IReadOnlyList<BatchedMessage> Messages) : ISmrMessage;

@@ -69,7 +69,7 @@ internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, Refus
     /// For <see cref="ReplyKind.Invalid"/>: a member cannot deserialize or handle the command, for example because it runs an older
     /// version. The command may be retried once all members run the same version.
     /// </summary>
-    public bool IsPremature { get; init; }
+    public bool IsUnsupportedByMember { get; init; }
 }
 
 /// <summary>Replies to one proxy's requests, which may come from different batches.</summary>
@@ -82,6 +82,6 @@ internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, 
     /// <summary>A description of the replica's fault; null if there is none.</summary>
     public string? Fault { get; init; }
 
-    /// <inheritdoc cref="GroupDescription.Form" />
-    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
+    /// <inheritdoc cref="GroupDescription.PayloadFormat" />
+    public PayloadFormatVersion PayloadFormat { get; init; } = PayloadFormatVersion.First;
 }

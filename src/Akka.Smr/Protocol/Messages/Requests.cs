@@ -36,7 +36,7 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
 internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Request> Requests) : ISmrMessage
 {
     /// <summary>If true, bounded queries are answered immediately, with <see cref="ReplyKind.TooOld"/> if the state is too stale.</summary>
-    public bool IsForNow { get; init; }
+    public bool AnswerImmediately { get; init; }
 }
 
 /// <summary>Asks a replica for its <see cref="GroupDescription"/>.</summary>
@@ -57,7 +57,7 @@ internal sealed record GroupDescription(
     public string? Fault { get; init; }
 
     /// <summary>The newest payload format that all members are known to read.</summary>
-    public PayloadFormatVersion Form { get; init; } = PayloadFormatVersion.First;
+    public PayloadFormatVersion PayloadFormat { get; init; } = PayloadFormatVersion.First;
 
     /// <summary>The group's replicated session window; zero if the proxy is to use its own setting.</summary>
     public int WindowCommands { get; init; }

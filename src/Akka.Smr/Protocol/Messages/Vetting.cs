@@ -26,4 +26,4 @@ internal sealed record GetSupportedVersion(GroupId Group) : ISmrMessage;
 /// <param name="Group">The group of sender and receiver.</param>
 /// <param name="From">The replying member.</param>
 /// <param name="Newest">The highest version that the member can run and that its settings allow.</param>
-internal sealed record VersionKnown(GroupId Group, Identity From, int Newest) : ISmrMessage;
+internal sealed record SupportedVersionResponse(GroupId Group, Identity From, int Newest) : ISmrMessage;

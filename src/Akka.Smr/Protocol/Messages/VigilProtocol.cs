@@ -5,10 +5,10 @@ using Envelope = Akka.Smr.Raft.Messages.Envelope;
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>Tells the node liveness actor that the sending replica leads its group in this term, whether quiesced or active.</summary>
-internal sealed record Leads(string Group, long Term) : ILocalMessage;
+internal sealed record LeadershipGained(string Group, long Term) : ILocalMessage;
 
 /// <summary>Tells the node liveness actor that the sending replica no longer leads its group.</summary>
-internal sealed record LeadsNoMore(string Group) : ILocalMessage;
+internal sealed record LeadershipEnded(string Group) : ILocalMessage;
 
 /// <summary>Asks the node liveness actor to notify a quiesced replica when the given node no longer leads its group in this term.</summary>
 internal sealed record WatchQuiescedLeader(string Group, long Term, Address Leader) : ILocalMessage;
@@ -17,13 +17,13 @@ internal sealed record WatchQuiescedLeader(string Group, long Term, Address Lead
 internal sealed record UnwatchQuiescedLeader(string Group) : ILocalMessage;
 
 /// <summary>Notifies a quiesced replica, once, that its leader of this term is lost.</summary>
-internal sealed record LeaderIsGone(long Term) : ILocalMessage;
+internal sealed record QuiescedLeaderLost(long Term) : ILocalMessage;
 
 /// <summary>Registers a starting replica with the node liveness actor as the recipient of its group's messages.</summary>
 internal sealed record RegisterReplica(string Group) : ILocalMessage;
 
 /// <summary>Asks the node liveness actor to send a heartbeat together with those of other groups to the same node.</summary>
-internal sealed record SendBeat(Address To, Beat Beat) : ILocalMessage;
+internal sealed record SendHeartbeat(Address To, Beat Heartbeat) : ILocalMessage;
 
 /// <summary>A heartbeat or heartbeat response, with the name of its group.</summary>
 internal readonly record struct Beat(string Group, Envelope Message);
@@ -34,14 +34,14 @@ internal sealed record HeartbeatBatch(IReadOnlyList<Beat> All) : ISmrMessage;
 /// <summary>
 /// Sent periodically between node liveness actors, while replicas on the sender's node rely on leaders on the receiver's node.
 /// </summary>
-/// <param name="List">The id of the list of those groups. It is unique across all lists of all nodes.</param>
+/// <param name="ListId">The id of the list of those groups. It is unique across all lists of all nodes.</param>
 /// <param name="Groups">The list, until the receiver has it; after that, empty.</param>
-internal sealed record LivenessProbe(long List, IReadOnlyList<GroupTerm> Groups) : ISmrMessage;
+internal sealed record LivenessProbe(long ListId, IReadOnlyList<GroupTerm> Groups) : ISmrMessage;
 
 /// <summary>A group and the term in which the probed node is believed to lead it.</summary>
 internal readonly record struct GroupTerm(string Group, long Term);
 
 /// <summary>The reply to a <see cref="LivenessProbe"/>: the node still leads all listed groups except these.</summary>
-/// <param name="List">The probe's list id; zero if the list is unknown and must be resent.</param>
+/// <param name="ListId">The probe's list id; zero if the list is unknown and must be resent.</param>
 /// <param name="Gone">The groups that the node does not lead in the listed term.</param>
-internal sealed record PulseAnswer(long List, IReadOnlyList<string> Gone) : ISmrMessage;
+internal sealed record LivenessProbeResponse(long ListId, IReadOnlyList<string> Gone) : ISmrMessage;

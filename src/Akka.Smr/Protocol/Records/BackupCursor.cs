@@ -18,7 +18,7 @@ namespace Akka.Smr.Protocol.Records;
 internal sealed record BackupCursor(SnapshotMeta Snapshot, EntryId Last, int Piece, LogIndex Entry)
 {
     /// <summary>A special cursor that starts a backup of the replica's local data, even if that is stale.</summary>
-    public static ReadOnlyMemory<byte> AsItIs { get; } = new byte[] { 1 };
+    public static ReadOnlyMemory<byte> StartFromLocalState { get; } = new byte[] { 1 };
 
     private const int FixedBytes = sizeof(int) + (3 * sizeof(long));
 

@@ -19,7 +19,7 @@ namespace Akka.Smr.Protocol.Records;
 internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long ClusterTimeTicks, long UtcTicks)
 {
     /// <summary>The maximum size of a header.</summary>
-    public const int MostBytes = 1 << 20;
+    public const int MaxBytes = 1 << 20;
 
     // Leaves room for the log of the restored group, which starts above the backup's.
     private const long MaxIndex = long.MaxValue / 2;
@@ -27,13 +27,13 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
     private const int FixedBytes = 8 + sizeof(int) + (3 * sizeof(long));
 
     // The last character is the format version.
-    private static ReadOnlySpan<byte> Mark => "SMRBACK1"u8;
+    private static ReadOnlySpan<byte> Magic => "SMRBACK1"u8;
 
     public byte[] Encode()
     {
         var snapshot = Snapshot.ToProto().ToByteArray();
         var bytes = new byte[FixedBytes + snapshot.Length];
-        Mark.CopyTo(bytes);
+        Magic.CopyTo(bytes);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), bytes.Length);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(12), Last.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(20), ClusterTimeTicks);
@@ -48,7 +48,7 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
     public static BackupHeader Read(ReadOnlyMemory<byte> source, out int length)
     {
         var bytes = source.Span;
-        length = bytes.Length < FixedBytes || !bytes.StartsWith(Mark) ? 0 : BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
+        length = bytes.Length < FixedBytes || !bytes.StartsWith(Magic) ? 0 : BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
         if (length < FixedBytes || length > bytes.Length)
             throw new InvalidDataException("The data is not a group backup, was written by a newer version of Akka.Smr, or is truncated.");
         var snapshot = ReadSnapshot(source[FixedBytes..length]);
@@ -67,7 +67,7 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
     public static BackupHeader ReadFile(string path)
     {
         using var file = File.OpenRead(path);
-        var bytes = new byte[Math.Min(MostBytes, file.Length)];
+        var bytes = new byte[Math.Min(MaxBytes, file.Length)];
         file.ReadExactly(bytes);
         return Read(bytes, out _);
     }

@@ -38,7 +38,7 @@ internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMes
     {
         try
         {
-            return OpenSound();
+            return OpenAndVerify();
         }
         catch (SerializationException damage) when (damage is not CorruptBytesException)
         {
@@ -46,7 +46,7 @@ internal abstract class ChecksummedPayload(ReadOnlyMemory<byte> bytes) : ISmrMes
         }
     }
 
-    private ProtoReader OpenSound()
+    private ProtoReader OpenAndVerify()
     {
         ReadOnlyMemory<byte> body = default;
         var checksum = 0UL;

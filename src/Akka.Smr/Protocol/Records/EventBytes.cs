@@ -12,7 +12,7 @@ internal static class EventBytes
     private const int HeadBytes = sizeof(int) + sizeof(long);
 
     /// <summary>The largest payload of an event.</summary>
-    public const int MostPayload = OpenChunk.MostBytes - HeadBytes;
+    public const int MaxPayloadBytes = OpenChunk.MaxBytes - HeadBytes;
 
     public static int SizeOf(int payloadBytes) => HeadBytes + payloadBytes;
 
@@ -52,7 +52,7 @@ internal static class EventBytes
     }
 
     /// <summary>Skips some events and returns as many of the following ones as fit in the size limit, but at least one.</summary>
-    public static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> events, long skip, int mostBytes)
+    public static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> events, long skip, int maxBytes)
     {
         while (skip-- > 0 && TryRead(ref events, out _, out _))
         {
@@ -61,7 +61,7 @@ internal static class EventBytes
 
         var rest = events;
         var taken = 0;
-        while (TryRead(ref rest, out _, out _) && (taken == 0 || events.Length - rest.Length <= mostBytes))
+        while (TryRead(ref rest, out _, out _) && (taken == 0 || events.Length - rest.Length <= maxBytes))
             taken = events.Length - rest.Length;
         return events[..taken];
     }

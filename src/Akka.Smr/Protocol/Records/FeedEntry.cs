@@ -24,8 +24,8 @@ internal sealed record FeedEntry(long Sequence, long UtcTicks, object? Event, Ex
             utcTicks = Math.Clamp(utcTicks, 0, DateTime.MaxValue.Ticks);
             try
             {
-                var happened = UserPayload.Decode(serialization, payload) ?? throw new InvalidDataException("The event is null.");
-                entries.Add(new FeedEntry(sequence, utcTicks, happened, null));
+                var decoded = UserPayload.Decode(serialization, payload) ?? throw new InvalidDataException("The event is null.");
+                entries.Add(new FeedEntry(sequence, utcTicks, decoded, null));
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)
             {

@@ -60,9 +60,9 @@ internal sealed record FeedState
     /// not in the backup. So the feed restarts empty, with sequence numbers far above any that the old group can have issued. Readers with
     /// an earlier position are told that their events are gone.
     /// </summary>
-    public FeedState BeginAnew() => IsUntouched
+    public FeedState ResetAfterRestore() => IsUntouched
         ? this
-        : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.BeginningBehind(Last) + 1, 0, 0, default) };
+        : this with { Closed = [], ClosedBytes = 0, Open = new OpenChunk(Open.Number + 1, RestoreIndexGap.StartIndexAfter(Last) + 1, 0, 0, default) };
 
     /// <summary>Returns the full chunk that contains an event; null if there is none.</summary>
     public FeedChunk? ChunkOf(long sequence)

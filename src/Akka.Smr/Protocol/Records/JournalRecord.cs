@@ -29,7 +29,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var start = BeginBody(ref writer, expected);
         writer.Group(1, stored.Group);
         writer.Identity(2, stored.Self);
-        writer.Int64(3, stored.Life);
+        writer.Int64(3, stored.Incarnation);
         writer.Int64(4, record.Number);
         writer.Int64(5, stored.HardState.Term.Value);
         writer.Identity(6, stored.HardState.Vote);
@@ -52,7 +52,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var group = default(GroupId);
         var self = default(Identity);
         var vote = default(Identity);
-        long life = 0, number = 0, term = 0, neededFrom = 0;
+        long incarnation = 0, number = 0, term = 0, neededFrom = 0;
         SnapshotMeta? snapshot = null;
         LogIndex? truncateFrom = null;
         ReadOnlyMemory<Entry> entries = default;
@@ -67,7 +67,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
                     self = reader.Identity();
                     break;
                 case 3:
-                    life = reader.Count();
+                    incarnation = reader.Count();
                     break;
                 case 4:
                     number = reader.Count();
@@ -94,6 +94,6 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         }
 
         var hardState = new HardState(new Term(term), vote);
-        return new StoredRecord(group, self, life, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries));
+        return new StoredRecord(group, self, incarnation, neededFrom, hardState, new StorageRecord(number, hardState, snapshot, truncateFrom, entries));
     }
 }

@@ -17,14 +17,14 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
     /// <summary>
     /// The maximum size of a chunk. It determines the chunk boundaries, so it must be the same on every replica and can never change.
     /// </summary>
-    public const int MostBytes = 64 * 1024;
+    public const int MaxBytes = 64 * 1024;
 
-    private const int LeastBuffer = 1024;
+    private const int MinBufferBytes = 1024;
 
     private readonly byte[] _buffer = [];
 
     /// <summary>Returns true if an event of this size fits in the chunk.</summary>
-    public bool HasRoomFor(int payloadBytes) => Events.Length + EventBytes.SizeOf(payloadBytes) <= MostBytes;
+    public bool HasRoomFor(int payloadBytes) => Events.Length + EventBytes.SizeOf(payloadBytes) <= MaxBytes;
 
     /// <summary>Returns the chunk with one more event.</summary>
     public OpenChunk Add(ReadOnlySpan<byte> payload, long utcTicks, long nowTicks)
@@ -34,7 +34,7 @@ internal sealed record OpenChunk(long Number, long First, int Count, long EndedA
         if (buffer.Length < length)
         {
             // A feed that has filled one chunk will fill the next.
-            buffer = new byte[Number > 1 ? MostBytes : Math.Min(MostBytes, Math.Max(Math.Max(LeastBuffer, 2 * buffer.Length), length))];
+            buffer = new byte[Number > 1 ? MaxBytes : Math.Min(MaxBytes, Math.Max(Math.Max(MinBufferBytes, 2 * buffer.Length), length))];
             Events.Span.CopyTo(buffer);
         }
 

@@ -13,7 +13,7 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
     /// <summary>
     /// Returns the index at which the log of a restored group begins. The old group would need four billion commands to reach it.
     /// </summary>
-    public static long BeginningBehind(long last) => ((last >> GapBits) + 2) << GapBits;
+    public static long StartIndexAfter(long last) => ((last >> GapBits) + 2) << GapBits;
 
     public bool Contains(long index) => index > After && index <= UpTo;
 }

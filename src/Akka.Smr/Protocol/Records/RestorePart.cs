@@ -18,12 +18,12 @@ internal readonly record struct RestorePart(long Offset, long At, bool IsLast, R
 
     private const byte More = 0;
     private const byte Last = 1;
-    private const byte Release = 2;
+    private const byte Resume = 2;
 
     /// <summary>The marker that resumes the timers and effects of a restored group.</summary>
-    public static byte[] ReleaseAgenda { get; } = [Release];
+    public static byte[] ResumeMarker { get; } = [Resume];
 
-    public static bool IsRelease(ReadOnlySpan<byte> payload) => payload is [Release];
+    public static bool IsResumeMarker(ReadOnlySpan<byte> payload) => payload is [Resume];
 
     public byte[] Encode()
     {

@@ -6,10 +6,10 @@ namespace Akka.Smr.Protocol.Records;
 /// <summary>The content of one journal record.</summary>
 /// <param name="Group">The group that owns the record.</param>
 /// <param name="Self">The member id and storage id of the writer, to detect a journal that was copied from another member.</param>
-/// <param name="Life">The journal's incarnation number, to detect two concurrent writers.</param>
+/// <param name="Incarnation">The journal's incarnation number, to detect two concurrent writers.</param>
 /// <param name="NeededFrom">When this record was written, only records below this number may have been deleted.</param>
 /// <param name="HardState">
 /// The term and vote as of this record. Every record has them, because any record may become the oldest one after trimming.
 /// </param>
 /// <param name="Record">The record itself.</param>
-internal sealed record StoredRecord(GroupId Group, Identity Self, long Life, long NeededFrom, HardState HardState, StorageRecord Record);
+internal sealed record StoredRecord(GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record);

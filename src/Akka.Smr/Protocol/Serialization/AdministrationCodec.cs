@@ -92,8 +92,8 @@ internal static class AdministrationCodec
         return new DigestAnswer(new StateDigest(message.AppliedIndex, message.Chain, state, message.Sessions));
     }
 
-    public static byte[] Write(GetLog question) =>
-        new Proto.GetLog { From = (ulong)question.From.Value, To = (ulong)question.To.Value }.ToByteArray();
+    public static byte[] Write(GetLog request) =>
+        new Proto.GetLog { From = (ulong)request.From.Value, To = (ulong)request.To.Value }.ToByteArray();
 
     public static GetLog ReadGetLog(ReadOnlyMemory<byte> bytes)
     {
@@ -111,17 +111,17 @@ internal static class AdministrationCodec
     public static LogDescription ReadLog(ReadOnlyMemory<byte> bytes) =>
         new([.. Proto.LogDescription.Parser.Read(bytes).Lines.Select(l => new LogLine(l.Index, l.Term, l.Kind, l.Checksum))]);
 
-    public static byte[] Write(TransferLeadership question) => new Proto.TransferLeadership { To = question.To }.ToByteArray();
+    public static byte[] Write(TransferLeadership request) => new Proto.TransferLeadership { To = request.To }.ToByteArray();
 
     public static TransferLeadership ReadTransfer(ReadOnlyMemory<byte> bytes) => new(Proto.TransferLeadership.Parser.Read(bytes).To);
 
-    public static byte[] Write(ChangeMembership question) => new Proto.ChangeMembership
+    public static byte[] Write(ChangeMembership request) => new Proto.ChangeMembership
     {
-        Step = (uint)question.Step,
-        Name = question.Name,
-        Address = question.Address,
-        Priority = question.Priority,
-        Force = question.Force,
+        Step = (uint)request.Step,
+        Name = request.Name,
+        Address = request.Address,
+        Priority = request.Priority,
+        Force = request.Force,
     }.ToByteArray();
 
     public static ChangeMembership ReadChange(ReadOnlyMemory<byte> bytes)
@@ -134,11 +134,11 @@ internal static class AdministrationCodec
         };
     }
 
-    public static byte[] Write(ChangeLease question) => new Proto.ChangeLease { Terms = question.Terms?.ToProto() }.ToByteArray();
+    public static byte[] Write(ChangeLease request) => new Proto.ChangeLease { Terms = request.Terms?.ToProto() }.ToByteArray();
 
     public static ChangeLease ReadLease(ReadOnlyMemory<byte> bytes) => new(Proto.ChangeLease.Parser.Read(bytes).Terms.ToCore());
 
-    public static byte[] Write(ChangeSessions question) => new Proto.ChangeSessions { Limits = question.Limits.ToProto() }.ToByteArray();
+    public static byte[] Write(ChangeSessions request) => new Proto.ChangeSessions { Limits = request.Limits.ToProto() }.ToByteArray();
 
     public static ChangeSessions ReadSessions(ReadOnlyMemory<byte> bytes) =>
         new(Proto.ChangeSessions.Parser.Read(bytes).Limits.ToCore() ?? throw ProtoReader.Malformed("the limits of sessions are missing"));
@@ -150,7 +150,7 @@ internal static class AdministrationCodec
             Succeeded = answer.Succeeded,
             IsUnknown = answer.IsUnknown,
             Error = answer.Error,
-            TryAgain = answer.TryAgain,
+            TryAgain = answer.IsRetryable,
         };
         if (answer.Leader is { } leader)
             message.Leader = leader;
@@ -162,7 +162,7 @@ internal static class AdministrationCodec
         var message = Proto.AdministrationDone.Parser.Read(bytes);
         return new AdministrationDone(message.Succeeded, message.IsUnknown, message.Error, message.HasLeader ? message.Leader : null)
         {
-            TryAgain = message.TryAgain,
+            IsRetryable = message.TryAgain,
         };
     }
 

@@ -11,12 +11,12 @@ internal static class BootstrapCodec
 {
     private const int AnyRole = (int)(MemberRole.Voter | MemberRole.OutgoingVoter);
 
-    public static byte[] Write(BootstrapHello introduction)
+    public static byte[] Write(BootstrapHello hello)
     {
-        var self = introduction.Self;
+        var self = hello.Self;
         return new Proto.Introduction
         {
-            GroupName = introduction.GroupName,
+            GroupName = hello.GroupName,
             Self = new Proto.Member
             {
                 Identity = self.Identity.ToProto(),
@@ -25,13 +25,13 @@ internal static class BootstrapCodec
                 Priority = self.Priority,
                 Address = self.Address,
             },
-            MayFound = introduction.MayFound,
-            Group = introduction.Group == default ? null : introduction.Group.ToProto(),
-            SupportedVersion = (uint)introduction.SupportedVersion,
+            MayFound = hello.MayBootstrap,
+            Group = hello.Group == default ? null : hello.Group.ToProto(),
+            SupportedVersion = (uint)hello.SupportedVersion,
         }.ToByteArray();
     }
 
-    public static BootstrapHello ReadIntroduction(ReadOnlyMemory<byte> bytes)
+    public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.Introduction.Parser.Read(bytes);
         var self = message.Self ?? throw ProtoReader.Malformed("a bootstrap hello has no member");
@@ -47,17 +47,17 @@ internal static class BootstrapCodec
         };
     }
 
-    public static byte[] Write(BootstrapCompleted news) =>
-        new Proto.GroupFounded { GroupName = news.GroupName, Founding = news.Founding.ToProto() }.ToByteArray();
+    public static byte[] Write(BootstrapCompleted notification) =>
+        new Proto.GroupFounded { GroupName = notification.GroupName, Founding = notification.Founding.ToProto() }.ToByteArray();
 
-    public static BootstrapCompleted ReadFounded(ReadOnlyMemory<byte> bytes)
+    public static BootstrapCompleted ReadCompleted(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.GroupFounded.Parser.Read(bytes);
         return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("the initial configuration is missing"));
     }
 
-    public static byte[] Write(GroupExists news) =>
-        new Proto.GroupExists { GroupName = news.GroupName, Group = news.Group.ToProto(), Without = news.Without.Value }.ToByteArray();
+    public static byte[] Write(GroupExists notification) =>
+        new Proto.GroupExists { GroupName = notification.GroupName, Group = notification.Group.ToProto(), Without = notification.RemovedAt.Value }.ToByteArray();
 
     public static GroupExists ReadExists(ReadOnlyMemory<byte> bytes)
     {
@@ -65,14 +65,14 @@ internal static class BootstrapCodec
         return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)));
     }
 
-    public static byte[] Write(GetIdentity question) => new Proto.WhoAreYou { GroupName = question.GroupName }.ToByteArray();
+    public static byte[] Write(GetIdentity request) => new Proto.WhoAreYou { GroupName = request.GroupName }.ToByteArray();
 
-    public static GetIdentity ReadWhoAreYou(ReadOnlyMemory<byte> bytes) => new(Proto.WhoAreYou.Parser.Read(bytes).GroupName);
+    public static GetIdentity ReadGetIdentity(ReadOnlyMemory<byte> bytes) => new(Proto.WhoAreYou.Parser.Read(bytes).GroupName);
 
-    public static byte[] Write(GetGroupId question) =>
-        new Proto.WhichGroup { GroupName = question.GroupName, Group = question.Group.ToProto(), Member = question.Member }.ToByteArray();
+    public static byte[] Write(GetGroupId request) =>
+        new Proto.WhichGroup { GroupName = request.GroupName, Group = request.Group.ToProto(), Member = request.Member }.ToByteArray();
 
-    public static GetGroupId ReadWhichGroup(ReadOnlyMemory<byte> bytes)
+    public static GetGroupId ReadGetGroupId(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.WhichGroup.Parser.Read(bytes);
         return new GetGroupId(message.GroupName, message.Group.ToCore(), message.Member);
@@ -81,7 +81,7 @@ internal static class BootstrapCodec
     public static byte[] Write(GroupIdResponse answer) =>
         new Proto.ThisGroup { GroupName = answer.GroupName, Group = answer.Group.ToProto(), Member = answer.Member }.ToByteArray();
 
-    public static GroupIdResponse ReadThisGroup(ReadOnlyMemory<byte> bytes)
+    public static GroupIdResponse ReadGroupIdResponse(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.ThisGroup.Parser.Read(bytes);
         return new GroupIdResponse(message.GroupName, message.Group.ToCore(), message.Member);

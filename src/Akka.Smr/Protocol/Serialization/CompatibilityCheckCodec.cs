@@ -6,14 +6,14 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes the messages with which a leader checks that members support a command or a state machine version.</summary>
 internal static class CompatibilityCheckCodec
 {
-    public static byte[] Write(CheckCommandSupport question) => new Proto.TryCommand
+    public static byte[] Write(CheckCommandSupport request) => new Proto.TryCommand
     {
-        Group = question.Group.ToProto(),
-        Number = question.Number,
-        Command = UnsafeByteOperations.UnsafeWrap(question.Command),
+        Group = request.Group.ToProto(),
+        Number = request.Number,
+        Command = UnsafeByteOperations.UnsafeWrap(request.Command),
     }.ToByteArray();
 
-    public static CheckCommandSupport ReadTry(ReadOnlyMemory<byte> bytes)
+    public static CheckCommandSupport ReadCheckCommandSupport(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.TryCommand.Parser.Read(bytes);
         return new CheckCommandSupport(message.Group.ToCore(), message.Number, message.Command.Memory);
@@ -27,26 +27,26 @@ internal static class CompatibilityCheckCodec
         Objection = answer.Objection,
     }.ToByteArray();
 
-    public static CommandSupportResponse ReadTried(ReadOnlyMemory<byte> bytes)
+    public static CommandSupportResponse ReadCommandSupportResponse(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.CommandTried.Parser.Read(bytes);
         return new CommandSupportResponse(message.Group.ToCore(), message.From.ToCore(), message.Number, message.Objection);
     }
 
-    public static byte[] Write(GetSupportedVersion question) => new Proto.WhichVersion { Group = question.Group.ToProto() }.ToByteArray();
+    public static byte[] Write(GetSupportedVersion request) => new Proto.WhichVersion { Group = request.Group.ToProto() }.ToByteArray();
 
-    public static GetSupportedVersion ReadWhichVersion(ReadOnlyMemory<byte> bytes) => new(Proto.WhichVersion.Parser.Read(bytes).Group.ToCore());
+    public static GetSupportedVersion ReadGetSupportedVersion(ReadOnlyMemory<byte> bytes) => new(Proto.WhichVersion.Parser.Read(bytes).Group.ToCore());
 
-    public static byte[] Write(VersionKnown answer) => new Proto.VersionKnown
+    public static byte[] Write(SupportedVersionResponse answer) => new Proto.VersionKnown
     {
         Group = answer.Group.ToProto(),
         From = answer.From.ToProto(),
         Newest = answer.Newest,
     }.ToByteArray();
 
-    public static VersionKnown ReadVersionKnown(ReadOnlyMemory<byte> bytes)
+    public static SupportedVersionResponse ReadSupportedVersionResponse(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.VersionKnown.Parser.Read(bytes);
-        return new VersionKnown(message.Group.ToCore(), message.From.ToCore(), message.Newest);
+        return new SupportedVersionResponse(message.Group.ToCore(), message.From.ToCore(), message.Newest);
     }
 }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes the messages from which proxies learn a group's message types, addresses and leader.</summary>
 internal static class DirectoryCodec
 {
-    public static byte[] Write(DescribeGroup question) => new Proto.DescribeGroup { Group = question.Group }.ToByteArray();
+    public static byte[] Write(DescribeGroup request) => new Proto.DescribeGroup { Group = request.Group }.ToByteArray();
 
     public static DescribeGroup ReadDescribe(ReadOnlyMemory<byte> bytes) => new(Proto.DescribeGroup.Parser.Read(bytes).Group);
 
@@ -19,7 +19,7 @@ internal static class DirectoryCodec
             Handled = { description.Handled.Select(h => new Proto.HandledType { TypeName = h.TypeName, IsQuery = h.IsQuery }) },
             Addresses = { description.Addresses },
             MaxPayloadBytes = (uint)description.MaxPayloadBytes,
-            Form = RequestCodec.NumberOf(description.Form),
+            Form = RequestCodec.NumberOf(description.PayloadFormat),
             WindowCommands = (uint)description.WindowCommands,
         };
         if (description.Leader is { } leader)
@@ -40,15 +40,15 @@ internal static class DirectoryCodec
             Small(message.MaxPayloadBytes, int.MaxValue))
         {
             Fault = message.HasFault ? message.Fault : null,
-            Form = RequestCodec.FormOf(Small(message.Form, int.MaxValue)),
+            PayloadFormat = RequestCodec.FormatOf(Small(message.Form, int.MaxValue)),
             WindowCommands = Small(message.WindowCommands, int.MaxValue),
         };
     }
 
-    public static byte[] Write(LeaderKnown news)
+    public static byte[] Write(LeaderKnown notification)
     {
-        var message = new Proto.LeaderKnown { Group = news.Group, Term = news.Term, Leader = news.Leader };
-        if (news.LeaderName is { } name)
+        var message = new Proto.LeaderKnown { Group = notification.Group, Term = notification.Term, Leader = notification.Leader };
+        if (notification.LeaderName is { } name)
             message.LeaderName = name;
         return message.ToByteArray();
     }

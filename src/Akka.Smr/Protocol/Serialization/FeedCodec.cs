@@ -44,21 +44,21 @@ internal static class FeedCodec
 
         if (EventBytes.Count(events) != open.Count)
             throw new InvalidDataException("The number of events in the feed's open chunk does not match its metadata.");
-        if (message.Subscriptions.DistinctBy(static line => line.Name).Count() != message.Subscriptions.Count)
+        if (message.Subscriptions.DistinctBy(static subscription => subscription.Name).Count() != message.Subscriptions.Count)
             throw new InvalidDataException("The feed lists a subscription twice.");
         return FeedState.Empty with
         {
             Closed = closed,
             ClosedBytes = closed.Sum(static chunk => (long)chunk.Length),
             Open = new OpenChunk(open.Number, open.First, open.Count, open.EndedAtTicks, events),
-            Subscriptions = FeedState.Empty.Subscriptions.AddRange(message.Subscriptions.Select(static line => KeyValuePair.Create(line.Name, line.Passed))),
+            Subscriptions = FeedState.Empty.Subscriptions.AddRange(message.Subscriptions.Select(static subscription => KeyValuePair.Create(subscription.Name, subscription.Passed))),
         };
     }
 
-    public static byte[] Write(FeedCommand order) =>
-        new Proto.FeedOrder { Action = (byte)order.Action, Subscription = order.Subscription, Sequence = order.Sequence }.ToByteArray();
+    public static byte[] Write(FeedCommand command) =>
+        new Proto.FeedOrder { Action = (byte)command.Action, Subscription = command.Subscription, Sequence = command.Sequence }.ToByteArray();
 
-    public static FeedCommand ReadOrder(ReadOnlyMemory<byte> bytes)
+    public static FeedCommand ReadCommand(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.FeedOrder.Parser.Read(bytes);
         return message.Action == 0
@@ -127,5 +127,5 @@ internal static class FeedCodec
     };
 
     private static FeedChunk ToCore(Proto.FeedChunk chunk) => new(
-        chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MostBytes), chunk.Digest);
+        chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MaxBytes), chunk.Digest);
 }

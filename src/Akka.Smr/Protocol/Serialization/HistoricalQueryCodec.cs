@@ -7,15 +7,15 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes queries on historical states.</summary>
 internal static class HistoricalQueryCodec
 {
-    public static byte[] Write(PastQuery question)
+    public static byte[] Write(PastQuery query)
     {
         var message = new Proto.PastQuery
         {
-            Id = question.Request.Id,
-            Query = UnsafeByteOperations.UnsafeWrap(question.Request.Payload),
-            Index = (ulong)question.At.Index,
+            Id = query.Request.Id,
+            Query = UnsafeByteOperations.UnsafeWrap(query.Request.Payload),
+            Index = (ulong)query.At.Index,
         };
-        if (question.At.Time is { } time)
+        if (query.At.Time is { } time)
             message.UtcTicks = time.UtcTicks;
         return message.ToByteArray();
     }

@@ -11,26 +11,26 @@ internal static class LivenessCodec
         All = { beats.All.Select(beat => new Proto.Beat { Group = beat.Group, Message = UnsafeByteOperations.UnsafeWrap(EnvelopeCodec.Write(beat.Message)) }) },
     }.ToByteArray();
 
-    public static HeartbeatBatch ReadBeats(ReadOnlyMemory<byte> bytes) =>
+    public static HeartbeatBatch ReadHeartbeats(ReadOnlyMemory<byte> bytes) =>
         new([.. Proto.Beats.Parser.Read(bytes).All.Select(beat => new Beat(beat.Group, EnvelopeCodec.Read(beat.Message.Memory)))]);
 
-    public static byte[] Write(LivenessProbe pulse) => new Proto.Pulse
+    public static byte[] Write(LivenessProbe probe) => new Proto.Pulse
     {
-        List = pulse.List,
-        Groups = { pulse.Groups.Select(led => new Proto.Led { Group = led.Group, Term = led.Term }) },
+        List = probe.ListId,
+        Groups = { probe.Groups.Select(groupTerm => new Proto.Led { Group = groupTerm.Group, Term = groupTerm.Term }) },
     }.ToByteArray();
 
-    public static LivenessProbe ReadPulse(ReadOnlyMemory<byte> bytes)
+    public static LivenessProbe ReadProbe(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.Pulse.Parser.Read(bytes);
-        return new LivenessProbe(message.List, [.. message.Groups.Select(led => new GroupTerm(led.Group, led.Term))]);
+        return new LivenessProbe(message.List, [.. message.Groups.Select(groupTerm => new GroupTerm(groupTerm.Group, groupTerm.Term))]);
     }
 
-    public static byte[] Write(PulseAnswer answer) => new Proto.PulseAnswer { List = answer.List, Gone = { answer.Gone } }.ToByteArray();
+    public static byte[] Write(LivenessProbeResponse answer) => new Proto.PulseAnswer { List = answer.ListId, Gone = { answer.Gone } }.ToByteArray();
 
-    public static PulseAnswer ReadAnswer(ReadOnlyMemory<byte> bytes)
+    public static LivenessProbeResponse ReadProbeResponse(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.PulseAnswer.Parser.Read(bytes);
-        return new PulseAnswer(message.List, [.. message.Gone]);
+        return new LivenessProbeResponse(message.List, [.. message.Gone]);
     }
 }

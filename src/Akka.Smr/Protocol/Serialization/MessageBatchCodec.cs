@@ -9,20 +9,20 @@ internal static class MessageBatchCodec
     private const int OverheadBytes = 48;
 
     /// <summary>Returns an upper bound on the encoded size. Actor names and manifests are ASCII.</summary>
-    public static int MostBytesOf(in BatchedMessage letter) => OverheadBytes + letter.To.Name.Length + letter.From.Name.Length + letter.Manifest.Length + letter.Message.Length;
+    public static int MaxBytesOf(in BatchedMessage item) => OverheadBytes + item.To.Name.Length + item.From.Name.Length + item.Manifest.Length + item.Message.Length;
 
-    public static byte[] Write(MessageBatch packet)
+    public static byte[] Write(MessageBatch batch)
     {
-        var writer = new ProtoWriter(packet.Letters.Sum(static letter => MostBytesOf(letter)));
-        foreach (var letter in packet.Letters)
+        var writer = new ProtoWriter(batch.Messages.Sum(static item => MaxBytesOf(item)));
+        foreach (var item in batch.Messages)
         {
-            var start = writer.Begin(1, MostBytesOf(letter));
-            writer.String(1, letter.To.Name);
-            writer.Int64(2, letter.To.Uid);
-            writer.String(3, letter.From.Name);
-            writer.Int64(4, letter.From.Uid);
-            writer.String(5, letter.Manifest);
-            writer.Bytes(6, letter.Message);
+            var start = writer.Begin(1, MaxBytesOf(item));
+            writer.String(1, item.To.Name);
+            writer.Int64(2, item.To.Uid);
+            writer.String(3, item.From.Name);
+            writer.Int64(4, item.From.Uid);
+            writer.String(5, item.Manifest);
+            writer.Bytes(6, item.Message);
             writer.End(start);
         }
 
@@ -31,17 +31,17 @@ internal static class MessageBatchCodec
 
     public static MessageBatch Read(ReadOnlyMemory<byte> bytes)
     {
-        var letters = new List<BatchedMessage>();
+        var items = new List<BatchedMessage>();
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             if (reader.Field == 1)
-                letters.Add(ReadLetter(reader.Message()));
+                items.Add(ReadMessage(reader.Message()));
         }
 
-        return new MessageBatch(letters);
+        return new MessageBatch(items);
     }
 
-    private static BatchedMessage ReadLetter(ProtoReader reader)
+    private static BatchedMessage ReadMessage(ProtoReader reader)
     {
         string to = "", from = "", manifest = "";
         long toUid = 0, fromUid = 0;

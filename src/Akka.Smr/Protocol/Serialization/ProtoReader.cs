@@ -71,13 +71,13 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
     public ulong Fixed64()
     {
         Expect(Fixed);
-        return BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)).Span);
+        return BinaryPrimitives.ReadUInt64LittleEndian(ReadRaw(sizeof(ulong)).Span);
     }
 
     public ReadOnlyMemory<byte> Bytes()
     {
         Expect(Delimited);
-        return TakeDelimited();
+        return ReadDelimited();
     }
 
     public string String()
@@ -113,22 +113,22 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
                 ReadVarint();
                 break;
             case Fixed:
-                Take(sizeof(ulong));
+                ReadRaw(sizeof(ulong));
                 break;
             case Delimited:
-                TakeDelimited();
+                ReadDelimited();
                 break;
             case Fixed32:
-                Take(sizeof(uint));
+                ReadRaw(sizeof(uint));
                 break;
             default:
                 throw Malformed($"field {Field} has wire type {_wireType}");
         }
     }
 
-    private ReadOnlyMemory<byte> TakeDelimited() => Take(ReadVarint());
+    private ReadOnlyMemory<byte> ReadDelimited() => ReadRaw(ReadVarint());
 
-    private ReadOnlyMemory<byte> Take(ulong count)
+    private ReadOnlyMemory<byte> ReadRaw(ulong count)
     {
         if (count > (ulong)(_bytes.Length - _position))
             throw Malformed("the input ends too early");

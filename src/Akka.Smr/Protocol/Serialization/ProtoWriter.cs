@@ -21,12 +21,12 @@ internal ref struct ProtoWriter(int expectedBytes)
     public byte[] ToArray()
     {
         var written = Written.ToArray();
-        GiveBack();
+        ReleaseBuffer();
         return written;
     }
 
     /// <summary>Releases the buffer. Call this after consuming <see cref="Written"/>.</summary>
-    public void GiveBack()
+    public void ReleaseBuffer()
     {
         ArrayPool<byte>.Shared.Return(_bytes);
         _bytes = [];
@@ -61,7 +61,7 @@ internal ref struct ProtoWriter(int expectedBytes)
         if (value == 0)
             return;
         Tag(field, ProtoReader.Fixed);
-        BinaryPrimitives.WriteUInt64LittleEndian(Room(sizeof(ulong)), value);
+        BinaryPrimitives.WriteUInt64LittleEndian(Reserve(sizeof(ulong)), value);
         _length += sizeof(ulong);
     }
 
@@ -86,7 +86,7 @@ internal ref struct ProtoWriter(int expectedBytes)
     {
         Tag(field, ProtoReader.Delimited);
         Varint((ulong)count);
-        var room = Room(count)[..count];
+        var room = Reserve(count)[..count];
         _length += count;
         return room;
     }
@@ -98,7 +98,7 @@ internal ref struct ProtoWriter(int expectedBytes)
     {
         Tag(field, ProtoReader.Delimited);
         var prefix = VarintBytes((ulong)expectedBytes);
-        Room(prefix);
+        Reserve(prefix);
         _length += prefix;
         _bytes[_length - 1] = (byte)prefix;
         return _length;
@@ -112,7 +112,7 @@ internal ref struct ProtoWriter(int expectedBytes)
         var prefix = VarintBytes((ulong)count);
         if (prefix != guessed)
         {
-            Room(MaxVarintBytes);
+            Reserve(MaxVarintBytes);
             _bytes.AsSpan(start, count).CopyTo(_bytes.AsSpan(start - guessed + prefix));
         }
 
@@ -125,7 +125,7 @@ internal ref struct ProtoWriter(int expectedBytes)
 
     private void Varint(ulong value)
     {
-        var room = Room(MaxVarintBytes);
+        var room = Reserve(MaxVarintBytes);
         var at = 0;
         for (; value >= 0x80; value >>= 7)
             room[at++] = (byte)(value | 0x80);
@@ -133,7 +133,7 @@ internal ref struct ProtoWriter(int expectedBytes)
         _length += at + 1;
     }
 
-    private Span<byte> Room(int count)
+    private Span<byte> Reserve(int count)
     {
         if (_bytes.Length - _length < count)
             Grow(checked(_length + count));

@@ -24,7 +24,7 @@ internal static class RequestCodec
         var writer = new ProtoWriter(SizeOf(batch.Requests));
         writer.Int64(1, (byte)batch.Consistency);
         Requests(ref writer, 2, batch.Requests);
-        writer.Bool(3, batch.IsForNow);
+        writer.Bool(3, batch.AnswerImmediately);
         return writer.ToArray();
     }
 
@@ -52,7 +52,7 @@ internal static class RequestCodec
     public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)
     {
         var consistency = ReadConsistency.Linearizable;
-        var isForNow = false;
+        var answerImmediately = false;
         var requests = new List<Request>();
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
@@ -65,12 +65,12 @@ internal static class RequestCodec
                     requests.Add(ReadRequest(reader.Message()));
                     break;
                 case 3:
-                    isForNow = reader.Bool();
+                    answerImmediately = reader.Bool();
                     break;
             }
         }
 
-        return new QueryBatch(consistency, requests) { IsForNow = isForNow };
+        return new QueryBatch(consistency, requests) { AnswerImmediately = answerImmediately };
     }
 
     public static byte[] Write(ReplyBatch batch)
@@ -89,7 +89,7 @@ internal static class RequestCodec
             writer.Int64(4, reply.At.Term.Value);
             writer.Int64(5, (byte)reply.Reason);
             writer.Bytes(6, reply.Payload.Span);
-            writer.Bool(7, reply.IsPremature);
+            writer.Bool(7, reply.IsUnsupportedByMember);
             writer.End(start);
         }
 
@@ -97,7 +97,7 @@ internal static class RequestCodec
         writer.String(3, batch.LeaderName, keepEmpty: true);
         writer.Int64(4, batch.RetryAfter.Ticks);
         writer.String(5, batch.Fault, keepEmpty: true);
-        writer.Int64(6, NumberOf(batch.Form));
+        writer.Int64(6, NumberOf(batch.PayloadFormat));
         return writer.ToArray();
     }
 
@@ -108,7 +108,7 @@ internal static class RequestCodec
         string? leaderName = null;
         var retryAfter = 0L;
         string? fault = null;
-        var form = PayloadFormatVersion.First;
+        var format = PayloadFormatVersion.First;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -129,18 +129,18 @@ internal static class RequestCodec
                     fault = reader.String();
                     break;
                 case 6:
-                    form = FormOf(reader.Small(int.MaxValue));
+                    format = FormatOf(reader.Small(int.MaxValue));
                     break;
             }
         }
 
-        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter)) { Fault = fault, Form = form };
+        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter)) { Fault = fault, PayloadFormat = format };
     }
 
     // An absent field means the first format. A format from a newer version maps to the newest format that this version writes.
-    public static uint NumberOf(PayloadFormatVersion form) => form == PayloadFormatVersion.First ? 0U : (byte)form;
+    public static uint NumberOf(PayloadFormatVersion format) => format == PayloadFormatVersion.First ? 0U : (byte)format;
 
-    public static PayloadFormatVersion FormOf(int number) => number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
+    public static PayloadFormatVersion FormatOf(int number) => number >= (byte)PayloadFormatVersion.Second ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
     private static int SizeOf(IReadOnlyList<Request> requests)
     {
@@ -256,7 +256,7 @@ internal static class RequestCodec
                     reply = reply with { Payload = reader.Bytes() };
                     break;
                 case 7:
-                    reply = reply with { IsPremature = reader.Bool() };
+                    reply = reply with { IsUnsupportedByMember = reader.Bool() };
                     break;
             }
         }

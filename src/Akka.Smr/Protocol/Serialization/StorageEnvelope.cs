@@ -21,14 +21,14 @@ internal static class StorageEnvelope
 {
     private const byte Format = 2;
 
-    private static ReadOnlySpan<byte> Mark => "smr"u8;
+    private static ReadOnlySpan<byte> Magic => "smr"u8;
 
     /// <summary>Serializes a record into an envelope.</summary>
     public static byte[] Write(ISmrMessage message)
     {
         if (message is SnapshotPiece piece)
             return Write(Manifests.SnapshotPiece, StoredSnapshotCodec.WriterOf(piece));
-        (string Name, ReadOnlyMemory<byte> Body) form = message switch
+        (string Name, ReadOnlyMemory<byte> Body) encoded = message switch
         {
             JournalRecord m => (Manifests.JournalRecord, m.Bytes),
             StorageIdentity m => (Manifests.StorageIdentity, m.Bytes),
@@ -38,24 +38,24 @@ internal static class StorageEnvelope
             SnapshotList m => (Manifests.SnapshotList, StoredSnapshotCodec.Write(m)),
             _ => throw new ArgumentException($"{message.GetType().Name} is not a type of stored record.", nameof(message)),
         };
-        return Write(form.Name, form.Body.Span);
+        return Write(encoded.Name, encoded.Body.Span);
     }
 
     /// <summary>Wraps a large body without an intermediate copy, and releases the writer's buffer.</summary>
     public static byte[] Write(string name, ProtoWriter body)
     {
         var bytes = Write(name, body.Written);
-        body.GiveBack();
+        body.ReleaseBuffer();
         return bytes;
     }
 
     private static byte[] Write(string name, ReadOnlySpan<byte> body)
     {
         var bytes = new byte[HeaderBytes(name.Length) + body.Length];
-        Mark.CopyTo(bytes);
-        bytes[Mark.Length] = Format;
-        bytes[Mark.Length + 1] = (byte)name.Length;
-        Encoding.ASCII.GetBytes(name, bytes.AsSpan(Mark.Length + 2));
+        Magic.CopyTo(bytes);
+        bytes[Magic.Length] = Format;
+        bytes[Magic.Length + 1] = (byte)name.Length;
+        Encoding.ASCII.GetBytes(name, bytes.AsSpan(Magic.Length + 2));
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(HeaderBytes(name.Length) - sizeof(ulong)), SnapshotDigest.Of(body));
         body.CopyTo(bytes.AsSpan(HeaderBytes(name.Length)));
         return bytes;
@@ -79,20 +79,20 @@ internal static class StorageEnvelope
 
     private static ISmrMessage Read(byte[] bytes)
     {
-        if (bytes.Length < Mark.Length + 2 || !bytes.AsSpan().StartsWith(Mark))
+        if (bytes.Length < Magic.Length + 2 || !bytes.AsSpan().StartsWith(Magic))
             throw new CorruptBytesException("The bytes do not start with an Akka.Smr header.");
-        if (bytes[Mark.Length] > Format)
-            throw new SerializationException($"The record has format {bytes[Mark.Length]}, written by a newer version. This version reads formats up to {Format}.");
+        if (bytes[Magic.Length] > Format)
+            throw new SerializationException($"The record has format {bytes[Magic.Length]}, written by a newer version. This version reads formats up to {Format}.");
 
-        var nameLength = bytes[Mark.Length + 1];
+        var nameLength = bytes[Magic.Length + 1];
         var header = HeaderBytes(nameLength);
-        if (bytes[Mark.Length] != Format || bytes.Length < header)
+        if (bytes[Magic.Length] != Format || bytes.Length < header)
             throw new CorruptBytesException("The record's header is truncated or invalid.");
         var body = bytes.AsMemory(header);
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(header - sizeof(ulong))) != SnapshotDigest.Of(body.Span))
             throw new CorruptBytesException("The checksum does not match.");
 
-        var name = Encoding.ASCII.GetString(bytes, Mark.Length + 2, nameLength);
+        var name = Encoding.ASCII.GetString(bytes, Magic.Length + 2, nameLength);
         return name switch
         {
             Manifests.JournalRecord => new JournalRecord(body),
@@ -106,5 +106,5 @@ internal static class StorageEnvelope
         };
     }
 
-    private static int HeaderBytes(int nameLength) => Mark.Length + 2 + nameLength + sizeof(ulong);
+    private static int HeaderBytes(int nameLength) => Magic.Length + 2 + nameLength + sizeof(ulong);
 }

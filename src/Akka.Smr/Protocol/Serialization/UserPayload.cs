@@ -24,11 +24,11 @@ internal static class UserPayload
     private const byte Null = 0;
     private const byte OfSerializer = 1;
     private const byte OfJson = 2;
-    private const byte OfSerializerInSecondForm = 3;
-    private const byte OfFeedOrder = 4;
+    private const byte OfSerializerInSecondFormat = 3;
+    private const byte OfFeedCommand = 4;
 
     // The id of Akka.NET's JSON serializer in every actor system. It uses no manifest.
-    private const byte AkkasJson = 1;
+    private const byte AkkaJsonSerializerId = 1;
     private const int HeaderBytes = 1 + sizeof(int) + sizeof(ushort);
 
     // A serializer may read a payload inside its own, as that of aggregates does. The product nests three at most.
@@ -49,32 +49,32 @@ internal static class UserPayload
     /// false for entries that are not checked: version 1.0 writes the first format at any depth, and all replicas must agree.
     /// </summary>
     public static byte[] Encode(
-        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion form, bool limitDepth = true) =>
-        message is null ? NullPayload : Encode(0, serialization, message, use, form, limitDepth);
+        Akka.Serialization.Serialization serialization, object? message, PayloadUse use, PayloadFormatVersion format, bool limitDepth = true) =>
+        message is null ? NullPayload : Encode(0, serialization, message, use, format, limitDepth);
 
     /// <summary>
-    /// Serializes a client's request after <paramref name="room"/> unused bytes. Without type names no member can read the first format, so
+    /// Serializes a client's request after <paramref name="reservedBytes"/> unused bytes. Without type names no member can read the first format, so
     /// the second is used from the start.
     /// </summary>
-    public static byte[] EncodeBehind(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form)
+    public static byte[] EncodeAfter(
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format)
     {
-        var readable = form == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadFormatVersion.Second : form;
-        return Encode(room, serialization, message, use, readable, limitDepth: true);
+        var readable = format == PayloadFormatVersion.First && !UserJson.Of(serialization).EncodesTypeNames ? PayloadFormatVersion.Second : format;
+        return Encode(reservedBytes, serialization, message, use, readable, limitDepth: true);
     }
 
     /// <summary>Returns the format of a request, which is also the format of its reply.</summary>
-    public static PayloadFormatVersion FormOf(ReadOnlyMemory<byte> payload) =>
-        payload.Span is [OfJson or OfSerializerInSecondForm or OfFeedOrder or GivenUpCodec.Mark, ..] ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
+    public static PayloadFormatVersion FormatOf(ReadOnlyMemory<byte> payload) =>
+        payload.Span is [OfJson or OfSerializerInSecondFormat or OfFeedCommand or GivenUpCodec.FormatByte, ..] ? PayloadFormatVersion.Second : PayloadFormatVersion.First;
 
     /// <summary>
     /// Returns the header that precedes the serializer's output: format byte, serializer id and manifest. Empty for an unknown format.
     /// </summary>
     public static ReadOnlySpan<byte> HeadOf(ReadOnlySpan<byte> payload)
     {
-        if (payload is [OfJson or OfFeedOrder or GivenUpCodec.Mark, ..])
+        if (payload is [OfJson or OfFeedCommand or GivenUpCodec.FormatByte, ..])
             return payload[..1];
-        if (payload.Length < HeaderBytes || payload[0] is not (OfSerializer or OfSerializerInSecondForm))
+        if (payload.Length < HeaderBytes || payload[0] is not (OfSerializer or OfSerializerInSecondFormat))
             return [];
         var length = HeaderBytes + BinaryPrimitives.ReadUInt16LittleEndian(payload[(1 + sizeof(int))..]);
         return length <= payload.Length ? payload[..length] : [];
@@ -102,11 +102,11 @@ internal static class UserPayload
             return null;
         if (bytes is [OfJson, .. var json])
             return UserJson.Of(serialization).Read(json);
-        if (bytes is [OfFeedOrder, ..])
-            return FeedCodec.ReadOrder(payload[1..]);
-        if (bytes is [GivenUpCodec.Mark, ..])
+        if (bytes is [OfFeedCommand, ..])
+            return FeedCodec.ReadCommand(payload[1..]);
+        if (bytes is [GivenUpCodec.FormatByte, ..])
             return GivenUpCodec.Read(serialization, payload);
-        if (bytes.Length < HeaderBytes || bytes[0] is not (OfSerializer or OfSerializerInSecondForm))
+        if (bytes.Length < HeaderBytes || bytes[0] is not (OfSerializer or OfSerializerInSecondFormat))
             throw new InvalidDataException("The payload has an unknown format.");
         var manifestBytes = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(1 + sizeof(int))..]);
         if (manifestBytes > bytes.Length - HeaderBytes)
@@ -124,15 +124,15 @@ internal static class UserPayload
     public static object? DecodeReply(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, Type? expected)
     {
         var reply = Decode(serialization, payload);
-        return reply is not null && expected?.IsInstanceOfType(reply) == false && payload.Span is [OfSerializer, AkkasJson, 0, 0, 0, 0, 0, .. var json]
+        return reply is not null && expected?.IsInstanceOfType(reply) == false && payload.Span is [OfSerializer, AkkaJsonSerializerId, 0, 0, 0, 0, 0, .. var json]
             ? UserJson.ReadPlain(json, expected) ?? reply
             : reply;
     }
 
     private static object? Deserialize(Akka.Serialization.Serialization serialization, byte[] body, int id, string manifest)
     {
-        if (id == AkkasJson && AllowedTypes.IsEnforced)
-            return UserJson.Of(serialization).ReadFirstFormRestricted(body);
+        if (id == AkkaJsonSerializerId && AllowedTypes.IsEnforced)
+            return UserJson.Of(serialization).ReadLegacyRestricted(body);
         if (_nestedPayloads >= MaxNestedPayloads)
             throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
         _nestedPayloads++;
@@ -147,34 +147,34 @@ internal static class UserPayload
     }
 
     private static byte[] Encode(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form, bool limitDepth) =>
-        message is FeedCommand order ? [.. new byte[room], OfFeedOrder, .. FeedCodec.Write(order)]
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format, bool limitDepth) =>
+        message is FeedCommand command ? [.. new byte[reservedBytes], OfFeedCommand, .. FeedCodec.Write(command)]
 
             // Actor refs are written with this node's address, regardless of the calling thread and of whether their actors are alive.
             : Akka.Serialization.Serialization.WithTransport(
                 serialization.System,
-                (room, serialization, message, use, form, limitDepth),
+                (reservedBytes, serialization, message, use, format, limitDepth),
                 static to => Write(to.room, to.serialization, to.message, to.use, to.form, to.limitDepth));
 
     private static byte[] Write(
-        int room, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion form, bool limitDepth)
+        int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format, bool limitDepth)
     {
         var serializer = serialization.FindSerializerFor(message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
-        if (isDefault && form == PayloadFormatVersion.Second)
-            return UserJson.Of(serialization).Write(message, use, OfJson, room);
+        if (isDefault && format == PayloadFormatVersion.Second)
+            return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes);
 
         var body = !isDefault ? serializer.ToBinary(message)
-            : use == PayloadUse.Request ? UserJson.Of(serialization).WriteInFirstForm(message, limitDepth)
+            : use == PayloadUse.Request ? UserJson.Of(serialization).WriteLegacy(message, limitDepth)
             : Encoding.UTF8.GetBytes(LegacyJsonWriter.Serialize(message, ((NewtonSoftJsonSerializer)serializer).Settings, limitDepth));
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, message);
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         if (manifestBytes > ushort.MaxValue)
             throw new ArgumentException($"The manifest of {message.GetType()} has {manifestBytes} bytes, and the limit is {ushort.MaxValue}.", nameof(message));
 
-        var whole = new byte[room + HeaderBytes + manifestBytes + body.Length];
-        var bytes = whole.AsSpan(room);
-        bytes[0] = form == PayloadFormatVersion.Second ? OfSerializerInSecondForm : OfSerializer;
+        var whole = new byte[reservedBytes + HeaderBytes + manifestBytes + body.Length];
+        var bytes = whole.AsSpan(reservedBytes);
+        bytes[0] = format == PayloadFormatVersion.Second ? OfSerializerInSecondFormat : OfSerializer;
         BinaryPrimitives.WriteInt32LittleEndian(bytes[1..], serializer.Identifier);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes[(1 + sizeof(int))..], (ushort)manifestBytes);
         Encoding.UTF8.GetBytes(manifest, bytes[HeaderBytes..]);

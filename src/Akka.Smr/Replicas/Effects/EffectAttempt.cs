@@ -6,10 +6,10 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>From an attempt: the user's actor has replied.</summary>
-internal sealed record AttemptAnswered(WorkId Call, int Number, object Answer) : ILocalMessage;
+internal sealed record AttemptAnswered(WorkId EffectId, int Number, object Answer) : ILocalMessage;
 
 /// <summary>From an attempt: the attempt has failed.</summary>
-internal sealed record AttemptFailed(WorkId Call, int Number, string Reason) : ILocalMessage;
+internal sealed record AttemptFailed(WorkId EffectId, int Number, string Reason) : ILocalMessage;
 
 /// <summary>
 /// One attempt to execute an effect. It creates its own instance of the user's actor, so that a slow or failing attempt does not block
@@ -19,20 +19,20 @@ internal sealed class EffectAttempt : UntypedActor
 {
     private readonly Props _worker;
     private readonly EffectCall _message;
-    private readonly WorkId _call;
-    private readonly TimeSpan _patience;
+    private readonly WorkId _effectId;
+    private readonly TimeSpan _timeout;
     private string _failure = "The effect's actor stopped without replying.";
 
-    public EffectAttempt(Props worker, EffectCall message, WorkId call, TimeSpan patience)
+    public EffectAttempt(Props worker, EffectCall message, WorkId effectId, TimeSpan timeout)
     {
         _worker = worker;
         _message = message;
-        _call = call;
-        _patience = patience;
+        _effectId = effectId;
+        _timeout = timeout;
     }
 
-    public static Props Props(Props worker, EffectCall message, WorkId call, TimeSpan patience) =>
-        Actor.Props.Create(() => new EffectAttempt(worker, message, call, patience));
+    public static Props Props(Props worker, EffectCall message, WorkId effectId, TimeSpan timeout) =>
+        Actor.Props.Create(() => new EffectAttempt(worker, message, effectId, timeout));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(cause =>
     {
@@ -42,7 +42,7 @@ internal sealed class EffectAttempt : UntypedActor
 
     protected override void PreStart()
     {
-        Context.SetReceiveTimeout(_patience);
+        Context.SetReceiveTimeout(_timeout);
         Context.Watch(Context.ActorOf(_worker, "worker")).Tell(_message, Self);
     }
 
@@ -51,23 +51,23 @@ internal sealed class EffectAttempt : UntypedActor
         switch (message)
         {
             case Status.Failure failure:
-                End(new AttemptFailed(_call, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
+                Finish(new AttemptFailed(_effectId, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
                 break;
             case Terminated:
-                End(new AttemptFailed(_call, _message.Attempt, _failure));
+                Finish(new AttemptFailed(_effectId, _message.Attempt, _failure));
                 break;
             case ReceiveTimeout:
-                End(new AttemptFailed(_call, _message.Attempt, $"The effect's actor did not reply within {_patience.TotalSeconds:0.#} s; see effects.attempt-timeout."));
+                Finish(new AttemptFailed(_effectId, _message.Attempt, $"The effect's actor did not reply within {_timeout.TotalSeconds:0.#} s; see effects.attempt-timeout."));
                 break;
             default:
-                End(new AttemptAnswered(_call, _message.Attempt, message));
+                Finish(new AttemptAnswered(_effectId, _message.Attempt, message));
                 break;
         }
     }
 
-    private static void End(ILocalMessage news)
+    private static void Finish(ILocalMessage result)
     {
-        Context.Parent.Tell(news);
+        Context.Parent.Tell(result);
         Context.Stop(Context.Self);
     }
 }

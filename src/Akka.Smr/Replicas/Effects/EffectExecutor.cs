@@ -21,13 +21,13 @@ internal sealed class EffectExecutor : UntypedActor
     private readonly Props _worker;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorTimers _timers = new(Context);
-    private readonly RandomSource _chance;
-    private readonly SortedDictionary<WorkId, PendingCall> _calls = [];
+    private readonly RandomSource _random;
+    private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
 
     // Effects by the request id under which their result was proposed.
-    private readonly Dictionary<long, PendingCall> _proposed = [];
+    private readonly Dictionary<long, EffectExecution> _proposed = [];
     private IActorRef _replica = ActorRefs.Nobody;
-    private string _group = "";
+    private string _keyPrefix = "";
     private long _lastProposal;
     private int _running;
 
@@ -35,10 +35,10 @@ internal sealed class EffectExecutor : UntypedActor
     {
         _settings = settings;
         _worker = worker;
-        _chance = RandomSource.For(Context.System, $"calls of {settings.Name}");
+        _random = RandomSource.For(Context.System, $"calls of {settings.Name}");
     }
 
-    private int MostAnswerBytes => _settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
+    private int MaxResultBytes => _settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
 
     public static Props Props(GroupSettings settings, Props worker) => Actor.Props.Create(() => new EffectExecutor(settings, worker));
 
@@ -51,125 +51,125 @@ internal sealed class EffectExecutor : UntypedActor
         switch (message)
         {
             case StartEffects all:
-                LetGo();
+                DropAll();
                 _replica = Sender;
-                _group = all.Group;
-                Add(all.Calls);
+                _keyPrefix = all.KeyPrefix;
+                Add(all.Effects);
                 break;
-            case CallsChanged changed when Sender.Equals(_replica):
+            case EffectsChanged changed when Sender.Equals(_replica):
                 Add(changed.Opened);
-                foreach (var call in changed.Closed)
-                    Remove(call);
+                foreach (var effect in changed.Closed)
+                    Remove(effect);
                 break;
             case StopEffects:
-                LetGo();
+                DropAll();
                 break;
-            case AttemptAnswered answered when IsOfAttempt(answered.Call, answered.Number) is { } call:
-                Ended(call);
-                Answered(call, answered.Answer);
+            case AttemptAnswered answered when FindByAttempt(answered.EffectId, answered.Number) is { } effect:
+                OnAttemptEnded(effect);
+                OnAttemptAnswered(effect, answered.Answer);
                 break;
-            case AttemptFailed failed when IsOfAttempt(failed.Call, failed.Number) is { } call:
-                Ended(call);
-                Failed(call, failed.Reason);
+            case AttemptFailed failed when FindByAttempt(failed.EffectId, failed.Number) is { } effect:
+                OnAttemptEnded(effect);
+                OnAttemptFailed(effect, failed.Reason);
                 break;
             case ReplyBatch batch:
                 foreach (var reply in batch.Replies)
-                    Proposed(reply);
+                    OnProposalReply(reply);
                 break;
-            case TryAgain again when _calls.TryGetValue(again.Call, out var call):
-                call.IsResting = false;
-                if (call.Answer is { } answer)
-                    Propose(call, answer);
+            case RetryEffect again when _effects.TryGetValue(again.EffectId, out var effect):
+                effect.IsBackingOff = false;
+                if (effect.Answer is { } answer)
+                    Propose(effect, answer);
                 break;
         }
 
-        Begin();
+        StartAttempts();
     }
 
-    private void Add(IReadOnlyList<PendingEffect> calls)
+    private void Add(IReadOnlyList<PendingEffect> effects)
     {
-        foreach (var call in calls)
-            _calls.TryAdd(call.Origin, new PendingCall(call, new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _chance.Next)));
+        foreach (var effect in effects)
+            _effects.TryAdd(effect.Id, new EffectExecution(effect, new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next)));
     }
 
-    private void Remove(WorkId origin)
+    private void Remove(WorkId id)
     {
-        if (!_calls.Remove(origin, out var call))
+        if (!_effects.Remove(id, out var effect))
             return;
-        _timers.Cancel(origin);
-        _proposed.Remove(call.Proposal);
-        if (call.Worker is { } worker)
+        _timers.Cancel(id);
+        _proposed.Remove(effect.Proposal);
+        if (effect.Worker is { } worker)
             Context.Stop(worker);
-        Ended(call);
+        OnAttemptEnded(effect);
     }
 
     /// <summary>Drops all effects when leadership is lost. Work that has already started may continue, but its reply is ignored.</summary>
-    private void LetGo()
+    private void DropAll()
     {
-        foreach (var origin in _calls.Keys.ToArray())
-            Remove(origin);
+        foreach (var id in _effects.Keys.ToArray())
+            Remove(id);
         _replica = ActorRefs.Nobody;
     }
 
     /// <summary>Starts the effects that are ready, oldest first, up to the concurrency limit.</summary>
-    private void Begin()
+    private void StartAttempts()
     {
         if (_running >= _settings.Effects.MaxConcurrent)
             return;
-        foreach (var call in _calls.Values)
+        foreach (var effect in _effects.Values)
         {
-            if (call.Worker is not null || call.IsResting || call.Answer is not null)
+            if (effect.Worker is not null || effect.IsBackingOff || effect.Answer is not null)
                 continue;
-            Begin(call);
+            StartAttempts(effect);
             if (_running >= _settings.Effects.MaxConcurrent)
                 return;
         }
     }
 
-    private void Begin(PendingCall call)
+    private void StartAttempts(EffectExecution call)
     {
         call.Attempts++;
         try
         {
-            call.Message ??= UserPayload.Decode(Context.System.Serialization, call.Open.Message);
+            call.Message ??= UserPayload.Decode(Context.System.Serialization, call.Pending.Message);
         }
         catch (Exception unreadable)
         {
-            Failed(call, $"The effect's message cannot be deserialized on this node: {unreadable.Message}");
+            OnAttemptFailed(call, $"The effect's message cannot be deserialized on this node: {unreadable.Message}");
             return;
         }
 
         _running++;
-        var toDo = new EffectCall(call.Message!, IdempotencyKeys.Of(_group, call.Open.Origin), call.Attempts);
-        call.Worker = Context.ActorBeside(EffectAttempt.Props(_worker, toDo, call.Open.Origin, _settings.Effects.AttemptTimeout));
+        var effectCall = new EffectCall(call.Message!, IdempotencyKeys.Of(_keyPrefix, call.Pending.Id), call.Attempts);
+        call.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(_worker, effectCall, call.Pending.Id, _settings.Effects.AttemptTimeout));
     }
 
-    private void Ended(PendingCall call)
+    private void OnAttemptEnded(EffectExecution effect)
     {
-        if (call.Worker is null)
+        if (effect.Worker is null)
             return;
-        call.Worker = null;
+        effect.Worker = null;
         _running--;
     }
 
-    private PendingCall? IsOfAttempt(WorkId origin, int number) =>
-        _calls.TryGetValue(origin, out var call) && call.Attempts == number && Sender.Equals(call.Worker) ? call : null;
+    private EffectExecution? FindByAttempt(WorkId id, int number) =>
+        _effects.TryGetValue(id, out var effect) && effect.Attempts == number && Sender.Equals(effect.Worker) ? effect : null;
 
-    private void Answered(PendingCall call, object answer)
+    private void OnAttemptAnswered(EffectExecution call, object answer)
     {
         byte[] command;
         try
         {
             command = Encode(answer);
         }
-        catch (Exception unfit)
+        catch (Exception exception)
         {
-            Failed(call, $"The effect's reply, {TypeOf(answer)}, can't be serialized: {unfit.Message}");
+            OnAttemptFailed(call, $"The effect's reply, {TypeOf(answer)}, can't be serialized: {exception.Message}");
             return;
         }
 
-        if (command.Length > MostAnswerBytes)
-            Failed(call, $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MostAnswerBytes}; see max-command-bytes.");
+        if (command.Length > MaxResultBytes)
+            OnAttemptFailed(call, $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MaxResultBytes}; see max-command-bytes.");
         else
             Propose(call, command);
     }
@@ -178,12 +178,12 @@ internal sealed class EffectExecutor : UntypedActor
 
     private static byte[] Encode(object? message) => UserPayload.Encode(Context.System.Serialization, message, PayloadUse.Request, PayloadFormatVersion.Second);
 
-    private void Failed(PendingCall call, string reason)
+    private void OnAttemptFailed(EffectExecution call, string reason)
     {
         var isLast = call.Attempts >= _settings.Effects.MaxAttempts;
         _log.Warning(
             "Group {0}: attempt {1} of effect {2} has failed{3}: {4}",
-            _settings.Name, call.Attempts, call.Open.Origin, isLast ? ", and the effect is given up" : "", reason);
+            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and the effect is given up" : "", reason);
         if (isLast)
         {
             GiveUp(call, reason);
@@ -191,25 +191,25 @@ internal sealed class EffectExecutor : UntypedActor
         }
 
         call.Answer = null;
-        Rest(call);
+        ScheduleRetry(call);
     }
 
-    private void GiveUp(PendingCall call, string reason)
+    private void GiveUp(EffectExecution effect, string reason)
     {
-        call.IsGivenUp = true;
-        Propose(call, AsAnyCommand(new EffectGivenUp(call.Message!, reason)) ?? GivenUpCodec.Write(reason, MostAnswerBytes));
+        effect.IsGivenUp = true;
+        Propose(effect, TryEncodeAsCommand(new EffectGivenUp(effect.Message!, reason)) ?? GivenUpCodec.Write(reason, MaxResultBytes));
     }
 
     /// <summary>
     /// Serializes the failure as an ordinary command, which all versions can read, so that it need not wait for an upgrade. The effect's
     /// message is embedded as JSON regardless of its serializer. Returns null if the result is too large or does not round-trip.
     /// </summary>
-    private byte[]? AsAnyCommand(EffectGivenUp givenUp)
+    private byte[]? TryEncodeAsCommand(EffectGivenUp givenUp)
     {
         try
         {
             var command = Encode(givenUp);
-            return command.Length <= MostAnswerBytes && UserPayload.Decode(Context.System.Serialization, command) is EffectGivenUp read
+            return command.Length <= MaxResultBytes && UserPayload.Decode(Context.System.Serialization, command) is EffectGivenUp read
                 && Encode(read.Message).AsSpan().SequenceEqual(Encode(givenUp.Message)) ? command : null;
         }
         catch (Exception)
@@ -218,23 +218,23 @@ internal sealed class EffectExecutor : UntypedActor
         }
     }
 
-    private void Rest(PendingCall call)
+    private void ScheduleRetry(EffectExecution effect)
     {
-        call.IsResting = true;
-        _timers.StartSingleTimer(call.Open.Origin, new TryAgain(call.Open.Origin), call.Backoff.Next());
+        effect.IsBackingOff = true;
+        _timers.StartSingleTimer(effect.Pending.Id, new RetryEffect(effect.Pending.Id), effect.Backoff.Next());
     }
 
-    private void Propose(PendingCall call, byte[] answer)
+    private void Propose(EffectExecution effect, byte[] answer)
     {
-        (call.Answer, call.Proposal) = (answer, ++_lastProposal);
-        _proposed.Add(call.Proposal, call);
-        _replica.Tell(new CommandBatch([new Request(call.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(call.Open.Origin, answer))]), Self);
+        (effect.Answer, effect.Proposal) = (answer, ++_lastProposal);
+        _proposed.Add(effect.Proposal, effect);
+        _replica.Tell(new CommandBatch([new Request(effect.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(effect.Pending.Id, answer))]), Self);
     }
 
     /// <summary>
-    /// Handles the replica's reply to a proposed result. A result that reached the log is also reported by <see cref="CallsChanged"/>.
+    /// Handles the replica's reply to a proposed result. A result that reached the log is also reported by <see cref="EffectsChanged"/>.
     /// </summary>
-    private void Proposed(in Reply reply)
+    private void OnProposalReply(in Reply reply)
     {
         if (!_proposed.Remove(reply.Id, out var call))
             return;
@@ -243,15 +243,15 @@ internal sealed class EffectExecutor : UntypedActor
             case ReplyKind.Done or ReplyKind.ReplyTooLarge:
                 break;
             case ReplyKind.Failed:
-                _log.Warning("Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Open.Origin, Text(reply));
+                _log.Warning("Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Pending.Id, Text(reply));
                 break;
             case ReplyKind.Invalid when !call.IsGivenUp:
-                Failed(call, $"The effect's reply was rejected. {Text(reply)}");
+                OnAttemptFailed(call, $"The effect's reply was rejected. {Text(reply)}");
                 break;
             default:
                 // The result may or may not be in the log. Proposing it again is safe, because only the first one counts. A final failure
                 // is proposed again until all members can read it.
-                Rest(call);
+                ScheduleRetry(call);
                 break;
         }
     }
@@ -259,9 +259,9 @@ internal sealed class EffectExecutor : UntypedActor
     private static string Text(in Reply reply) => System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
 
     /// <summary>The execution state of one effect.</summary>
-    private sealed class PendingCall(PendingEffect open, Backoff backoff)
+    private sealed class EffectExecution(PendingEffect pending, Backoff backoff)
     {
-        public PendingEffect Open => open;
+        public PendingEffect Pending => pending;
 
         public Backoff Backoff => backoff;
 
@@ -279,10 +279,10 @@ internal sealed class EffectExecutor : UntypedActor
         /// <summary>The request id of the last proposal.</summary>
         public long Proposal { get; set; }
 
-        public bool IsResting { get; set; }
+        public bool IsBackingOff { get; set; }
 
         public bool IsGivenUp { get; set; }
     }
 
-    private sealed record TryAgain(WorkId Call) : ILocalMessage;
+    private sealed record RetryEffect(WorkId EffectId) : ILocalMessage;
 }

@@ -4,14 +4,14 @@ using Akka.Smr.StateMachines.Scheduling;
 namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>From a replica that has become the leader: execute exactly these effects from now on.</summary>
-/// <param name="Group">The prefix of their idempotency keys.</param>
-/// <param name="Calls">The effects, in the order in which they were requested.</param>
-internal sealed record StartEffects(string Group, IReadOnlyList<PendingEffect> Calls) : ILocalMessage;
+/// <param name="KeyPrefix">The prefix of their idempotency keys.</param>
+/// <param name="Effects">The effects, in the order in which they were requested.</param>
+internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffect> Effects) : ILocalMessage;
 
 /// <summary>From the replica: effects were started or completed.</summary>
 /// <param name="Opened">The new effects to execute.</param>
 /// <param name="Closed">The effects whose result is in the log.</param>
-internal sealed record CallsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
+internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
 
 /// <summary>From the replica: it is no longer the leader, and another member executes the effects.</summary>
 internal sealed record StopEffects : ILocalMessage

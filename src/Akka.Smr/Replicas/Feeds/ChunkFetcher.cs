@@ -11,33 +11,33 @@ namespace Akka.Smr.Replicas.Feeds;
 /// Fetches a missing chunk from any other replica that has it, using the ordinary read protocol. It accepts the data only if it matches the
 /// chunk's digest in the feed's state.
 /// </summary>
-internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, ActorTimers timers, Action<FilledChunk> fetched, Action<FeedChunk> nobodyHas)
+internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext context, ActorTimers timers, Action<FilledChunk> onFetched, Action<FeedChunk> onUnavailable)
 {
     // Other replicas may still be starting, or may be fetching the chunk themselves.
-    private const int RoundsBeforeComplaint = 5;
+    private const int RoundsBeforeWarning = 5;
 
 
     private readonly IActorRef _self = context.Self;
     private readonly ArrayBufferWriter<byte> _events = new();
     private ReplicaCursor<IActorRef> _replicas = new([]);
     private FeedChunk? _wanted;
-    private long _question;
+    private long _requestId;
     private long _next;
     private int _rounds;
 
     /// <summary>Sets the chunk to fetch; null for none.</summary>
-    public void Want(FeedChunk? chunk)
+    public void Fetch(FeedChunk? chunk)
     {
         if (chunk == _wanted)
             return;
         (_wanted, _rounds) = (chunk, 0);
         timers.Cancel(this);
         if (chunk is not null)
-            Begin();
+            Start();
     }
 
     /// <summary>Starts a round with the given peer replicas.</summary>
-    public void Meet(IReadOnlyList<IActorRef> replicas)
+    public void OnPeerReplicas(IReadOnlyList<IActorRef> replicas)
     {
         _replicas = new ReplicaCursor<IActorRef>(replicas);
         _replicas.MoveNext();
@@ -46,9 +46,9 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
     }
 
     /// <summary>Handles a page from another replica.</summary>
-    public void Hear(EventsPage page)
+    public void OnPage(EventsPage page)
     {
-        if (_wanted is not { } wanted || page.Id != _question)
+        if (_wanted is not { } wanted || page.Id != _requestId)
             return;
         if (page.Kind != EventsAnswer.Events || page.Events.IsEmpty || page.First != _next || _events.WrittenCount + page.Events.Length > wanted.Length)
         {
@@ -64,7 +64,7 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
             return;
         }
 
-        if (!ChunkStore.IsRight(wanted, _events.WrittenSpan))
+        if (!ChunkStore.Matches(wanted, _events.WrittenSpan))
         {
             AskNext();
             return;
@@ -72,19 +72,19 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
 
         timers.Cancel(this);
         _wanted = null;
-        fetched(new FilledChunk(wanted, _events.WrittenSpan.ToArray()));
+        onFetched(new FilledChunk(wanted, _events.WrittenSpan.ToArray()));
     }
 
     /// <summary>Handles the end of a backoff delay or a reply timeout.</summary>
-    public void TimeIsUp()
+    public void OnTimer()
     {
         if (_replicas.HasCurrent)
             AskNext();
         else
-            Begin();
+            Start();
     }
 
-    private void Begin()
+    private void Start()
     {
         // If a round is in progress, ask its current replica immediately.
         if (_replicas.HasCurrent)
@@ -111,23 +111,23 @@ internal sealed class ChunkFetcher(GroupSettings settings, IUntypedActorContext 
             return;
         }
 
-        WakeAfter(4 * settings.RetryInterval);
+        StartTimer(4 * settings.RetryInterval);
 
         // This must come last, because the callback may select another chunk.
-        if (++_rounds % RoundsBeforeComplaint == 0)
-            nobodyHas(_wanted.Value);
+        if (++_rounds % RoundsBeforeWarning == 0)
+            onUnavailable(_wanted.Value);
     }
 
     private void Ask()
     {
-        _replicas.Current.Tell(new ReadEvents(++_question, _next - 1, TimeSpan.Zero), _self);
-        WakeAfter(2 * settings.RetryInterval);
+        _replicas.Current.Tell(new ReadEvents(++_requestId, _next - 1, TimeSpan.Zero), _self);
+        StartTimer(2 * settings.RetryInterval);
     }
 
-    private void WakeAfter(TimeSpan time) => timers.StartSingleTimer(this, FetchAgain.Instance, time);
+    private void StartTimer(TimeSpan time) => timers.StartSingleTimer(this, FetchAgain.Instance, time);
 }
 
-/// <summary>The timer message for <see cref="ChunkFetcher.TimeIsUp"/>.</summary>
+/// <summary>The timer message for <see cref="ChunkFetcher.OnTimer"/>.</summary>
 internal sealed record FetchAgain : ILocalMessage
 {
     public static FetchAgain Instance { get; } = new();

@@ -17,11 +17,11 @@ namespace Akka.Smr.Replicas.Feeds;
 /// </summary>
 internal sealed class FeedActor : UntypedActor
 {
-    private const int MostWaiting = 4096;
-    private const int MostRecent = 8;
+    private const int MaxWaitingReaders = 4096;
+    private const int MaxCachedChunks = 8;
 
     // Caps the wait that a reader requests, because the scheduler does not accept arbitrarily long delays.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -43,16 +43,16 @@ internal sealed class FeedActor : UntypedActor
     private long _missing;
 
     // Chunks that no replica had: the last one, after which fetching continues, and the highest one that a warning was logged for.
-    private long _passedOver;
-    private long _warnedOf;
+    private long _lastSkipped;
+    private long _highestWarned;
     private string? _lastFailure;
 
     public FeedActor(GroupSettings settings, Identity self)
     {
         _settings = settings;
         _store = new SnapshotStoreClient(Context, settings);
-        _chunks = new ChunkStore(_store, new SnapshotIds(settings, self.Storage).Events, Failed);
-        _fetcher = new ChunkFetcher(settings, Context, _timers, Fetched, NobodyHas);
+        _chunks = new ChunkStore(_store, new SnapshotIds(settings, self.Storage).Events, OnStoreFailed);
+        _fetcher = new ChunkFetcher(settings, Context, _timers, OnFetched, OnChunkUnavailable);
     }
 
     /// <summary>Creates the feed actor of a replica, which must be its parent.</summary>
@@ -71,31 +71,31 @@ internal sealed class FeedActor : UntypedActor
             case ServeEvents serve:
                 Serve(serve);
                 break;
-            case FeedUpdated news:
-                Hear(news);
+            case FeedUpdated update:
+                OnFeedUpdated(update);
                 break;
             case SnapshotStoreCall.Answered answer:
                 _store.OnAnswered(answer);
                 break;
-            case WaitedEnough waited when _waiting.Remove(waited.Reader):
+            case ReaderWaitExpired waited when _waiting.Remove(waited.Reader):
                 Answer(waited.Reader, EventsAnswer.Events, _state.Last + 1);
                 break;
-            case WaitedEnough:
+            case ReaderWaitExpired:
                 break;
             case StoreChunks store:
                 _confirming.Add(store.Snapshot);
                 _chunks.Await(() => Confirm(store.Snapshot, null));
                 break;
             case EventsPage page:
-                _fetcher.Hear(page);
+                _fetcher.OnPage(page);
                 break;
             case OtherReplicas others:
-                _fetcher.Meet(others.Replicas);
+                _fetcher.OnPeerReplicas(others.Replicas);
                 break;
             case FetchAgain:
-                _fetcher.TimeIsUp();
+                _fetcher.OnTimer();
                 break;
-            case StoreAgain:
+            case RetryStore:
                 _chunks.Resume();
                 break;
             default:
@@ -104,17 +104,17 @@ internal sealed class FeedActor : UntypedActor
         }
     }
 
-    private void Hear(FeedUpdated news)
+    private void OnFeedUpdated(FeedUpdated update)
     {
-        var isTrimmed = news.State.First != _state.First;
-        _state = news.State;
+        var isTrimmed = update.State.First != _state.First;
+        _state = update.State;
         _chunks.DeleteBelow(_state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number);
-        if (news.IsRestored)
-            _chunks.Expect(_state.Closed, Counted);
-        foreach (var filled in news.Closed)
+        if (update.IsRestored)
+            _chunks.Expect(_state.Closed, OnChunksCounted);
+        foreach (var filled in update.Closed)
         {
             _unsaved[filled.Chunk.Number] = filled.Events;
-            Remember(filled);
+            Cache(filled);
             _chunks.Put(filled, () => _unsaved.Remove(filled.Chunk.Number));
         }
 
@@ -127,7 +127,7 @@ internal sealed class FeedActor : UntypedActor
         _waiting.Clear();
         foreach (var reader in waiting)
         {
-            if (NextFor(reader.Question) > _state.Last)
+            if (NextFor(reader.Request) > _state.Last)
             {
                 _waiting.Add(reader);
                 continue;
@@ -138,37 +138,37 @@ internal sealed class FeedActor : UntypedActor
         }
     }
 
-    private long NextFor(ReadEvents question) => question.After == ReadEvents.FromFirstLeft ? _state.First : question.After + 1;
+    private long NextFor(ReadEvents request) => request.After == ReadEvents.FromOldest ? _state.First : request.After + 1;
 
     private void Serve(ServeEvents reader)
     {
-        var next = NextFor(reader.Question);
+        var next = NextFor(reader.Request);
         if (next < _state.First)
             Answer(reader, EventsAnswer.Trimmed, _state.First);
         else if (next > _state.Last)
-            HaveWait(reader, next);
+            HoldReader(reader, next);
         else if (next >= _state.Open.First)
             Answer(reader, next, _state.Open.First, _state.Open.Events);
         else
             ServeFrom(_state.ChunkOf(next)!.Value, reader, next);
     }
 
-    private void HaveWait(ServeEvents reader, long next)
+    private void HoldReader(ServeEvents reader, long next)
     {
-        if (!reader.IsFollowing || _waiting.Count >= MostWaiting)
+        if (!reader.IsFollowing || _waiting.Count >= MaxWaitingReaders)
         {
             Answer(reader, EventsAnswer.NotHere, next);
             return;
         }
 
-        if (reader.Question.Wait <= TimeSpan.Zero)
+        if (reader.Request.Wait <= TimeSpan.Zero)
         {
             Answer(reader, EventsAnswer.Events, next);
             return;
         }
 
         _waiting.Add(reader);
-        _timers.StartSingleTimer(reader, new WaitedEnough(reader), reader.Question.Wait < LongestWait ? reader.Question.Wait : LongestWait);
+        _timers.StartSingleTimer(reader, new ReaderWaitExpired(reader), reader.Request.Wait < MaxWait ? reader.Request.Wait : MaxWait);
     }
 
     private void ServeFrom(FeedChunk chunk, ServeEvents reader, long next)
@@ -196,26 +196,26 @@ internal sealed class FeedActor : UntypedActor
                 return;
             }
 
-            Remember(new FilledChunk(chunk, loaded));
+            Cache(new FilledChunk(chunk, loaded));
             Answer(reader, next, chunk.First, loaded);
         });
     }
 
     /// <summary>Caches a chunk. Readers are usually at similar positions, and a lagging reader reads a chunk in several pages.</summary>
-    private void Remember(in FilledChunk filled)
+    private void Cache(in FilledChunk filled)
     {
         _recent.Enqueue(filled);
-        if (_recent.Count > MostRecent)
+        if (_recent.Count > MaxCachedChunks)
             _recent.Dequeue();
     }
 
     private void Answer(ServeEvents reader, long next, long first, ReadOnlyMemory<byte> events) =>
-        reader.Asker.Tell(new EventsPage(reader.Question.Id, EventsAnswer.Events, next, EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes)), _replica);
+        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, EventsAnswer.Events, next, EventBytes.Slice(events, next - first, _settings.SnapshotChunkBytes)), _replica);
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) =>
-        reader.Asker.Tell(new EventsPage(reader.Question.Id, answer, first, default), _replica);
+        reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, first, default), _replica);
 
-    private void Counted()
+    private void OnChunksCounted()
     {
         FetchMissing();
         _replica.Tell(EventsCounted.Instance);
@@ -228,18 +228,18 @@ internal sealed class FeedActor : UntypedActor
             missing += _state.ChunkAt(number)?.Count ?? 0;
         if (missing != _missing)
             _replica.Tell(new EventsMissing(_missing = missing));
-        foreach (var number in _chunks.Missing.SkipWhile(number => number <= _passedOver).Concat(_chunks.Missing))
+        foreach (var number in _chunks.Missing.SkipWhile(number => number <= _lastSkipped).Concat(_chunks.Missing))
         {
             if (number == _fetched || _state.ChunkAt(number) is not { } chunk)
                 continue;
-            _fetcher.Want(chunk);
+            _fetcher.Fetch(chunk);
             return;
         }
 
-        _fetcher.Want(null);
+        _fetcher.Fetch(null);
     }
 
-    private void Fetched(FilledChunk filled)
+    private void OnFetched(FilledChunk filled)
     {
         _fetched = filled.Chunk.Number;
         _chunks.Put(filled, () =>
@@ -249,17 +249,17 @@ internal sealed class FeedActor : UntypedActor
         });
     }
 
-    private void NobodyHas(FeedChunk chunk)
+    private void OnChunkUnavailable(FeedChunk chunk)
     {
-        if (chunk.Number > _warnedOf)
+        if (chunk.Number > _highestWarned)
         {
-            _warnedOf = chunk.Number;
+            _highestWarned = chunk.Number;
             _log.Warning(
                 "Group {0}: the events from {1} to {2} are missing on this node, and no reachable member has them so far. Readers of these events have to wait.",
                 _settings.Name, chunk.First, chunk.Last);
         }
 
-        _passedOver = chunk.Number;
+        _lastSkipped = chunk.Number;
         FetchMissing();
     }
 
@@ -269,20 +269,20 @@ internal sealed class FeedActor : UntypedActor
             _replica.Tell(new ChunksStored(snapshot, failure));
     }
 
-    private void Failed(string reason)
+    private void OnStoreFailed(string reason)
     {
         if (reason != _lastFailure)
             _log.Warning("Group {0}: published events can't be stored or read from storage: {1}", _settings.Name, reason);
         _lastFailure = reason;
         foreach (var snapshot in _confirming.ToArray())
             Confirm(snapshot, $"Published events can't be stored: {reason}");
-        _timers.StartSingleTimer(StoreAgain.Instance, StoreAgain.Instance, _settings.JournalRestartInterval);
+        _timers.StartSingleTimer(RetryStore.Instance, RetryStore.Instance, _settings.JournalRestartInterval);
     }
 
-    private sealed record WaitedEnough(ServeEvents Reader) : ILocalMessage;
+    private sealed record ReaderWaitExpired(ServeEvents Reader) : ILocalMessage;
 
-    private sealed record StoreAgain : ILocalMessage
+    private sealed record RetryStore : ILocalMessage
     {
-        public static StoreAgain Instance { get; } = new();
+        public static RetryStore Instance { get; } = new();
     }
 }

@@ -6,10 +6,10 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Feeds;
 
 /// <summary>To <see cref="FeedActor"/>, from its replica: serve a request for events.</summary>
-/// <param name="Question">The request.</param>
-/// <param name="Asker">The recipient of the reply.</param>
+/// <param name="Request">The request.</param>
+/// <param name="ReplyTo">The recipient of the reply.</param>
 /// <param name="IsFollowing">True if this replica receives new events: it is a member and knows a leader.</param>
-internal sealed record ServeEvents(ReadEvents Question, IActorRef Asker, bool IsFollowing) : ILocalMessage;
+internal sealed record ServeEvents(ReadEvents Request, IActorRef ReplyTo, bool IsFollowing) : ILocalMessage;
 
 /// <summary>
 /// To <see cref="FeedActor"/>, from its replica: a snapshot is about to replace the log. The reply is <see cref="ChunksStored"/>.

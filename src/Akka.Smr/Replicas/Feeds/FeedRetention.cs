@@ -6,7 +6,7 @@ namespace Akka.Smr.Replicas.Feeds;
 internal static class FeedRetention
 {
     /// <summary>Returns the last event that may be trimmed, or zero, and the time after which more events may expire by age.</summary>
-    public static (long UpTo, TimeSpan NextLook) Judge(FeedState state, FeedOptions options, long nowTicks)
+    public static (long UpTo, TimeSpan NextLook) Evaluate(FeedState state, FeedOptions options, long nowTicks)
     {
         var upTo = 0L;
         var bytes = state.ClosedBytes + state.Open.Events.Length;

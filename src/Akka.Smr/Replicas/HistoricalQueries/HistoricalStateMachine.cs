@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas.HistoricalQueries;
 /// <summary>To the replica, from a <see cref="HistoricalStateMachine"/>: the result of the query. It is sent once.</summary>
 /// <param name="Outcome">The outcome; null if the state could not be rebuilt.</param>
 /// <param name="Fault">The reason why the state could not be rebuilt.</param>
-internal sealed record PastAnswered(Outcome? Outcome, string Fault) : ILocalMessage;
+internal sealed record HistoricalQueryAnswered(Outcome? Outcome, string Fault) : ILocalMessage;
 
 /// <summary>
 /// A temporary copy of the state machine, next to the live one. It recovers to a historical state, answers one query and stops.
@@ -27,13 +27,13 @@ internal sealed class HistoricalStateMachine : UntypedActor
     public HistoricalStateMachine(GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte> query)
     {
         // Digests are disabled, because the copy has no peers to compare them with.
-        var machine = Context.Watch(Context.ActorOf(stateMachine.OnThreadsOfItsOwn()));
+        var machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
         machine.Tell(new StartMachine(settings with { DigestIntervalEntries = 0 }) { Group = snapshot.Group });
         machine.Tell(new RestoreSnapshot(snapshot, store));
         for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
             machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));
         machine.Tell(new RunQueries(new[] { new PendingQuery(1, query) }));
-        _timers.StartSingleTimer(End.Instance, End.Instance, PastQuery.Patience);
+        _timers.StartSingleTimer(QueryTimedOut.Instance, QueryTimedOut.Instance, PastQuery.QueryTimeout);
     }
 
     /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
@@ -50,16 +50,16 @@ internal sealed class HistoricalStateMachine : UntypedActor
         switch (message)
         {
             case QueriesRun run:
-                Answer(new PastAnswered(run.Outcomes.Span[0], ""));
+                Answer(new HistoricalQueryAnswered(run.Outcomes.Span[0], ""));
                 break;
             case MachineFailed failed:
-                Answer(new PastAnswered(null, failed.Cause.Message));
+                Answer(new HistoricalQueryAnswered(null, failed.Cause.Message));
                 break;
             case Terminated:
-                Answer(new PastAnswered(null, "The copy of the state machine could not be created."));
+                Answer(new HistoricalQueryAnswered(null, "The copy of the state machine could not be created."));
                 break;
-            case End:
-                Answer(new PastAnswered(null, $"Rebuilding the state took more than {PastQuery.Patience.TotalSeconds} s."));
+            case QueryTimedOut:
+                Answer(new HistoricalQueryAnswered(null, $"Rebuilding the state took more than {PastQuery.QueryTimeout.TotalSeconds} s."));
                 break;
             default:
                 // Ignore progress reports and scheduled work. Only the live state machine has side effects.
@@ -70,10 +70,10 @@ internal sealed class HistoricalStateMachine : UntypedActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        Answer(new PastAnswered(null, "The replica has stopped."));
+        Answer(new HistoricalQueryAnswered(null, "The replica has stopped."));
     }
 
-    private void Answer(PastAnswered answer)
+    private void Answer(HistoricalQueryAnswered answer)
     {
         if (_isAnswered)
             return;
@@ -82,8 +82,8 @@ internal sealed class HistoricalStateMachine : UntypedActor
         Context.Stop(Self);
     }
 
-    private sealed record End : ILocalMessage
+    private sealed record QueryTimedOut : ILocalMessage
     {
-        public static End Instance { get; } = new();
+        public static QueryTimedOut Instance { get; } = new();
     }
 }

@@ -38,7 +38,7 @@ internal sealed class KeptSnapshots(GroupSettings settings, SnapshotMeta? newest
     }
 
     /// <summary>Drops the snapshots that are older than the log's base, the index after which the log starts.</summary>
-    public void Forget(LogIndex logBase) => _older.RemoveAll(snapshot => snapshot.Id.Index < logBase);
+    public void DropBefore(LogIndex logBase) => _older.RemoveAll(snapshot => snapshot.Id.Index < logBase);
 
     /// <summary>Returns the latest snapshot at or before an index; null if there is none.</summary>
     public SnapshotMeta? Before(LogIndex index) =>

@@ -19,7 +19,7 @@ internal sealed class BootstrapProtocol
 {
     private readonly GroupSettings _settings;
     private readonly bool _isStorageFree;
-    private readonly SortedDictionary<MemberId, BootstrapHello> _heard = [];
+    private readonly SortedDictionary<MemberId, BootstrapHello> _hellos = [];
     private IReadOnlyList<MemberAddress> _expected;
 
     /// <param name="settings">The group's settings.</param>
@@ -33,14 +33,14 @@ internal sealed class BootstrapProtocol
         _isStorageFree = isStorageFree;
         _expected = settings.Members;
         Self = self;
-        _heard[self.Id] = Introduce();
+        _hellos[self.Id] = CreateHello();
     }
 
     /// <summary>This member.</summary>
     public Member Self { get; }
 
     /// <summary>True if this replica may take part in a bootstrap.</summary>
-    public bool MayFound =>
+    public bool MayBootstrap =>
         _isStorageFree && _settings.Bootstrap == BootstrapMode.New && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
 
     /// <summary>The addresses to send the hello to.</summary>
@@ -55,10 +55,10 @@ internal sealed class BootstrapProtocol
     /// The reason why the group cannot be bootstrapped although all members have responded, such as differing member lists; null if there
     /// is none.
     /// </summary>
-    public string? Hindrance { get; private set; }
+    public string? BlockingReason { get; private set; }
 
     /// <summary>Creates this replica's hello.</summary>
-    public BootstrapHello Introduce() => new(_settings.Name, Self, MayFound, default);
+    public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default);
 
     /// <summary>Sets the expected members to the oldest nodes of the cluster, once enough have joined.</summary>
     public void Expect(IReadOnlyList<MemberAddress> oldest)
@@ -70,24 +70,24 @@ internal sealed class BootstrapProtocol
     /// <summary>
     /// Records a member's hello. The latest one counts, because the member's storage may have been wiped in the meantime.
     /// </summary>
-    public void Hear(BootstrapHello introduction)
+    public void OnHello(BootstrapHello hello)
     {
-        if (introduction.MayFound)
-            _heard[introduction.Self.Id] = introduction;
+        if (hello.MayBootstrap)
+            _hellos[hello.Self.Id] = hello;
     }
 
     /// <summary>
     /// Returns the initial snapshot if all expected members have responded and this replica is the founder; otherwise null.
     /// </summary>
-    public SnapshotMeta? TryFound(Func<Guid> newGuid)
+    public SnapshotMeta? TryBootstrap(Func<Guid> newGuid)
     {
-        if (!MayFound || _expected.Count < Math.Max(1, _settings.BootstrapExpect))
+        if (!MayBootstrap || _expected.Count < Math.Max(1, _settings.BootstrapExpect))
             return null;
 
         var members = new List<BootstrapHello>();
         foreach (var expected in _expected)
         {
-            var member = _heard.Values.FirstOrDefault(heard => Is(heard.Self, expected));
+            var member = _hellos.Values.FirstOrDefault(heard => Is(heard.Self, expected));
             if (member is null)
                 return null;
             members.Add(member);
@@ -102,9 +102,9 @@ internal sealed class BootstrapProtocol
             founding.Introduce(member.Self);
 
         if (founding.Configuration is { } configuration)
-            return _settings.RestoreFrom.Length == 0 ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration) : FoundFromBackup(newGuid, configuration);
+            return _settings.RestoreFrom.Length == 0 ? SnapshotMeta.Founding(new GroupId(newGuid(), 0), configuration) : BootstrapFromBackup(newGuid, configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
-        Hindrance = $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. Give all nodes the same list of members.";
+        BlockingReason = $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. Give all nodes the same list of members.";
         return null;
     }
 
@@ -112,18 +112,18 @@ internal sealed class BootstrapProtocol
     /// Creates the initial snapshot of a restored group. Its log starts far above the old group's last index, and its cluster time
     /// continues from the backup. The state follows through the log; see <see cref="RestoreDriver"/>.
     /// </summary>
-    private SnapshotMeta? FoundFromBackup(Func<Guid> newGuid, Raft.Membership.Configuration configuration)
+    private SnapshotMeta? BootstrapFromBackup(Func<Guid> newGuid, Raft.Membership.Configuration configuration)
     {
         try
         {
             var backup = BackupHeader.ReadFile(_settings.RestoreFrom);
-            var start = new LogIndex(RestoreIndexGap.BeginningBehind(backup.Last.Value));
+            var start = new LogIndex(RestoreIndexGap.StartIndexAfter(backup.Last.Value));
             var group = new GroupId(newGuid(), backup.Snapshot.Group.Epoch + 1);
             return SnapshotMeta.Founding(group, configuration) with { Id = new EntryId(start, Term.Zero), ConfigurationIndex = start, ClusterTimeTicks = backup.ClusterTimeTicks };
         }
-        catch (Exception unfit) when (unfit is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
         {
-            Hindrance = $"the backup \"{_settings.RestoreFrom}\" can't be used: {unfit.Message} Copy it to every member; see restore-from.";
+            BlockingReason = $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message} Copy it to every member; see restore-from.";
             return null;
         }
     }

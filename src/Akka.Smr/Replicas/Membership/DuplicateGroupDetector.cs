@@ -12,47 +12,47 @@ namespace Akka.Smr.Replicas.Membership;
 /// </summary>
 internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string> stop)
 {
-    private readonly DuplicateGroupProbeSchedule _encounters = new(host.Settings.IntroductionInterval, host.Settings.EncounterInterval);
+    private readonly DuplicateGroupProbeSchedule _schedule = new(host.Settings.IntroductionInterval, host.Settings.EncounterInterval);
     private IReadOnlyList<Address> _upNodes = [];
 
     /// <summary>Updates the list of nodes that are up. Only non-members are probed, because members communicate anyway.</summary>
-    public void NodesKnown(ClusterNodesKnown known, Raft.Membership.Configuration? configuration)
+    public void OnNodesKnown(ClusterNodesKnown known, Raft.Membership.Configuration? configuration)
     {
         _upNodes = known.Up;
         if (configuration is not null)
-            WatchOut(configuration);
+            UpdateProbeTargets(configuration);
     }
 
-    public void WatchOut(Raft.Membership.Configuration configuration)
+    public void UpdateProbeTargets(Raft.Membership.Configuration configuration)
     {
         if (_upNodes.Count == 0)
             return;
         var members = configuration.Members.ToArray().Select(MemberNames.AddressOf).Append(host.Address).ToList();
-        _encounters.Know(_upNodes.Where(node => !members.Contains(node.ToString())), host.Clock);
-        LookAroundWhenDue();
+        _schedule.SetNodes(_upNodes.Where(node => !members.Contains(node.ToString())), host.Clock);
+        ScheduleProbe();
     }
 
     /// <summary>Asks the nodes that are due which group they host.</summary>
-    public void LookAround(GroupId own)
+    public void ProbeDueNodes(GroupId own)
     {
-        var due = _encounters.TakeDue(host.Clock);
-        LookAroundWhenDue();
+        var due = _schedule.TakeDue(host.Clock);
+        ScheduleProbe();
         if (own == default)
             return;
         foreach (var address in due)
-            host.Book.RefAt(address).Tell(new GetGroupId(host.Settings.Name, own, host.Settings.NodeName), host.Me);
+            host.Peers.RefAt(address).Tell(new GetGroupId(host.Settings.Name, own, host.Settings.NodeName), host.Me);
     }
 
-    public void Answer(GetGroupId question, GroupId own)
+    public void Answer(GetGroupId request, GroupId own)
     {
         host.Sender.Tell(new GroupIdResponse(host.Settings.Name, own, host.Settings.NodeName), host.Me);
-        Meet(question.Group, question.Member, own);
+        OnPeerGroupId(request.Group, request.Member, own);
     }
 
     /// <summary>
     /// Handles another node's group id. Only nodes of this cluster are trusted, because their report can stop this replica.
     /// </summary>
-    public void Meet(GroupId theirs, string member, GroupId own)
+    public void OnPeerGroupId(GroupId theirs, string member, GroupId own)
     {
         var address = host.Sender.Path.Address;
         if (!_upNodes.Contains(address) || !GroupSettingsValidator.IsMemberName(member))
@@ -65,8 +65,8 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
             return;
         if (theirs.Id == own.Id)
         {
-            _encounters.Agreed(address, host.Clock);
-            host.Book.List(member, address);
+            _schedule.OnSameGroup(address, host.Clock);
+            host.Peers.UpdateListedAddress(member, address);
         }
         else
         {
@@ -78,12 +78,12 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
     public void Stop(string? member, string? address, GroupId theirs, GroupId own) => stop(
         $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to {own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
 
-    private void LookAroundWhenDue()
+    private void ScheduleProbe()
     {
-        var look = ReplicaSignals.LookAround.Instance;
-        if (_encounters.NextDue is { } due)
-            host.Timers.StartSingleTimer(look, look, due - host.Clock);
+        var signal = ReplicaSignals.ProbeForDuplicateGroups.Instance;
+        if (_schedule.NextDue is { } due)
+            host.Timers.StartSingleTimer(signal, signal, due - host.Clock);
         else
-            host.Timers.Cancel(look);
+            host.Timers.Cancel(signal);
     }
 }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Replicas.Membership;
 /// Schedules the probes that ask cluster nodes whether they host another group with this group's name. A new node is probed immediately,
 /// then with exponential backoff. A node that reported the same group is probed at the maximum interval.
 /// </summary>
-internal sealed class DuplicateGroupProbeSchedule(TimeSpan firstPause, TimeSpan longestPause)
+internal sealed class DuplicateGroupProbeSchedule(TimeSpan initialInterval, TimeSpan maxInterval)
 {
     /// <summary>The maximum number of nodes to probe. Other nodes still send their own probes, which are handled.</summary>
     public const int MaxNodes = 256;
@@ -15,30 +15,30 @@ internal sealed class DuplicateGroupProbeSchedule(TimeSpan firstPause, TimeSpan 
     private List<Node> _nodes = [];
 
     /// <summary>The time of the next probe; null if there is no node to probe.</summary>
-    public TimeSpan? NextDue => _nodes.Count > 0 ? _nodes.Min(node => node.AskAt) : null;
+    public TimeSpan? NextDue => _nodes.Count > 0 ? _nodes.Min(node => node.ProbeAt) : null;
 
     /// <summary>Sets the nodes to probe. Nodes that are already known keep their schedule.</summary>
-    public void Know(IEnumerable<Address> addresses, TimeSpan now) =>
-        _nodes = [.. addresses.Take(MaxNodes).Select(address => Find(address) ?? new Node(address) { AskAt = now, Pause = firstPause })];
+    public void SetNodes(IEnumerable<Address> addresses, TimeSpan now) =>
+        _nodes = [.. addresses.Take(MaxNodes).Select(address => Find(address) ?? new Node(address) { ProbeAt = now, Interval = initialInterval })];
 
     /// <summary>Returns the nodes that are due. Until a node replies, its interval doubles with each probe.</summary>
     public IReadOnlyList<Address> TakeDue(TimeSpan now)
     {
-        var due = _nodes.FindAll(node => node.AskAt <= now);
+        var due = _nodes.FindAll(node => node.ProbeAt <= now);
         foreach (var node in due)
         {
-            node.AskAt = now + node.Pause;
-            node.Pause = Backoff.Doubled(node.Pause, 1, longestPause);
+            node.ProbeAt = now + node.Interval;
+            node.Interval = Backoff.Doubled(node.Interval, 1, maxInterval);
         }
 
         return due.ConvertAll(node => node.Address);
     }
 
     /// <summary>Records that a node reported the same group.</summary>
-    public void Agreed(Address address, TimeSpan now)
+    public void OnSameGroup(Address address, TimeSpan now)
     {
         if (Find(address) is { } node)
-            (node.AskAt, node.Pause) = (now + longestPause, longestPause);
+            (node.ProbeAt, node.Interval) = (now + maxInterval, maxInterval);
     }
 
     private Node? Find(Address address) => _nodes.Find(node => node.Address.Equals(address));
@@ -47,8 +47,8 @@ internal sealed class DuplicateGroupProbeSchedule(TimeSpan firstPause, TimeSpan 
     {
         public Address Address => address;
 
-        public TimeSpan AskAt { get; set; }
+        public TimeSpan ProbeAt { get; set; }
 
-        public TimeSpan Pause { get; set; }
+        public TimeSpan Interval { get; set; }
     }
 }

@@ -8,59 +8,59 @@ namespace Akka.Smr.Replicas.Requests;
 /// Serves long polls for the applied index. It replies when an entry that the requester has not seen is applied, so that clients need not
 /// poll.
 /// </summary>
-internal sealed class AppliedIndexWaiters(IReplicaIncarnation life, LogIndex reached)
+internal sealed class AppliedIndexWaiters(IReplicaIncarnation incarnation, LogIndex reached)
 {
-    private const int MostWaiting = 4096;
+    private const int MaxWaiters = 4096;
 
     // Caps the wait that a requester asks for, because the scheduler does not accept arbitrarily long delays.
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    private readonly ReplicaContext _host = life.Host;
-    private readonly List<ReplicaSignals.WaitedEnough> _waiting = [];
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly List<ReplicaSignals.IndexWaitExpired> _waiting = [];
 
     /// <summary>Handles a long poll from the current sender.</summary>
-    public void Take(AwaitIndex question)
+    public void OnRequest(AwaitIndex request)
     {
         // A replica without a leader would keep the requester waiting for entries that it will not receive.
-        if (life.IsWitness || life.Leader is null || life.OwnGroup == default || _waiting.Count >= MostWaiting)
+        if (incarnation.IsWitness || incarnation.Leader is null || incarnation.OwnGroup == default || _waiting.Count >= MaxWaiters)
         {
-            _host.Sender.Tell(new IndexKnown(question.Id, 0), _host.Me);
+            _host.Sender.Tell(new IndexKnown(request.Id, 0), _host.Me);
             return;
         }
 
-        if (question.After < reached.Value || question.Wait <= TimeSpan.Zero)
+        if (request.After < reached.Value || request.Wait <= TimeSpan.Zero)
         {
-            Answer(_host.Sender, question);
+            Answer(_host.Sender, request);
             return;
         }
 
-        var waiter = new ReplicaSignals.WaitedEnough(_host.Sender, question);
+        var waiter = new ReplicaSignals.IndexWaitExpired(_host.Sender, request);
         _waiting.Add(waiter);
-        _host.Timers.StartSingleTimer(waiter, waiter, question.Wait < LongestWait ? question.Wait : LongestWait);
+        _host.Timers.StartSingleTimer(waiter, waiter, request.Wait < MaxWait ? request.Wait : MaxWait);
     }
 
     /// <summary>Records that entries up to this index were sent to the state machine, so that any later query sees them.</summary>
-    public void Reached(LogIndex index)
+    public void OnIndexReached(LogIndex index)
     {
         reached = index;
         if (_waiting.Count == 0)
             return;
         foreach (var waiter in _waiting)
         {
-            if (waiter.Question.After >= index.Value)
+            if (waiter.Request.After >= index.Value)
                 continue;
             _host.Timers.Cancel(waiter);
-            Answer(waiter.Asker, waiter.Question);
+            Answer(waiter.ReplyTo, waiter.Request);
         }
 
-        _waiting.RemoveAll(waiter => waiter.Question.After < index.Value);
+        _waiting.RemoveAll(waiter => waiter.Request.After < index.Value);
     }
 
     /// <summary>Replies to a long poll that has timed out.</summary>
-    public void TimeIsUp(IActorRef asker, AwaitIndex question)
+    public void OnWaitExpired(IActorRef requester, AwaitIndex request)
     {
-        if (_waiting.Remove(new ReplicaSignals.WaitedEnough(asker, question)))
-            Answer(asker, question);
+        if (_waiting.Remove(new ReplicaSignals.IndexWaitExpired(requester, request)))
+            Answer(requester, request);
     }
 
     /// <summary>Refuses all long polls when the incarnation ends.</summary>
@@ -69,11 +69,11 @@ internal sealed class AppliedIndexWaiters(IReplicaIncarnation life, LogIndex rea
         foreach (var waiter in _waiting)
         {
             _host.Timers.Cancel(waiter);
-            waiter.Asker.Tell(new IndexKnown(waiter.Question.Id, 0), _host.Me);
+            waiter.ReplyTo.Tell(new IndexKnown(waiter.Request.Id, 0), _host.Me);
         }
 
         _waiting.Clear();
     }
 
-    private void Answer(IActorRef asker, AwaitIndex question) => asker.Tell(new IndexKnown(question.Id, reached.Value), _host.Me);
+    private void Answer(IActorRef requester, AwaitIndex request) => requester.Tell(new IndexKnown(request.Id, reached.Value), _host.Me);
 }

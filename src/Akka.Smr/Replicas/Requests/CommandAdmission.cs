@@ -17,46 +17,46 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class CommandAdmission
 {
-    private readonly IReplicaIncarnation _life;
+    private readonly IReplicaIncarnation _incarnation;
     private readonly VersionNegotiator _versions;
     private readonly ReplicaContext _host;
     private readonly CommandHandler _requests;
-    private readonly CommandSupportTable _vocabulary;
-    private readonly DecodedCommandCache _readAhead = new();
+    private readonly CommandSupportTable _supportTable;
+    private readonly DecodedCommandCache _decodedCommands = new();
     private readonly List<Proposal> _proposals = [];
     private readonly List<Candidate> _candidates = [];
     private readonly List<Identity> _toAsk = [];
     private CommandReader? _reader;
     private TimeSpan _leadsSince;
-    private TimeSpan _wakesAt;
-    private long _turn;
+    private TimeSpan _retryAt;
+    private long _pass;
 
-    public CommandAdmission(IReplicaIncarnation life, CommandHandler requests, VersionNegotiator versions)
+    public CommandAdmission(IReplicaIncarnation incarnation, CommandHandler requests, VersionNegotiator versions)
     {
-        _life = life;
+        _incarnation = incarnation;
         _versions = versions;
-        _host = life.Host;
+        _host = incarnation.Host;
         _requests = requests;
-        _vocabulary = new CommandSupportTable(Patience);
+        _supportTable = new CommandSupportTable(ReplyTimeout);
     }
 
     /// <summary>A command that awaits admission.</summary>
     /// <param name="Proposal">The proposal as it arrived.</param>
     /// <param name="Command">The deserialized command; null if the proposal is not a command or cannot be read.</param>
-    /// <param name="Form">The command's signature.</param>
+    /// <param name="Signature">The command's signature.</param>
     /// <param name="Objection">The reason why this replica cannot run it.</param>
-    /// <param name="IsTooMuch">True if there was not enough memory to deserialize it.</param>
-    private readonly record struct Candidate(Proposal Proposal, object? Command = null, CommandSignature? Form = null, string? Objection = null, bool IsTooMuch = false);
+    /// <param name="IsOutOfMemory">True if there was not enough memory to deserialize it.</param>
+    private readonly record struct Candidate(Proposal Proposal, object? Command = null, CommandSignature? Signature = null, string? Objection = null, bool IsOutOfMemory = false);
 
-    private TimeSpan Patience => 2 * _host.Settings.Raft.HeartbeatInterval;
+    private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
-    public void ReadBy(CommandReader? reader)
+    public void SetReader(CommandReader? reader)
     {
         _reader = reader;
 
         // Earlier answers from other members were about another version.
-        _vocabulary.Clear();
+        _supportTable.Clear();
         _candidates.Clear();
         ProposeAgain();
     }
@@ -71,9 +71,9 @@ internal sealed class CommandAdmission
     {
         if (_proposals.Count == 0)
             return;
-        if (_life.Role != RoleKind.Leader)
+        if (_incarnation.Role != RoleKind.Leader)
         {
-            _life.Step(Input.Proposed(TakeProposals()));
+            _incarnation.Step(Input.Proposed(TakeProposals()));
             return;
         }
 
@@ -82,16 +82,16 @@ internal sealed class CommandAdmission
             return;
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
-        if (!JudgeCandidates())
+        if (!CheckCandidates())
         {
-            WakeLater();
+            ScheduleRetry();
             return;
         }
 
-        LetIn();
+        AdmitCandidates();
         if (_proposals.Count > 0)
-            _life.Step(Input.Proposed(TakeProposals()));
-        _readAhead.Settle();
+            _incarnation.Step(Input.Proposed(TakeProposals()));
+        _decodedCommands.Settle();
     }
 
     /// <summary>Schedules another attempt after an event that pending commands may have been waiting for.</summary>
@@ -102,15 +102,15 @@ internal sealed class CommandAdmission
     }
 
     /// <summary>Records that a command has entered the log.</summary>
-    public void Admitted(long waiter, EntryId at) => _readAhead.Admit(waiter, at);
+    public void Admitted(long waiter, EntryId at) => _decodedCommands.Admit(waiter, at);
 
     /// <summary>Returns the already deserialized commands of entries that are about to be applied.</summary>
-    public ReadOnlyMemory<object?> TakeRead(ReadOnlySpan<Entry> entries) => _readAhead.TakeFor(entries);
+    public ReadOnlyMemory<object?> TakeDecoded(ReadOnlySpan<Entry> entries) => _decodedCommands.TakeFor(entries);
 
     /// <summary>Answers the leader's question whether this replica can run a command.</summary>
-    public void Try(CheckCommandSupport question)
+    public void OnCheckRequest(CheckCommandSupport request)
     {
-        if (question.Group != _life.Core.Group)
+        if (request.Group != _incarnation.Core.Group)
         {
             _host.Metrics.Drop("foreign-group");
             return;
@@ -121,71 +121,71 @@ internal sealed class CommandAdmission
             return;
         try
         {
-            var objection = ObjectionTo(question.Command, reader, isFromClient: false, out _);
-            _host.Sender.Tell(new CommandSupportResponse(question.Group, _life.Self, question.Number, objection ?? ""), _host.Me);
+            var objection = ObjectionTo(request.Command, reader, isFromClient: false, out _);
+            _host.Sender.Tell(new CommandSupportResponse(request.Group, _incarnation.Self, request.Number, objection ?? ""), _host.Me);
         }
-        catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))
+        catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
             _host.Log.Warning("Group {0}: there was not enough memory to check a command: {1}", _host.Settings.Name, thrown.Message);
         }
     }
 
     /// <summary>Handles a member's answer about a command.</summary>
-    public void Hear(CommandSupportResponse answer)
+    public void OnCheckResponse(CommandSupportResponse answer)
     {
-        if (answer.Group != _life.Core.Group || _life.Core.Configuration?.Find(answer.From) is null)
+        if (answer.Group != _incarnation.Core.Group || _incarnation.Core.Configuration?.Find(answer.From) is null)
         {
             _host.Metrics.Drop("stranger");
             return;
         }
 
-        if (_vocabulary.Hear(answer))
+        if (_supportTable.Record(answer))
         {
             _host.Log.Warning(
                 "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
-                _host.Settings.Name, _host.Book.NameOf(answer.From.Member), answer.Objection);
+                _host.Settings.Name, _host.Peers.NameOf(answer.From.Member), answer.Objection);
         }
 
         ProposeAgain();
     }
 
     /// <summary>Marks a member's answers as outdated, because it may return with another version.</summary>
-    public void Doubt(Identity member) => _vocabulary.Doubt(member);
+    public void MarkOutdated(Identity member) => _supportTable.MarkOutdated(member);
 
     /// <summary>Resets after a change of role or term. Pending commands are checked again, or refused by the core.</summary>
-    public void Forget()
+    public void Reset()
     {
         _leadsSince = _host.Clock;
-        _vocabulary.Clear();
-        _readAhead.Clear();
+        _supportTable.Clear();
+        _decodedCommands.Clear();
         _candidates.Clear();
         ProposeAgain();
     }
 
     /// <summary>Admits or rejects each pending command.</summary>
-    private void LetIn()
+    private void AdmitCandidates()
     {
-        var isVetted = _life.Core.CommonVersion >= EntryCodec.VettedVersion;
-        var isChecked = _life.Core.CommonVersion >= EntryCodec.CheckedVersion;
+        var isVetted = _incarnation.Core.CommonVersion >= EntryCodec.VettedVersion;
+        var isChecked = _incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion;
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
-            if ((candidate.Objection ?? candidate.Form?.Objection) is { } objection)
+            if ((candidate.Objection ?? candidate.Signature?.Objection) is { } objection)
             {
                 _requests.Decline(candidate.Proposal, $"{objection} Send it again when all members run a version that handles it.");
                 continue;
             }
 
-            if (candidate.IsTooMuch)
+            if (candidate.IsOutOfMemory)
             {
                 _requests.Refuse(candidate.Proposal.Waiter, RefusalReason.Overloaded);
                 continue;
             }
 
-            if (candidate is { Command: { } command, Form: { } form })
+            if (candidate is { Command: { } command, Signature: { } signature })
             {
-                _readAhead.Propose(candidate.Proposal.Waiter, command);
-                form.IsSettled |= isVetted;
+                _decodedCommands.Propose(candidate.Proposal.Waiter, command);
+                signature.IsSettled |= isVetted;
             }
 
             var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
@@ -219,17 +219,17 @@ internal sealed class CommandAdmission
         {
             return ObjectionTo(body, reader, isFromClient: proposal.Kind != EntryKind.EffectAnswer, out var command) is { } objection
                 ? new Candidate(proposal, Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}")
-                : new Candidate(proposal, command, FormOf(command, body));
+                : new Candidate(proposal, command, SignatureOf(command, body));
         }
-        catch (Exception thrown) when (NonDeterministicFailure.IsShortage(thrown))
+        catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
-            return new Candidate(proposal, IsTooMuch: true);
+            return new Candidate(proposal, IsOutOfMemory: true);
         }
     }
 
-    private CommandSignature FormOf(object command, ReadOnlyMemory<byte> body) => command is ICommandEnvelope carrier
-        ? _vocabulary.FormOf(carrier.Message.GetType(), carrier.Payload.Span)
-        : _vocabulary.FormOf(command.GetType(), body.Span);
+    private CommandSignature SignatureOf(object command, ReadOnlyMemory<byte> body) => command is ICommandEnvelope envelope
+        ? _supportTable.SignatureOf(envelope.Message.GetType(), envelope.Payload.Span)
+        : _supportTable.SignatureOf(command.GetType(), body.Span);
 
     private static bool IsCommand(EntryKind kind) => kind == EntryKind.Command || kind == EntryKind.SessionCommand || kind == EntryKind.EffectAnswer;
 
@@ -252,7 +252,7 @@ internal sealed class CommandAdmission
                 : reader.Read(payload, isQuery: false, out command, out invalid);
             return handler is null ? invalid : null;
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsShortage(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
             command = string.Empty;
             return $"{thrown.GetType().Name}: {thrown.Message}";
@@ -260,42 +260,42 @@ internal sealed class CommandAdmission
     }
 
     /// <summary>Checks the pending commands. Returns true if no further answers are needed to decide.</summary>
-    private bool JudgeCandidates()
+    private bool CheckCandidates()
     {
         var now = _host.Clock;
         var isReady = true;
         var hasCommands = false;
-        _turn++;
+        _pass++;
         foreach (var candidate in _candidates)
         {
-            if (candidate.Form is not { } form)
+            if (candidate.Signature is not { } signature)
                 continue;
             hasCommands = true;
-            if (form.IsSettled || form.JudgedIn == _turn)
+            if (signature.IsSettled || signature.CheckedInPass == _pass)
                 continue;
-            form.JudgedIn = _turn;
-            isReady &= _vocabulary.Judge(form, _life.Core, now, _host.Book.NameOf, _toAsk);
+            signature.CheckedInPass = _pass;
+            isReady &= _supportTable.Evaluate(signature, _incarnation.Core, now, _host.Peers.NameOf, _toAsk);
             if (_toAsk.Count > 0)
-                Ask(form, BodyOf(candidate.Proposal)!.Value);
+                Ask(signature, BodyOf(candidate.Proposal)!.Value);
         }
 
         // A new leader waits briefly for each member's first reply. A silent member may run any version.
-        return isReady && (!hasCommands || _life.Core.CommonVersion is not null || now >= _leadsSince + Patience);
+        return isReady && (!hasCommands || _incarnation.Core.CommonVersion is not null || now >= _leadsSince + ReplyTimeout);
     }
 
-    private void Ask(CommandSignature form, ReadOnlyMemory<byte> command)
+    private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command)
     {
-        var question = new CheckCommandSupport(_life.Core.Group, form.Number, command);
+        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command);
         foreach (var member in _toAsk)
-            _host.Book.Tell(member, question, _host.Me);
+            _host.Peers.Tell(member, request, _host.Me);
         _toAsk.Clear();
     }
 
-    private void WakeLater()
+    private void ScheduleRetry()
     {
-        if (_host.Clock < _wakesAt)
+        if (_host.Clock < _retryAt)
             return;
-        _wakesAt = _host.Clock + Patience;
-        _host.Timers.StartSingleTimer(this, ReplicaSignals.Flush.Instance, Patience);
+        _retryAt = _host.Clock + ReplyTimeout;
+        _host.Timers.StartSingleTimer(this, ReplicaSignals.Flush.Instance, ReplyTimeout);
     }
 }

@@ -15,37 +15,37 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class CommandHandler
 {
-    private readonly IReplicaIncarnation _life;
+    private readonly IReplicaIncarnation _incarnation;
     private readonly IActorRef _machine;
     private readonly ReplicaContext _host;
-    private readonly ReplySender _answers;
+    private readonly ReplySender _replies;
     private readonly WaiterTable _waiters;
     private bool _isFlushing;
 
-    public CommandHandler(IReplicaIncarnation life, IActorRef machine, WaiterTable waiters, VersionNegotiator versions)
+    public CommandHandler(IReplicaIncarnation incarnation, IActorRef machine, WaiterTable waiters, VersionNegotiator versions)
     {
-        _life = life;
+        _incarnation = incarnation;
         _machine = machine;
         _waiters = waiters;
-        _host = life.Host;
-        _answers = life.Host.Answers;
-        Queries = new QueryHandler(life, this, machine);
-        Gate = new CommandAdmission(life, this, versions);
+        _host = incarnation.Host;
+        _replies = incarnation.Host.Replies;
+        Queries = new QueryHandler(incarnation, this, machine);
+        Admission = new CommandAdmission(incarnation, this, versions);
     }
 
     /// <summary>The admission check through which commands reach the core.</summary>
-    public CommandAdmission Gate { get; }
+    public CommandAdmission Admission { get; }
 
     public QueryHandler Queries { get; }
 
-    public void Take(CommandBatch batch)
+    public void OnBatch(CommandBatch batch)
     {
         foreach (var request in batch.Requests)
         {
-            if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.Calls)))
-                Gate.Add(new Proposal(_waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }), request.Kind, request.Payload));
+            if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
+                Admission.Add(new Proposal(_waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }), request.Kind, request.Payload));
             else
-                _answers.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
+                _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
         }
 
         FlushLater();
@@ -63,32 +63,32 @@ internal sealed class CommandHandler
     public void Flush()
     {
         _isFlushing = false;
-        Gate.Propose();
+        Admission.Propose();
         Queries.Flush();
-        _life.SendAnswers();
+        _incarnation.SendAnswers();
     }
 
     /// <summary>Sends committed entries to the state machine.</summary>
     public void Apply(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<long> waiters)
     {
-        _answers.LearnForm(entries.Span);
-        _machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { Read = Gate.TakeRead(entries.Span), Waiters = waiters }, _host.Me);
-        Queries.HandedOut(entries.Span[^1].Index);
+        _replies.UpdateFormatVersion(entries.Span);
+        _machine.Tell(new ApplyEntries(entries, WantReplies: !waiters.IsEmpty) { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
+        Queries.OnEntriesDispatched(entries.Span[^1].Index);
     }
 
     /// <summary>Replies with the outcomes of the entries that the state machine has applied.</summary>
-    public void Applied(EntriesApplied applied)
+    public void OnApplied(EntriesApplied applied)
     {
         var waiters = applied.Waiters.Span;
         for (var i = 0; i < waiters.Length; i++)
         {
             if (waiters[i] != 0 && _waiters.TryTake(waiters[i], out var waiter))
-                _answers.Add(waiter, applied.Outcomes.Span[i]);
+                _replies.Add(waiter, applied.Outcomes.Span[i]);
         }
     }
 
     /// <summary>Executes an effect of the core that concerns requests.</summary>
-    public void Do(in Effect effect)
+    public void Execute(in Effect effect)
     {
         switch (effect.Kind)
         {
@@ -97,7 +97,7 @@ internal sealed class CommandHandler
                 foreach (var proposal in effect.Proposals.Span)
                 {
                     _waiters.Admit(proposal.Waiter);
-                    Gate.Admitted(proposal.Waiter, at);
+                    Admission.Admitted(proposal.Waiter, at);
                     at = at with { Index = at.Index.Next };
                 }
 
@@ -108,7 +108,7 @@ internal sealed class CommandHandler
                 break;
             case EffectKind.Lost:
                 if (_waiters.TryTake(effect.Waiter, out var lost))
-                    _answers.Lose(lost, effect.At);
+                    _replies.ReportLost(lost, effect.At);
                 break;
             case EffectKind.ReadFailed:
                 Queries.Refuse(effect.Waiters, effect.Reason);
@@ -125,7 +125,7 @@ internal sealed class CommandHandler
     public void Refuse(long number, RefusalReason reason)
     {
         if (_waiters.TryTake(number, out var waiter))
-            _answers.Refuse(waiter, reason);
+            _replies.Refuse(waiter, reason);
     }
 
     /// <summary>
@@ -139,25 +139,25 @@ internal sealed class CommandHandler
             return;
         if (proposal.Kind == EntryKind.SessionCommand)
         {
-            Queries.Recall(waiter, proposal.Payload, refusal);
+            Queries.LookUpOutcome(waiter, proposal.Payload, refusal);
             return;
         }
 
-        _answers.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature: true);
+        _replies.Add(waiter, new Outcome(ReplyKind.Invalid, EntryId.Zero, Encoding.UTF8.GetBytes(refusal)), isPremature: true);
     }
 
     /// <summary>
     /// Answers all pending requests when the incarnation ends. Commands that never entered the log are refused, and the others get an
     /// unknown outcome.
     /// </summary>
-    public void AnswerEverybody()
+    public void FailPending()
     {
         foreach (var (waiter, isAdmitted) in _waiters.TakeAll())
         {
             if (isAdmitted)
-                _answers.Lose(waiter, EntryId.Zero);
+                _replies.ReportLost(waiter, EntryId.Zero);
             else
-                _answers.Refuse(waiter, RefusalReason.Halted);
+                _replies.Refuse(waiter, RefusalReason.Halted);
         }
 
         Queries.RefuseAll();

@@ -7,7 +7,7 @@ namespace Akka.Smr.Replicas;
 /// </summary>
 internal sealed class CommandSignature(long number, byte[] head)
 {
-    private readonly Dictionary<Identity, Word> _words = [];
+    private readonly Dictionary<Identity, MemberAnswer> _answers = [];
 
     /// <summary>The id under which members are asked about this signature.</summary>
     public long Number => number;
@@ -22,49 +22,49 @@ internal sealed class CommandSignature(long number, byte[] head)
     public bool IsSettled { get; set; }
 
     /// <summary>The admission pass in which this signature was last checked.</summary>
-    public long JudgedIn { get; set; }
+    public long CheckedInPass { get; set; }
 
     /// <summary>Names a member that cannot run these commands, and the reason; null if none is known.</summary>
     public string? Objection { get; set; }
 
     /// <summary>Returns a member's answer about this signature.</summary>
-    public Word WordOf(Identity member)
+    public MemberAnswer AnswerOf(Identity member)
     {
-        if (!_words.TryGetValue(member, out var word))
-            _words[member] = word = new Word();
-        return word;
+        if (!_answers.TryGetValue(member, out var answer))
+            _answers[member] = answer = new MemberAnswer();
+        return answer;
     }
 
     /// <summary>One member's answer, and when to ask again.</summary>
-    internal sealed class Word
+    internal sealed class MemberAnswer
     {
         private TimeSpan _askAgainAt;
         private TimeSpan? _awaitedUntil;
-        private bool _isOld;
+        private bool _isOutdated;
 
         /// <summary>The reason why the member cannot run the commands; empty if it can, null if it has not answered.</summary>
         public string? Objection { get; private set; }
 
         /// <summary>Records the member's answer.</summary>
-        public void Say(string objection) => (Objection, _isOld) = (objection, false);
+        public void Record(string objection) => (Objection, _isOutdated) = (objection, false);
 
         /// <summary>
         /// Marks the answer as outdated, because the member may return with another version. An objection holds until it answers again.
         /// </summary>
-        public void Doubt()
+        public void MarkOutdated()
         {
-            if (!_isOld)
-                (_isOld, _askAgainAt, _awaitedUntil) = (true, TimeSpan.Zero, null);
+            if (!_isOutdated)
+                (_isOutdated, _askAgainAt, _awaitedUntil) = (true, TimeSpan.Zero, null);
         }
 
         /// <summary>
         /// Returns true if the member should be asked now. A member that objects is asked repeatedly, because it may be upgraded.
         /// </summary>
-        public bool IsToBeAsked(TimeSpan now, TimeSpan patience)
+        public bool IsToBeAsked(TimeSpan now, TimeSpan timeout)
         {
             if (Objection is "" || now < _askAgainAt)
                 return false;
-            _askAgainAt = now + patience;
+            _askAgainAt = now + timeout;
             _awaitedUntil ??= _askAgainAt;
             return true;
         }
@@ -72,6 +72,6 @@ internal sealed class CommandSignature(long number, byte[] head)
         /// <summary>
         /// Returns true if its answer is worth waiting for: its first answer, or the first after a possible version change.
         /// </summary>
-        public bool IsAwaited(TimeSpan now) => Objection is not "" && (Objection is null || _isOld) && now < _awaitedUntil;
+        public bool IsAwaited(TimeSpan now) => Objection is not "" && (Objection is null || _isOutdated) && now < _awaitedUntil;
     }
 }

@@ -20,82 +20,82 @@ namespace Akka.Smr.Replicas;
 /// <item>A member whose version lacks this check never objects, and commands are not vetted while there is such a member.</item>
 /// </list>
 /// </summary>
-internal sealed class CommandSupportTable(TimeSpan patience)
+internal sealed class CommandSupportTable(TimeSpan replyTimeout)
 {
     // Hostile messages can name any number of constructed types. Clearing the table only causes members to be asked again.
-    private const int MaxForms = 1024;
+    private const int MaxSignatures = 1024;
 
     private readonly Dictionary<Type, List<CommandSignature>> _byType = [];
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
     private long _lastNumber;
 
     /// <summary>Returns the signature of a command that was deserialized from this payload.</summary>
-    public CommandSignature FormOf(Type type, ReadOnlySpan<byte> payload)
+    public CommandSignature SignatureOf(Type type, ReadOnlySpan<byte> payload)
     {
-        if (_byType.TryGetValue(type, out var forms))
+        if (_byType.TryGetValue(type, out var signatures))
         {
-            foreach (var known in forms)
+            foreach (var known in signatures)
             {
                 if (payload.StartsWith(known.Head))
                     return known;
             }
         }
 
-        if (_byNumber.Count >= MaxForms)
+        if (_byNumber.Count >= MaxSignatures)
         {
             Clear();
-            forms = null;
+            signatures = null;
         }
 
-        var form = new CommandSignature(++_lastNumber, UserPayload.HeadOf(payload).ToArray());
-        if (forms is null)
-            _byType[type] = forms = [];
-        forms.Add(form);
-        _byNumber.Add(form.Number, form);
-        return form;
+        var signature = new CommandSignature(++_lastNumber, UserPayload.HeadOf(payload).ToArray());
+        if (signatures is null)
+            _byType[type] = signatures = [];
+        signatures.Add(signature);
+        _byNumber.Add(signature.Number, signature);
+        return signature;
     }
 
     /// <summary>
     /// Evaluates the answers of the active configuration's members and sets <see cref="CommandSignature.Objection"/>. Returns true if no
     /// answer is awaited. Adds the members that should be asked to <paramref name="toAsk"/>.
     /// </summary>
-    public bool Judge(CommandSignature form, RaftReplica leader, TimeSpan now, Func<MemberId, string?> nameOf, List<Identity> toAsk)
+    public bool Evaluate(CommandSignature signature, RaftReplica leader, TimeSpan now, Func<MemberId, string?> nameOf, List<Identity> toAsk)
     {
         var isReady = true;
-        form.Objection = null;
+        signature.Objection = null;
         foreach (var member in leader.Configuration is { } configuration ? configuration.Members : [])
         {
             if (member.Identity == leader.Self || member.IsWitness)
                 continue;
-            var word = form.WordOf(member.Identity);
+            var memberAnswer = signature.AnswerOf(member.Identity);
             if (leader.VersionReadBy(member.Identity) < EntryCodec.VettedVersion)
-                word.Doubt();
-            else if (word.IsToBeAsked(now, patience))
+                memberAnswer.MarkOutdated();
+            else if (memberAnswer.IsToBeAsked(now, replyTimeout))
                 toAsk.Add(member.Identity);
-            isReady &= !word.IsAwaited(now);
-            if (word.Objection is { Length: > 0 } objection)
-                form.Objection = $"{nameOf(member.Id)} can't run it: {objection}";
+            isReady &= !memberAnswer.IsAwaited(now);
+            if (memberAnswer.Objection is { Length: > 0 } objection)
+                signature.Objection = $"{nameOf(member.Id)} can't run it: {objection}";
         }
 
         return isReady;
     }
 
     /// <summary>Records a member's answer. Returns true if it is a new objection.</summary>
-    public bool Hear(CommandSupportResponse answer)
+    public bool Record(CommandSupportResponse answer)
     {
-        if (!_byNumber.TryGetValue(answer.Number, out var form))
+        if (!_byNumber.TryGetValue(answer.Number, out var signature))
             return false;
-        var word = form.WordOf(answer.From);
-        var isNew = answer.Objection.Length > 0 && word.Objection is not { Length: > 0 };
-        word.Say(answer.Objection);
+        var memberAnswer = signature.AnswerOf(answer.From);
+        var isNew = answer.Objection.Length > 0 && memberAnswer.Objection is not { Length: > 0 };
+        memberAnswer.Record(answer.Objection);
         return isNew;
     }
 
     /// <summary>Marks a member's answers as outdated after its connection was lost, because it may return with another version.</summary>
-    public void Doubt(Identity member)
+    public void MarkOutdated(Identity member)
     {
-        foreach (var form in _byNumber.Values)
-            form.WordOf(member).Doubt();
+        foreach (var signature in _byNumber.Values)
+            signature.AnswerOf(member).MarkOutdated();
     }
 
     /// <summary>Clears the table, for a new term or because it is full.</summary>

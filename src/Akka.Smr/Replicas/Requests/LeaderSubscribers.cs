@@ -8,32 +8,32 @@ namespace Akka.Smr.Replicas;
 /// The proxies to notify of a new leader. This node's proxy is always notified. Any other proxy is notified once, after it was refused for
 /// lack of a leader.
 /// </summary>
-internal sealed class LeaderSubscribers(MessageBatcher post)
+internal sealed class LeaderSubscribers(MessageBatcher batcher)
 {
     // Beyond this limit, a proxy finds the leader by retrying.
-    private const int MaxSentAway = 1024;
+    private const int MaxRefusedProxies = 1024;
 
     // In the order in which they were refused.
-    private readonly List<IActorRef> _sentAway = [];
-    private readonly HashSet<IActorRef> _isSentAway = [];
+    private readonly List<IActorRef> _refused = [];
+    private readonly HashSet<IActorRef> _refusedSet = [];
 
     /// <summary>The proxy of this node.</summary>
-    public IActorRef Neighbour { get; set; } = ActorRefs.Nobody;
+    public IActorRef LocalProxy { get; set; } = ActorRefs.Nobody;
 
     /// <summary>Records that a proxy was refused.</summary>
     public void Add(IActorRef proxy)
     {
-        if (_sentAway.Count < MaxSentAway && !proxy.Equals(Neighbour) && _isSentAway.Add(proxy))
-            _sentAway.Add(proxy);
+        if (_refused.Count < MaxRefusedProxies && !proxy.Equals(LocalProxy) && _refusedSet.Add(proxy))
+            _refused.Add(proxy);
     }
 
     /// <summary>Notifies all subscribers.</summary>
-    public void Tell(LeaderKnown news, IActorRef self)
+    public void Notify(LeaderKnown leader, IActorRef self)
     {
-        Neighbour.Tell(news, self);
-        foreach (var proxy in _sentAway)
-            post.Tell(proxy, news, self);
-        _sentAway.Clear();
-        _isSentAway.Clear();
+        LocalProxy.Tell(leader, self);
+        foreach (var proxy in _refused)
+            batcher.Tell(proxy, leader, self);
+        _refused.Clear();
+        _refusedSet.Clear();
     }
 }

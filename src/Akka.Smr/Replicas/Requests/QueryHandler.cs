@@ -13,11 +13,11 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 internal sealed class QueryHandler
 {
-    private readonly IReplicaIncarnation _life;
+    private readonly IReplicaIncarnation _incarnation;
     private readonly IActorRef _machine;
     private readonly ReplicaContext _host;
     private readonly CommandHandler _requests;
-    private readonly ReplySender _answers;
+    private readonly ReplySender _replies;
     private readonly SortedDictionary<long, Query> _queries = [];
     private readonly List<long> _reads = [];
     private readonly List<long> _leaseReads = [];
@@ -25,31 +25,31 @@ internal sealed class QueryHandler
 
     // Queries that only require a minimum index, ordered by that index and their id.
     private readonly SortedSet<(long Index, long Number)> _awaiting = [];
-    private readonly StalenessTracker _freshness = new();
+    private readonly StalenessTracker _staleness = new();
 
     // Callbacks that run no query, but wait until this replica is up to date.
-    private readonly Dictionary<long, Action<LogIndex?>> _curious = [];
+    private readonly Dictionary<long, Action<LogIndex?>> _upToDateCallbacks = [];
 
     // The last index that was sent to the state machine.
-    private LogIndex _handedOut;
+    private LogIndex _dispatchedIndex;
 
-    public QueryHandler(IReplicaIncarnation life, CommandHandler requests, IActorRef machine)
+    public QueryHandler(IReplicaIncarnation incarnation, CommandHandler requests, IActorRef machine)
     {
-        _life = life;
+        _incarnation = incarnation;
         _machine = machine;
-        _host = life.Host;
+        _host = incarnation.Host;
         _requests = requests;
-        _answers = life.Host.Answers;
-        _handedOut = life.Core.SnapshotId.Index;
-        _freshness.Applied(_handedOut);
-        Progress = new AppliedIndexWaiters(life, _handedOut);
+        _replies = incarnation.Host.Replies;
+        _dispatchedIndex = incarnation.Core.SnapshotId.Index;
+        _staleness.OnApplied(_dispatchedIndex);
+        Progress = new AppliedIndexWaiters(incarnation, _dispatchedIndex);
     }
 
     /// <summary>The long polls that wait for the next applied entry.</summary>
     public AppliedIndexWaiters Progress { get; }
 
     /// <summary>The range of indexes that a restore skipped. A request for one of them got its index from the old group.</summary>
-    public RestoreIndexGap Lost { get; set; }
+    public RestoreIndexGap IndexGap { get; set; }
 
     private readonly record struct Query(Waiter Waiter, ReadOnlyMemory<byte> Payload)
     {
@@ -57,17 +57,17 @@ internal sealed class QueryHandler
         public string? Refusal { get; init; }
 
         /// <summary>The minimum index, if that is the query's only requirement; zero if the leader's read index decides.</summary>
-        public long LeastIndex { get; init; }
+        public long MinIndex { get; init; }
     }
 
-    public void Take(QueryBatch batch)
+    public void OnBatch(QueryBatch batch)
     {
-        if (_life.IsWitness)
+        if (_incarnation.IsWitness)
         {
             // A witness has no state to query.
             foreach (var request in batch.Requests)
-                _answers.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.NotLeader);
-            _life.SendAnswers();
+                _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.NotLeader);
+            _incarnation.SendAnswers();
             return;
         }
 
@@ -75,7 +75,7 @@ internal sealed class QueryHandler
         {
             var queries = new PendingQuery[batch.Requests.Count];
             for (var i = 0; i < queries.Length; i++)
-                queries[i] = new PendingQuery(Remember(batch.Requests[i]), batch.Requests[i].Payload);
+                queries[i] = new PendingQuery(Register(batch.Requests[i]), batch.Requests[i].Payload);
             Run(queries);
             return;
         }
@@ -84,15 +84,15 @@ internal sealed class QueryHandler
         List<PendingQuery> answerable = [];
         foreach (var request in batch.Requests)
         {
-            if (request.Bound is { } old && Lost.Contains(old.Index))
-                _answers.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(
-                    $"Index {old.Index} is not in this group: it was restored from a backup as of index {Lost.After}, and later entries were lost.")));
+            if (request.Bound is { } old && IndexGap.Contains(old.Index))
+                _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, Encoding.UTF8.GetBytes(
+                    $"Index {old.Index} is not in this group: it was restored from a backup as of index {IndexGap.After}, and later entries were lost.")));
             else if (request.Bound is { } bound && IsWithin(bound))
-                answerable.Add(new PendingQuery(Remember(request), request.Payload));
-            else if (request.Bound is not null && batch.IsForNow)
-                _answers.Add(_host.Sender, new Reply(request.Id, ReplyKind.TooOld, EntryId.Zero, RefusalReason.None, default));
+                answerable.Add(new PendingQuery(Register(request), request.Payload));
+            else if (request.Bound is not null && batch.AnswerImmediately)
+                _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.TooOld, EntryId.Zero, RefusalReason.None, default));
             else
-                reads.Add(Remember(request));
+                reads.Add(Register(request));
         }
 
         if (answerable.Count > 0)
@@ -102,20 +102,20 @@ internal sealed class QueryHandler
     }
 
     /// <summary>Looks up the recorded outcome of a session command that cannot be run now, like a linearizable query.</summary>
-    public void Recall(Waiter waiter, ReadOnlyMemory<byte> command, string refusal)
+    public void LookUpOutcome(Waiter waiter, ReadOnlyMemory<byte> command, string refusal)
     {
-        var number = _life.NextNumber();
+        var number = _incarnation.NextNumber();
         _queries.Add(number, new Query(waiter, command) { Refusal = refusal });
         _reads.Add(number);
     }
 
     /// <inheritdoc cref="StalenessTracker.IsCompleteAsOf" />
-    public bool IsCompleteAsOf(long utcTicks) => _freshness.IsCompleteAsOf(utcTicks);
+    public bool IsCompleteAsOf(long utcTicks) => _staleness.IsCompleteAsOf(utcTicks);
 
     /// <summary>Requests a read index without a query, to refresh what is known about this replica's staleness.</summary>
     public void Refresh()
     {
-        _reads.Add(_life.NextNumber());
+        _reads.Add(_incarnation.NextNumber());
         _requests.FlushLater();
     }
 
@@ -125,8 +125,8 @@ internal sealed class QueryHandler
     /// </summary>
     public void WhenCurrent(Action<LogIndex?> then)
     {
-        var number = _life.NextNumber();
-        _curious.Add(number, then);
+        var number = _incarnation.NextNumber();
+        _upToDateCallbacks.Add(number, then);
         _reads.Add(number);
         _requests.FlushLater();
     }
@@ -139,47 +139,47 @@ internal sealed class QueryHandler
     }
 
     /// <summary>Records that entries up to this index were sent to the state machine, so that any later query sees them.</summary>
-    public void HandedOut(LogIndex index)
+    public void OnEntriesDispatched(LogIndex index)
     {
-        _handedOut = index;
-        _freshness.Applied(index);
+        _dispatchedIndex = index;
+        _staleness.OnApplied(index);
         Serve();
-        Progress.Reached(index);
+        Progress.OnIndexReached(index);
     }
 
     /// <summary>Refuses reads that the core cannot confirm.</summary>
     public void Refuse(ReadOnlyMemory<long> numbers, RefusalReason reason)
     {
-        _freshness.Failed(numbers.Span[0]);
+        _staleness.OnFailed(numbers.Span[0]);
         foreach (var number in numbers.Span)
         {
-            if (_curious.Remove(number, out var then))
+            if (_upToDateCallbacks.Remove(number, out var then))
                 then(null);
-            if (!_queries.TryGetValue(number, out var failed) || IsWithTheMachine(number, failed))
+            if (!_queries.TryGetValue(number, out var failed) || IsDispatched(number, failed))
                 continue;
-            _awaiting.Remove((failed.LeastIndex, number));
+            _awaiting.Remove((failed.MinIndex, number));
             _queries.Remove(number);
-            _answers.Refuse(failed.Waiter, reason);
+            _replies.Refuse(failed.Waiter, reason);
         }
     }
 
     /// <summary>Handles the core's confirmation that these reads may be answered once the index is applied.</summary>
     public void Confirm(ReadOnlyMemory<long> numbers, LogIndex index)
     {
-        _freshness.Answered(numbers.Span[0], index);
+        _staleness.OnConfirmed(numbers.Span[0], index);
         var queries = new List<PendingQuery>(numbers.Length);
         foreach (var number in numbers.Span)
         {
-            if (_curious.Remove(number, out var then))
+            if (_upToDateCallbacks.Remove(number, out var then))
                 _confirmed.Add((index, [], then));
-            if (!_queries.TryGetValue(number, out var query) || IsWithTheMachine(number, query))
+            if (!_queries.TryGetValue(number, out var query) || IsDispatched(number, query))
                 continue;
 
             // A query with only a minimum index waits for just that index. An index beyond the read index may never come, so such a query
             // runs on the available state, and the proxy sees that the result's index is too low.
-            if (query.LeastIndex > index.Value)
-                _awaiting.Remove((query.LeastIndex, number));
-            else if (query.LeastIndex > 0)
+            if (query.MinIndex > index.Value)
+                _awaiting.Remove((query.MinIndex, number));
+            else if (query.MinIndex > 0)
                 continue;
             queries.Add(new PendingQuery(number, query.Payload) { Refusal = query.Refusal });
         }
@@ -200,39 +200,39 @@ internal sealed class QueryHandler
             if (outcome.Kind == ReplyKind.Refused)
             {
                 // The group is waiting for its backup. Refuse as if the leader were not ready.
-                _answers.Refuse(query.Waiter, RefusalReason.TermNotCommitted);
+                _replies.Refuse(query.Waiter, RefusalReason.TermNotCommitted);
                 continue;
             }
 
-            _answers.Add(query.Waiter, outcome, isPremature: query.Refusal is not null && outcome.At == EntryId.Zero);
+            _replies.Add(query.Waiter, outcome, isPremature: query.Refusal is not null && outcome.At == EntryId.Zero);
         }
 
-        _life.SendAnswers();
+        _incarnation.SendAnswers();
     }
 
     /// <summary>Refuses all pending queries when the incarnation ends.</summary>
     public void RefuseAll()
     {
         foreach (var query in _queries.Values)
-            _answers.Refuse(query.Waiter, RefusalReason.Halted);
+            _replies.Refuse(query.Waiter, RefusalReason.Halted);
         Progress.RefuseAll();
     }
 
     /// <summary>
     /// Returns true if the query was already sent to the state machine, because its index was reached before the core replied.
     /// </summary>
-    private bool IsWithTheMachine(long number, in Query query) => query.LeastIndex > 0 && !_awaiting.Contains((query.LeastIndex, number));
+    private bool IsDispatched(long number, in Query query) => query.MinIndex > 0 && !_awaiting.Contains((query.MinIndex, number));
 
     private bool IsWithin(ReadBound bound) =>
-        bound.Index <= _handedOut.Value && (bound.Age is not { } age || _freshness.IsWithin(age, _host.Now));
+        bound.Index <= _dispatchedIndex.Value && (bound.Age is not { } age || _staleness.IsWithin(age, _host.Now));
 
-    private long Remember(in Request request)
+    private long Register(in Request request)
     {
-        var number = _life.NextNumber();
-        var leastIndex = request.Bound is { Age: null } bound && bound.Index > _handedOut.Value ? bound.Index : 0;
-        _queries.Add(number, new Query(new Waiter(_host.Sender, request.Id), request.Payload) { LeastIndex = leastIndex });
-        if (leastIndex > 0)
-            _awaiting.Add((leastIndex, number));
+        var number = _incarnation.NextNumber();
+        var minIndex = request.Bound is { Age: null } bound && bound.Index > _dispatchedIndex.Value ? bound.Index : 0;
+        _queries.Add(number, new Query(new Waiter(_host.Sender, request.Id), request.Payload) { MinIndex = minIndex });
+        if (minIndex > 0)
+            _awaiting.Add((minIndex, number));
         return number;
     }
 
@@ -243,8 +243,8 @@ internal sealed class QueryHandler
         var waiters = reads.ToArray();
         reads.Clear();
         if (mode == ReadMode.ReadIndex)
-            _freshness.Asked(waiters[0], _host.Now);
-        _life.Step(Input.ReadRequested(waiters, mode));
+            _staleness.OnRequested(waiters[0], _host.Now);
+        _incarnation.Step(Input.ReadRequested(waiters, mode));
     }
 
     /// <summary>
@@ -256,20 +256,20 @@ internal sealed class QueryHandler
         for (var i = 0; i < _confirmed.Count; i++)
         {
             var (index, queries, then) = _confirmed[i];
-            if (index > _handedOut)
+            if (index > _dispatchedIndex)
                 continue;
             _confirmed.RemoveAt(i--);
             if (then is null)
                 Run(queries);
             else
-                then(_handedOut);
+                then(_dispatchedIndex);
         }
 
         // This runs for every batch of entries, and queries rarely wait for an index.
         if (_awaiting.Count == 0)
             return;
         List<PendingQuery> reached = [];
-        while (_awaiting.Count > 0 && _awaiting.Min is var (index, number) && index <= _handedOut.Value)
+        while (_awaiting.Count > 0 && _awaiting.Min is var (index, number) && index <= _dispatchedIndex.Value)
         {
             _awaiting.Remove((index, number));
             reached.Add(new PendingQuery(number, _queries[number].Payload));

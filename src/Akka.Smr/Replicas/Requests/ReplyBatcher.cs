@@ -6,12 +6,12 @@ using Akka.Smr.Transport.Batching;
 namespace Akka.Smr.Replicas;
 
 /// <summary>Collects replies so that each proxy gets them in one batch. Batches are split to fit a remoting frame.</summary>
-internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
+internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
 {
     // A generous estimate of a reply's size apart from its payload.
     private const int ReplyOverheadBytes = 48;
 
-    private readonly List<Page> _pages = [];
+    private readonly List<ProxyReplies> _pages = [];
     private int _used;
 
     /// <summary>True if there is nothing to send.</summary>
@@ -21,13 +21,13 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
     /// <summary>Sends all replies, in the order in which each proxy got its first one.</summary>
-    public void SendAll(IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, PayloadFormatVersion form = PayloadFormatVersion.First)
+    public void SendAll(IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, PayloadFormatVersion formatVersion = PayloadFormatVersion.First)
     {
-        var heading = new Heading(leader, leaderName, retryAfter, fault, form);
+        var header = new BatchHeader(leader, leaderName, retryAfter, fault, formatVersion);
         for (var i = 0; i < _used; i++)
         {
             var page = _pages[i];
-            Send(page, self, heading);
+            Send(page, self, header);
             page.Proxy = ActorRefs.Nobody;
             page.Replies = [];
         }
@@ -35,7 +35,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
         _used = 0;
     }
 
-    private void Send(Page page, IActorRef self, in Heading heading)
+    private void Send(ProxyReplies page, IActorRef self, in BatchHeader header)
     {
         var replies = page.Replies;
         var first = 0;
@@ -45,7 +45,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
             var size = ReplyOverheadBytes + replies[i].Payload.Length;
             if (i > first && bytes + size > maxBatchBytes)
             {
-                post.Tell(page.Proxy, heading.Over(replies.GetRange(first, i - first)), self);
+                batcher.Tell(page.Proxy, header.ToBatch(replies.GetRange(first, i - first)), self);
                 first = i;
                 bytes = 0;
             }
@@ -53,10 +53,10 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
             bytes += size;
         }
 
-        post.Tell(page.Proxy, heading.Over(first == 0 ? replies : replies.GetRange(first, replies.Count - first)), self);
+        batcher.Tell(page.Proxy, header.ToBatch(first == 0 ? replies : replies.GetRange(first, replies.Count - first)), self);
     }
 
-    private Page PageOf(IActorRef proxy)
+    private ProxyReplies PageOf(IActorRef proxy)
     {
         // A group has few proxies, so a linear search is faster than hashing, and it preserves their order.
         for (var i = 0; i < _used; i++)
@@ -66,19 +66,19 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher post)
         }
 
         if (_used == _pages.Count)
-            _pages.Add(new Page());
+            _pages.Add(new ProxyReplies());
         var page = _pages[_used++];
         page.Proxy = proxy;
         return page;
     }
 
     /// <summary>The fields that all batches of one send share.</summary>
-    private readonly record struct Heading(string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion Form)
+    private readonly record struct BatchHeader(string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, PayloadFormatVersion FormatVersion)
     {
-        public ReplyBatch Over(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, Form = Form };
+        public ReplyBatch ToBatch(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter) { Fault = Fault, PayloadFormat = FormatVersion };
     }
 
-    private sealed class Page
+    private sealed class ProxyReplies
     {
         public IActorRef Proxy { get; set; } = ActorRefs.Nobody;
 

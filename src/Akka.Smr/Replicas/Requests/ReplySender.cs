@@ -17,7 +17,7 @@ internal sealed class ReplySender(ReplicaContext host)
     private readonly LeaderSubscribers _proxies = new(MessageBatcher.Of(host.Context.System));
 
     /// <summary>The format version in which proxies may serialize user messages.</summary>
-    public PayloadFormatVersion Form { get; private set; } = PayloadFormatVersion.First;
+    public PayloadFormatVersion FormatVersion { get; private set; } = PayloadFormatVersion.First;
 
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 
@@ -39,7 +39,7 @@ internal sealed class ReplySender(ReplicaContext host)
             payload = Encoding.UTF8.GetBytes($"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see max-command-bytes.");
         }
 
-        Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsPremature = isPremature });
+        Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload) { IsUnsupportedByMember = isPremature });
     }
 
     /// <summary>Refuses a request that was certainly not executed.</summary>
@@ -60,14 +60,14 @@ internal sealed class ReplySender(ReplicaContext host)
     }
 
     /// <summary>Reports an unknown outcome for a command that was in the log of a deposed leader.</summary>
-    public void Lose(Waiter waiter, EntryId at)
+    public void ReportLost(Waiter waiter, EntryId at)
     {
         _proxies.Add(waiter.Proxy);
-        Forget(waiter, at);
+        ReportUnknown(waiter, at);
     }
 
     /// <summary>Reports that this replica does not know the command's outcome.</summary>
-    public void Forget(Waiter waiter, EntryId at) =>
+    public void ReportUnknown(Waiter waiter, EntryId at) =>
         Answer(waiter, new Reply(waiter.Request, ReplyKind.Unknown, at, RefusalReason.None, default));
 
     private void Answer(Waiter waiter, in Reply reply)
@@ -84,41 +84,41 @@ internal sealed class ReplySender(ReplicaContext host)
     public void Send(LeaderKnown? leader, bool isLeader = false)
     {
         var fault = host.Health.Detail ?? (isLeader ? host.Health.SnapshotFault : null);
-        _replies.SendAll(host.Me, leader?.Leader, leader?.LeaderName, host.Settings.Raft.HeartbeatInterval, fault, Form);
+        _replies.SendAll(host.Me, leader?.Leader, leader?.LeaderName, host.Settings.Raft.HeartbeatInterval, fault, FormatVersion);
     }
 
     public bool IsEmpty => _replies.IsEmpty;
 
     /// <summary>Subscribes this node's proxy to leader changes, and sends it the current leader if there is one.</summary>
-    public void Follow(IActorRef neighbour, LeaderKnown? news)
+    public void SubscribeLocalProxy(IActorRef localProxy, LeaderKnown? known)
     {
-        _proxies.Neighbour = neighbour;
-        if (news is not null)
-            neighbour.Tell(news, host.Me);
+        _proxies.LocalProxy = localProxy;
+        if (known is not null)
+            localProxy.Tell(known, host.Me);
     }
 
     /// <summary>Sends the state machine's new handled types to this node's proxy immediately.</summary>
-    public void TellNeighbour(GroupDescription description) => _proxies.Neighbour?.Tell(description, host.Me);
+    public void NotifyLocalProxy(GroupDescription description) => _proxies.LocalProxy?.Tell(description, host.Me);
 
     /// <summary>Announces a leader to this node's proxy and to the proxies that were refused for lack of one.</summary>
-    public void TellWhoLeads(LeaderKnown? news)
+    public void AnnounceLeader(LeaderKnown? known)
     {
-        if (news is not null)
-            _proxies.Tell(news, host.Me);
+        if (known is not null)
+            _proxies.Notify(known, host.Me);
     }
 
     /// <summary>
     /// Raises the payload format version once a vetted entry is committed. Such an entry proves that all members read it, and a node that
     /// cannot is no longer admitted. Format version 2 was introduced together with vetted entries, so proxies may now write it.
     /// </summary>
-    public void LearnForm(ReadOnlySpan<Entry> committed)
+    public void UpdateFormatVersion(ReadOnlySpan<Entry> committed)
     {
-        if (Form == PayloadFormatVersion.Second)
+        if (FormatVersion == PayloadFormatVersion.Second)
             return;
         foreach (var entry in committed)
         {
             if (entry.Kind.IsVetted)
-                Form = PayloadFormatVersion.Second;
+                FormatVersion = PayloadFormatVersion.Second;
         }
     }
 }

@@ -11,7 +11,7 @@ namespace Akka.Smr.Replicas.Requests;
 internal sealed class StalenessTracker
 {
     // A lagging replica drops later read indexes, and so overestimates its staleness.
-    private const int MostAwaited = 64;
+    private const int MaxAwaited = 64;
 
     private readonly Dictionary<long, Instant> _asked = [];
     private readonly Queue<(LogIndex Index, Instant AskedAt)> _awaited = new();
@@ -21,23 +21,23 @@ internal sealed class StalenessTracker
     /// <summary>
     /// Records a request for a quorum-confirmed read index. Lease reads are not used, because they would depend on two clocks.
     /// </summary>
-    public void Asked(long question, Instant now) => _asked.Add(question, now);
+    public void OnRequested(long requestId, Instant now) => _asked.Add(requestId, now);
 
     /// <summary>Records that a request has failed.</summary>
-    public void Failed(long question) => _asked.Remove(question);
+    public void OnFailed(long requestId) => _asked.Remove(requestId);
 
     /// <summary>Records the reply to a request. An unknown request is ignored.</summary>
-    public void Answered(long question, LogIndex index)
+    public void OnConfirmed(long requestId, LogIndex index)
     {
-        if (!_asked.Remove(question, out var askedAt))
+        if (!_asked.Remove(requestId, out var askedAt))
             return;
-        if (_awaited.Count < MostAwaited)
+        if (_awaited.Count < MaxAwaited)
             _awaited.Enqueue((index, askedAt));
-        Applied(_applied);
+        OnApplied(_applied);
     }
 
     /// <summary>Records that the state has reached this index.</summary>
-    public void Applied(LogIndex index)
+    public void OnApplied(LogIndex index)
     {
         _applied = index;
         while (_awaited.TryPeek(out var next) && next.Index <= index)
@@ -58,7 +58,7 @@ internal sealed class StalenessTracker
     /// </summary>
     private static TimeSpan Between(Instant then, Instant now)
     {
-        var (steady, told) = (now.Monotonic - then.Monotonic, TimeSpan.FromTicks(now.UtcTicks - then.UtcTicks));
-        return steady > told ? steady : told;
+        var (monotonic, wallClock) = (now.Monotonic - then.Monotonic, TimeSpan.FromTicks(now.UtcTicks - then.UtcTicks));
+        return monotonic > wallClock ? monotonic : wallClock;
     }
 }

@@ -18,11 +18,11 @@ internal readonly record struct Waiter(IActorRef Proxy, long Request)
 /// </summary>
 internal sealed class WaiterTable
 {
-    private readonly Dictionary<long, Line> _lines = [];
+    private readonly Dictionary<long, WaiterEntry> _entries = [];
     private long _last;
 
     /// <summary>The number of waiters.</summary>
-    public int Count => _lines.Count;
+    public int Count => _entries.Count;
 
     /// <summary>Returns a new id for any request to the core.</summary>
     public long NextNumber() => ++_last;
@@ -30,33 +30,33 @@ internal sealed class WaiterTable
     /// <summary>Adds a waiter and returns its id.</summary>
     public long Add(Waiter waiter)
     {
-        _lines.Add(++_last, new Line(waiter, IsAdmitted: false));
+        _entries.Add(++_last, new WaiterEntry(waiter, IsAdmitted: false));
         return _last;
     }
 
     /// <summary>Records that the command has entered the log.</summary>
     public void Admit(long number)
     {
-        ref var line = ref CollectionsMarshal.GetValueRefOrNullRef(_lines, number);
-        if (!Unsafe.IsNullRef(ref line))
-            line = line with { IsAdmitted = true };
+        ref var entry = ref CollectionsMarshal.GetValueRefOrNullRef(_entries, number);
+        if (!Unsafe.IsNullRef(ref entry))
+            entry = entry with { IsAdmitted = true };
     }
 
     /// <summary>Removes the waiter of a command that was refused, applied or lost.</summary>
     public bool TryTake(long number, out Waiter waiter)
     {
-        var isThere = _lines.Remove(number, out var line);
-        waiter = line.Waiter;
+        var isThere = _entries.Remove(number, out var entry);
+        waiter = entry.Waiter;
         return isThere;
     }
 
     /// <summary>Removes and returns all waiters in arrival order, each with whether its command is in the log.</summary>
     public IReadOnlyList<(Waiter Waiter, bool IsAdmitted)> TakeAll()
     {
-        var lines = _lines.OrderBy(pair => pair.Key).Select(pair => (pair.Value.Waiter, pair.Value.IsAdmitted)).ToList();
-        _lines.Clear();
-        return lines;
+        var entries = _entries.OrderBy(pair => pair.Key).Select(pair => (pair.Value.Waiter, pair.Value.IsAdmitted)).ToList();
+        _entries.Clear();
+        return entries;
     }
 
-    private readonly record struct Line(Waiter Waiter, bool IsAdmitted);
+    private readonly record struct WaiterEntry(Waiter Waiter, bool IsAdmitted);
 }

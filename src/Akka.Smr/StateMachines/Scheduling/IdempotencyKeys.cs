@@ -12,5 +12,5 @@ internal static class IdempotencyKeys
     /// <summary>Returns the prefix that all keys of a group share.</summary>
     public static string PrefixOf(GroupId group) => $"{group.Id:N}-{group.Epoch}";
 
-    public static string Of(string prefix, WorkId call) => $"{prefix}-{call}";
+    public static string Of(string prefix, WorkId effectId) => $"{prefix}-{effectId}";
 }

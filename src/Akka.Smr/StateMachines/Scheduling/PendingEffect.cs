@@ -3,9 +3,9 @@ using Akka.Actor;
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>An effect whose result is not in the log yet.</summary>
-/// <param name="Origin">The effect's id.</param>
+/// <param name="Id">The effect's id.</param>
 /// <param name="Message">The serialized effect message.</param>
-internal sealed record PendingEffect(WorkId Origin, ReadOnlyMemory<byte> Message);
+internal sealed record PendingEffect(WorkId Id, ReadOnlyMemory<byte> Message);
 
 /// <summary>A message that only the current leader sends, once its command is committed.</summary>
 /// <param name="Target">The recipient, if it was given as an actor ref.</param>

@@ -4,12 +4,12 @@ namespace Akka.Smr.StateMachines.Scheduling;
 /// <param name="Key">The state machine's name for it.</param>
 /// <param name="DueTicks">The due time, in cluster time.</param>
 /// <param name="IntervalTicks">The period; zero for a timer that fires once.</param>
-/// <param name="Origin">The timer's id, which orders timers that are due at the same time.</param>
+/// <param name="Id">The timer's id, which orders timers that are due at the same time.</param>
 /// <param name="Command">The serialized command that it runs.</param>
-internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Origin, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
+internal sealed record PendingTimer(string Key, long DueTicks, long IntervalTicks, WorkId Id, ReadOnlyMemory<byte> Command) : IComparable<PendingTimer>
 {
     public int CompareTo(PendingTimer? other) =>
-        other is null ? 1 : DueTicks != other.DueTicks ? DueTicks.CompareTo(other.DueTicks) : Origin.CompareTo(other.Origin);
+        other is null ? 1 : DueTicks != other.DueTicks ? DueTicks.CompareTo(other.DueTicks) : Id.CompareTo(other.Id);
 
     /// <summary>
     /// Returns this timer at its next due time in the future. Missed periods are skipped, so it fires once for all of them.

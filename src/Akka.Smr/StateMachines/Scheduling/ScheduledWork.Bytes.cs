@@ -10,29 +10,29 @@ internal sealed partial class ScheduledWork
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
 
     /// <summary>The effects without a result, oldest first.</summary>
-    public IReadOnlyCollection<PendingEffect> Calls => _calls.Values;
+    public IReadOnlyCollection<PendingEffect> Effects => _effects.Values;
 
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
     public void AddTimer(string key, ReadOnlyMemory<byte> command, long delayTicks, long intervalTicks)
     {
         var due = delayTicks > long.MaxValue - _nowTicks ? long.MaxValue : _nowTicks + delayTicks;
-        var timer = new PendingTimer(key, due, intervalTicks, NextOrigin(), command);
+        var timer = new PendingTimer(key, due, intervalTicks, NextId(), command);
         _timerChanges.Add((_timers.Put(timer), timer));
     }
 
     /// <summary>Removes the effect that has a result. Returns the command to run for it, or null if the effect is not pending.</summary>
-    public ReadOnlyMemory<byte>? TakeAnswer(in EffectResult answer)
+    public ReadOnlyMemory<byte>? CompleteEffect(in EffectResult result)
     {
-        var asked = _calls.GetValueOrDefault(answer.Call)?.Message ?? default;
-        return Close(answer.Call) ? GivenUpCodec.Complete(answer.Command, asked) : default(ReadOnlyMemory<byte>?);
+        var effectMessage = _effects.GetValueOrDefault(result.EffectId)?.Message ?? default;
+        return Close(result.EffectId) ? GivenUpCodec.Complete(result.Command, effectMessage) : default(ReadOnlyMemory<byte>?);
     }
 
     /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>
-    public void AddCall(ReadOnlyMemory<byte> message)
+    public void AddEffect(ReadOnlyMemory<byte> message)
     {
-        var call = new PendingEffect(NextOrigin(), message);
-        _calls.Add(call.Origin, call);
-        _callsAsked.Add(call);
+        var effect = new PendingEffect(NextId(), message);
+        _effects.Add(effect.Id, effect);
+        _addedEffects.Add(effect);
     }
 
     /// <summary>
@@ -41,7 +41,7 @@ internal sealed partial class ScheduledWork
     /// </summary>
     private byte[] Encode(object message, string purpose, bool isCommand = false)
     {
-        var bytes = UserPayload.Encode(_serialization!, message, PayloadUse.Request, _form, limitDepth: _checker is not null);
+        var bytes = UserPayload.Encode(_serialization!, message, PayloadUse.Request, _formatVersion, limitDepth: _checker is not null);
         if (_checker?.ReadBackError(bytes, isCommand) is not { } error)
             return bytes;
         var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();

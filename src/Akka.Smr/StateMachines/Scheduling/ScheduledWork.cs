@@ -16,38 +16,38 @@ namespace Akka.Smr.StateMachines.Scheduling;
 internal sealed partial class ScheduledWork
 {
     // The largest change buffer that is retained for reuse by the next command.
-    private const int MostKeptBytes = 4096;
+    private const int MaxRetainedBufferBytes = 4096;
 
-    private const int MostDue = 32;
+    private const int MaxReportedDueTimes = 32;
 
     private readonly TimerQueue _timers = new();
-    private readonly SortedDictionary<WorkId, PendingEffect> _calls = [];
+    private readonly SortedDictionary<WorkId, PendingEffect> _effects = [];
 
     // The current command's changes, which are undone if it fails.
     private readonly List<(PendingTimer? Before, PendingTimer? After)> _timerChanges = [];
-    private readonly List<PendingEffect> _callsAsked = [];
-    private readonly List<PendingTell> _toldNow = [];
+    private readonly List<PendingEffect> _addedEffects = [];
+    private readonly List<PendingTell> _addedTells = [];
     private ArrayBufferWriter<byte>? _changeBytes;
 
     // Changes since the last update was taken.
     private readonly List<PendingEffect> _opened = [];
     private readonly List<WorkId> _closed = [];
-    private readonly List<PendingTell> _told = [];
+    private readonly List<PendingTell> _tells = [];
     private int _elapsed;
-    private bool _hasNews;
+    private bool _hasUpdate;
 
     // Set in a restored group until an operator resumes it, so that no external side effect is repeated.
-    private bool _isResting;
+    private bool _isSuspended;
 
     // The next update must contain the full state.
-    private bool _isWholeNews;
+    private bool _needsFullUpdate;
 
     private Akka.Serialization.Serialization? _serialization;
 
     // Reads back what the current command produces; null if its entry is not checked.
     private CommandReader? _checker;
-    private Turn _turn;
-    private PayloadFormatVersion _form;
+    private Phase _phase;
+    private PayloadFormatVersion _formatVersion;
     private long _index;
     private long _nowTicks;
     private int _ordinal;
@@ -56,11 +56,11 @@ internal sealed partial class ScheduledWork
     private List<bool>? _answers;
     private int _nextAnswer;
 
-    private enum Turn : byte
+    private enum Phase : byte
     {
         None,
         Command,
-        CommandAgain,
+        Replay,
         Query,
     }
 
@@ -71,61 +71,61 @@ internal sealed partial class ScheduledWork
     public Feed Feed { get; } = new();
 
     /// <summary>True if any timer or effect is pending.</summary>
-    public bool HasPlans => _timers.Count > 0 || _calls.Count > 0;
+    public bool HasPendingWork => _timers.Count > 0 || _effects.Count > 0;
 
     /// <summary>True if there is nothing to store in a snapshot.</summary>
-    public bool IsEmpty => !HasPlans && !_isResting && Feed.State.IsUntouched;
+    public bool IsEmpty => !HasPendingWork && !_isSuspended && Feed.State.IsUntouched;
 
     /// <summary>
     /// The results of the last command's <see cref="IsTimerActive"/> calls, to be returned again in a replay; null if it made none.
     /// </summary>
-    public IReadOnlyList<bool>? Answers => _answers;
+    public IReadOnlyList<bool>? TimerAnswers => _answers;
 
     /// <summary>The last command's changes, serialized for the digest; usually empty. The next command overwrites the buffer.</summary>
     public ReadOnlyMemory<byte> Changes { get; private set; }
 
     /// <summary>Suspends or resumes all timers and effects.</summary>
-    public void Rest(bool isResting) => (_isResting, _hasNews, _isWholeNews) = (isResting, true, true);
+    public void SetSuspended(bool isSuspended) => (_isSuspended, _hasUpdate, _needsFullUpdate) = (isSuspended, true, true);
 
     /// <summary>Begins the first execution of a command.</summary>
-    public void Enter(Entry entry, PayloadFormatVersion form, Akka.Serialization.Serialization serialization, CommandReader? checker)
+    public void Enter(Entry entry, PayloadFormatVersion formatVersion, Akka.Serialization.Serialization serialization, CommandReader? checker)
     {
-        (_turn, _form, _serialization, _checker) = (Turn.Command, form, serialization, checker);
+        (_phase, _formatVersion, _serialization, _checker) = (Phase.Command, formatVersion, serialization, checker);
         (_index, _nowTicks, _ordinal) = (entry.Index.Value, entry.ClusterTimeTicks, 0);
         _answers = null;
         Feed.Enter(entry);
     }
 
     /// <summary>Begins the replay of a command that succeeded earlier.</summary>
-    public void EnterAgain(IReadOnlyList<bool>? answers)
+    public void EnterReplay(IReadOnlyList<bool>? answers)
     {
-        _turn = Turn.CommandAgain;
+        _phase = Phase.Replay;
         _answers = answers is null ? null : [.. answers];
         _nextAnswer = 0;
     }
 
-    public void EnterQuery() => _turn = Turn.Query;
+    public void EnterQuery() => _phase = Phase.Query;
 
     /// <summary>Keeps the changes of the current command, which has succeeded.</summary>
     public void Accept()
     {
-        var isChanging = _timerChanges.Count > 0 || _callsAsked.Count > 0 || _toldNow.Count > 0;
+        var isChanging = _timerChanges.Count > 0 || _addedEffects.Count > 0 || _addedTells.Count > 0;
         if (!isChanging && !Feed.IsChanging)
             return;
         Changes = Encode();
         Feed.Accept();
-        _opened.AddRange(_callsAsked);
-        _told.AddRange(_toldNow);
-        _hasNews |= isChanging;
+        _opened.AddRange(_addedEffects);
+        _tells.AddRange(_addedTells);
+        _hasUpdate |= isChanging;
         _timerChanges.Clear();
-        _callsAsked.Clear();
-        _toldNow.Clear();
+        _addedEffects.Clear();
+        _addedTells.Clear();
     }
 
     /// <summary>Ends the command or query, and undoes any changes that were not accepted.</summary>
     public void Leave()
     {
-        _turn = Turn.None;
+        _phase = Phase.None;
         for (var i = _timerChanges.Count - 1; i >= 0; i--)
         {
             var (before, after) = _timerChanges[i];
@@ -135,34 +135,34 @@ internal sealed partial class ScheduledWork
                 _timers.Put(before);
         }
 
-        foreach (var call in _callsAsked)
-            _calls.Remove(call.Origin);
+        foreach (var effect in _addedEffects)
+            _effects.Remove(effect.Id);
         _timerChanges.Clear();
-        _callsAsked.Clear();
-        _toldNow.Clear();
-        Feed.TakeBack();
+        _addedEffects.Clear();
+        _addedTells.Clear();
+        Feed.DiscardPending();
     }
 
     /// <summary>Clears the last command's results before the next entry.</summary>
-    public void Forget() => (Changes, _answers) = (default, null);
+    public void ClearLastCommand() => (Changes, _answers) = (default, null);
 
     /// <summary>Fires and returns the first timer that is due; null if there is none.</summary>
     public PendingTimer? TakeDue(long nowTicks)
     {
         _elapsed++;
-        _hasNews = true;
-        return _isResting ? null : _timers.TakeDue(nowTicks);
+        _hasUpdate = true;
+        return _isSuspended ? null : _timers.TakeDue(nowTicks);
     }
 
     /// <summary>
     /// Removes an effect that has a result. Returns false if it already had one, or if a restored group does not know it.
     /// </summary>
-    public bool Close(WorkId call)
+    public bool Close(WorkId effect)
     {
         // The leader is notified in either case, so that it stops retrying the effect.
-        _closed.Add(call);
-        _hasNews = true;
-        return _calls.Remove(call);
+        _closed.Add(effect);
+        _hasUpdate = true;
+        return _effects.Remove(effect);
     }
 
     public void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
@@ -170,19 +170,19 @@ internal sealed partial class ScheduledWork
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         MustBeCommand(message);
-        if (!MayNotChange("started"))
+        if (!ShouldSkipChange("started"))
             AddTimer(key, Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
     }
 
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (_turn == Turn.None)
+        if (_phase == Phase.None)
             throw OutsideOfHandlers();
-        if (_turn == Turn.CommandAgain)
+        if (_phase == Phase.Replay)
             return _answers is { } known && _nextAnswer < known.Count && known[_nextAnswer++];
         var answer = _timers.Find(key) is not null;
-        if (_turn == Turn.Command)
+        if (_phase == Phase.Command)
             (_answers ??= []).Add(answer);
         return answer;
     }
@@ -190,13 +190,13 @@ internal sealed partial class ScheduledWork
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (!MayNotChange("cancelled") && _timers.Remove(key) is { } timer)
+        if (!ShouldSkipChange("cancelled") && _timers.Remove(key) is { } timer)
             _timerChanges.Add((timer, null));
     }
 
     public void CancelAllTimers()
     {
-        if (MayNotChange("cancelled"))
+        if (ShouldSkipChange("cancelled"))
             return;
         foreach (var timer in _timers.ByDue.ToArray())
         {
@@ -205,87 +205,87 @@ internal sealed partial class ScheduledWork
         }
     }
 
-    public void Call(object message)
+    public void StartEffect(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException($"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        if (!MayNotChange("run as an effect"))
-            AddCall(Encode(message, "effect"));
+        if (!ShouldSkipChange("run as an effect"))
+            AddEffect(Encode(message, "effect"));
     }
 
     public void Tell(PendingTell message)
     {
         ArgumentNullException.ThrowIfNull(message.Message);
-        if (!MayNotChange("sent"))
-            _toldNow.Add(message);
+        if (!ShouldSkipChange("sent"))
+            _addedTells.Add(message);
     }
 
     /// <summary>Publishes an event to the feed.</summary>
-    public void Publish(object happened)
+    public void Publish(object published)
     {
-        ArgumentNullException.ThrowIfNull(happened);
-        if (!MayNotChange("published"))
-            Feed.Publish(Encode(happened, "event"));
+        ArgumentNullException.ThrowIfNull(published);
+        if (!ShouldSkipChange("published"))
+            Feed.Publish(Encode(published, "event"));
     }
 
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
-    public object? Do(FeedCommand order) => MayNotChange("changed in the feed") ? null : Feed.Do(order);
+    public object? ExecuteFeedCommand(FeedCommand command) => ShouldSkipChange("changed in the feed") ? null : Feed.Execute(command);
 
     /// <summary>Returns the changes since the last call, or null if there are none.</summary>
-    public ScheduledWorkChanged? TakeNews()
+    public ScheduledWorkChanged? TakeUpdate()
     {
-        if (!_hasNews)
+        if (!_hasUpdate)
             return null;
-        if (_isWholeNews || _isResting)
+        if (_needsFullUpdate || _isSuspended)
             return Describe();
-        var news = new ScheduledWorkChanged(_timers.FirstDue(MostDue)) { Elapsed = _elapsed, Opened = [.. _opened], Closed = [.. _closed], Told = [.. _told] };
-        ForgetNews();
-        return news;
+        var update = new ScheduledWorkChanged(_timers.FirstDue(MaxReportedDueTimes)) { Elapsed = _elapsed, Opened = [.. _opened], Closed = [.. _closed], Tells = [.. _tells] };
+        ClearUpdate();
+        return update;
     }
 
     /// <summary>Returns the full state as an update.</summary>
     public ScheduledWorkChanged Describe()
     {
         // Pending tells are dropped: only the leader at the time of their commit sends them.
-        ForgetNews();
-        return _isResting
-            ? new ScheduledWorkChanged(default) { IsWhole = true, IsResting = true }
-            : new ScheduledWorkChanged(_timers.FirstDue(MostDue)) { Opened = [.. _calls.Values], IsWhole = true };
+        ClearUpdate();
+        return _isSuspended
+            ? new ScheduledWorkChanged(default) { IsFull = true, IsSuspended = true }
+            : new ScheduledWorkChanged(_timers.FirstDue(MaxReportedDueTimes)) { Opened = [.. _effects.Values], IsFull = true };
     }
 
     public void Save(IBufferWriter<byte> destination)
     {
         if (!Feed.State.IsUntouched)
             ScheduledWorkCodec.WriteFeed(destination, Feed.State);
-        ScheduledWorkCodec.Write(_isResting, _timers, _calls.Values, destination);
+        ScheduledWorkCodec.Write(_isSuspended, _timers, _effects.Values, destination);
     }
 
     /// <summary>Replaces all state with a saved state. Empty input clears it.</summary>
     public void Load(ReadOnlyMemory<byte> saved)
     {
         _timers.Clear();
-        _calls.Clear();
-        _isResting = false;
-        ForgetNews();
+        _effects.Clear();
+        _isSuspended = false;
+        ClearUpdate();
         Feed.Load(ScheduledWorkCodec.ReadFeed(ref saved) ?? FeedState.Empty);
         if (!saved.IsEmpty)
-            _isResting = ScheduledWorkCodec.Read(saved, _timers, _calls);
+            _isSuspended = ScheduledWorkCodec.Read(saved, _timers, _effects);
     }
 
-    private void ForgetNews()
+    private void ClearUpdate()
     {
         _opened.Clear();
         _closed.Clear();
-        _told.Clear();
-        (_elapsed, _hasNews, _isWholeNews) = (0, false, false);
+        _tells.Clear();
+        (_elapsed, _hasUpdate, _needsFullUpdate) = (0, false, false);
     }
 
-    private WorkId NextOrigin() => new(_index, ++_ordinal);
+    private WorkId NextId() => new(_index, ++_ordinal);
 
     private ReadOnlyMemory<byte> Encode()
     {
-        var changes = _changeBytes = _changeBytes is { Capacity: <= MostKeptBytes } ? _changeBytes : new ArrayBufferWriter<byte>();
+        var changes = _changeBytes = _changeBytes is { Capacity: <= MaxRetainedBufferBytes } ? _changeBytes : new ArrayBufferWriter<byte>();
         changes.ResetWrittenCount();
         foreach (var (before, after) in _timerChanges)
         {
@@ -295,10 +295,10 @@ internal sealed partial class ScheduledWork
                 ScheduledWorkCodec.Write(changes, global::System.Text.Encoding.UTF8.GetBytes(before!.Key));
         }
 
-        foreach (var call in _callsAsked)
-            ScheduledWorkCodec.Write(changes, call);
-        foreach (var happened in Feed.Published)
-            ScheduledWorkCodec.Write(changes, happened);
+        foreach (var effect in _addedEffects)
+            ScheduledWorkCodec.Write(changes, effect);
+        foreach (var published in Feed.Published)
+            ScheduledWorkCodec.Write(changes, published);
         return changes.WrittenMemory;
     }
 
@@ -312,11 +312,11 @@ internal sealed partial class ScheduledWork
     /// <summary>
     /// Returns true if a change must be skipped because the command is being replayed. Throws where changes are not allowed.
     /// </summary>
-    private bool MayNotChange(string how) => _turn switch
+    private bool ShouldSkipChange(string how) => _phase switch
     {
-        Turn.Command => false,
-        Turn.CommandAgain => true,
-        Turn.Query => throw new InvalidOperationException($"Nothing can be {how} in a query, because a query is read-only and runs on only one replica. Use a command."),
+        Phase.Command => false,
+        Phase.Replay => true,
+        Phase.Query => throw new InvalidOperationException($"Nothing can be {how} in a query, because a query is read-only and runs on only one replica. Use a command."),
         _ => throw OutsideOfHandlers(),
     };
 

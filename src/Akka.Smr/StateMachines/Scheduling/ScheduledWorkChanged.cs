@@ -16,17 +16,17 @@ internal sealed record ScheduledWorkChanged(ReadOnlyMemory<long> Due) : ILocalMe
     public IReadOnlyList<WorkId> Closed { get; init; } = [];
 
     /// <summary>The messages to send now.</summary>
-    public IReadOnlyList<PendingTell> Told { get; init; } = [];
+    public IReadOnlyList<PendingTell> Tells { get; init; } = [];
 
-    /// <summary>True if this is a full update, as requested by <see cref="DescribeAgenda"/>.</summary>
-    public bool IsWhole { get; init; }
+    /// <summary>True if this is a full update, as requested by <see cref="DescribeScheduledWork"/>.</summary>
+    public bool IsFull { get; init; }
 
     /// <summary>True if all work is suspended after a restore, until an operator resumes it.</summary>
-    public bool IsResting { get; init; }
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>To the state machine: report all pending timers and effects. The reply is <see cref="ScheduledWorkChanged"/>.</summary>
-internal sealed record DescribeAgenda : ILocalMessage
+internal sealed record DescribeScheduledWork : ILocalMessage
 {
-    public static DescribeAgenda Instance { get; } = new();
+    public static DescribeScheduledWork Instance { get; } = new();
 }

@@ -15,39 +15,39 @@ internal static class ScheduledWorkCodec
     private const byte Version = 1;
 
     // The first byte of the optional feed section, which precedes the rest.
-    private const byte FeedMark = 2;
+    private const byte FeedTag = 2;
 
     public static void WriteFeed(IBufferWriter<byte> destination, FeedState feed)
     {
-        destination.Write([FeedMark]);
+        destination.Write([FeedTag]);
         Write(destination, FeedCodec.Write(feed));
     }
 
     /// <summary>Reads the leading feed section and advances past it. Returns null if there is none.</summary>
     public static FeedState? ReadFeed(ref ReadOnlyMemory<byte> source)
     {
-        if (source.IsEmpty || source.Span[0] != FeedMark)
+        if (source.IsEmpty || source.Span[0] != FeedTag)
             return null;
         source = source[1..];
         return FeedCodec.ReadState(ReadBytes(ref source));
     }
 
-    public static void Write(bool isResting, TimerQueue timers, IReadOnlyCollection<PendingEffect> calls, IBufferWriter<byte> destination)
+    public static void Write(bool isSuspended, TimerQueue timers, IReadOnlyCollection<PendingEffect> effects, IBufferWriter<byte> destination)
     {
-        destination.Write([Version, isResting ? (byte)1 : (byte)0]);
+        destination.Write([Version, isSuspended ? (byte)1 : (byte)0]);
         Write(destination, timers.Count);
         foreach (var timer in timers.ByDue)
             Write(destination, timer);
-        Write(destination, calls.Count);
-        foreach (var call in calls)
-            Write(destination, call);
+        Write(destination, effects.Count);
+        foreach (var effect in effects)
+            Write(destination, effect);
     }
 
     /// <summary>
     /// Reads timers and effects into empty collections, and returns whether the work is suspended. Throws
     /// <see cref="InvalidDataException"/> for invalid input.
     /// </summary>
-    public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, SortedDictionary<WorkId, PendingEffect> calls)
+    public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, SortedDictionary<WorkId, PendingEffect> effects)
     {
         if (source.Length < 2 || source.Span[0] != Version || source.Span[1] > 1)
             throw new InvalidDataException("The saved timers and effects have an unknown format version.");
@@ -55,14 +55,14 @@ internal static class ScheduledWorkCodec
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
             var (key, due, interval) = (Encoding.UTF8.GetString(ReadBytes(ref rest).Span), ReadLong(ref rest), ReadLong(ref rest));
-            if (interval < 0 || timers.Put(new PendingTimer(key, due, interval, ReadOrigin(ref rest), ReadBytes(ref rest))) is not null)
+            if (interval < 0 || timers.Put(new PendingTimer(key, due, interval, ReadId(ref rest), ReadBytes(ref rest))) is not null)
                 throw new InvalidDataException("The saved timers contain a duplicate key or a negative interval.");
         }
 
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
-            var call = new PendingEffect(ReadOrigin(ref rest), ReadBytes(ref rest));
-            if (!calls.TryAdd(call.Origin, call))
+            var effect = new PendingEffect(ReadId(ref rest), ReadBytes(ref rest));
+            if (!effects.TryAdd(effect.Id, effect))
                 throw new InvalidDataException("The saved effects contain a duplicate id.");
         }
 
@@ -74,14 +74,14 @@ internal static class ScheduledWorkCodec
         Write(destination, Encoding.UTF8.GetBytes(timer.Key));
         Write(destination, timer.DueTicks);
         Write(destination, timer.IntervalTicks);
-        Write(destination, timer.Origin);
+        Write(destination, timer.Id);
         Write(destination, timer.Command.Span);
     }
 
-    public static void Write(IBufferWriter<byte> destination, PendingEffect call)
+    public static void Write(IBufferWriter<byte> destination, PendingEffect effect)
     {
-        Write(destination, call.Origin);
-        Write(destination, call.Message.Span);
+        Write(destination, effect.Id);
+        Write(destination, effect.Message.Span);
     }
 
     public static void Write(IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)
@@ -90,10 +90,10 @@ internal static class ScheduledWorkCodec
         destination.Write(bytes);
     }
 
-    private static void Write(IBufferWriter<byte> destination, WorkId origin)
+    private static void Write(IBufferWriter<byte> destination, WorkId id)
     {
-        Write(destination, origin.Index);
-        Write(destination, origin.Ordinal);
+        Write(destination, id.Index);
+        Write(destination, id.Ordinal);
     }
 
     private static void Write(IBufferWriter<byte> destination, long value)
@@ -102,7 +102,7 @@ internal static class ScheduledWorkCodec
         destination.Advance(sizeof(long));
     }
 
-    private static WorkId ReadOrigin(ref ReadOnlyMemory<byte> rest)
+    private static WorkId ReadId(ref ReadOnlyMemory<byte> rest)
     {
         var (index, ordinal) = (ReadLong(ref rest), ReadLong(ref rest));
         return ordinal is >= int.MinValue and <= int.MaxValue

@@ -41,10 +41,10 @@ internal sealed class TimerQueue
         return timer;
     }
 
-    /// <summary>Returns the due times of the first timers, at most <paramref name="most"/> of them.</summary>
-    public long[] FirstDue(int most)
+    /// <summary>Returns the due times of the first timers, at most <paramref name="maxCount"/> of them.</summary>
+    public long[] FirstDue(int maxCount)
     {
-        var due = new long[Math.Min(most, _byDue.Count)];
+        var due = new long[Math.Min(maxCount, _byDue.Count)];
         var i = 0;
         foreach (var timer in _byDue)
         {

@@ -12,13 +12,13 @@ internal sealed class Checkpoint(LogIndex at, IReadOnlyList<ReadOnlyMemory<byte>
     public Checkpoint MovedTo(LogIndex index) => new(index, parts);
 
     /// <summary>
-    /// Takes a checkpoint of the current state. Returns null if it exceeds <paramref name="most"/> bytes. A rollback will rely on it, so
+    /// Takes a checkpoint of the current state. Returns null if it exceeds <paramref name="maxBytes"/> bytes. A rollback will rely on it, so
     /// each part is deserialized immediately; a failure throws <see cref="UnreadablePartException"/>.
     /// </summary>
-    public static Checkpoint? Take(DeclaredSnapshot declared, StateCodec codec, LogIndex at, long most)
+    public static Checkpoint? Take(DeclaredSnapshot declared, StateCodec codec, LogIndex at, long maxBytes)
     {
         // A checkpoint never leaves this node, so other versions need not be able to read it.
-        var collected = new CheckpointCollector(at, most);
+        var collected = new CheckpointCollector(at, maxBytes);
         foreach (var part in declared.Take(part => codec.Encode(part, PayloadFormatVersion.Second)))
         {
             if (!collected.Add(part))

@@ -3,19 +3,19 @@ using Akka.Smr.Raft.Log;
 namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>Collects the parts of a snapshot that is being written or read, as long as they fit in a <see cref="Checkpoint"/>.</summary>
-internal sealed class CheckpointCollector(LogIndex at, long most)
+internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
 {
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private long _bytes;
 
     /// <summary>The checkpoint, once all parts were added; null if they exceeded the size limit.</summary>
-    public Checkpoint? Checkpoint => _bytes <= most ? new Checkpoint(at, _parts) : null;
+    public Checkpoint? Checkpoint => _bytes <= maxBytes ? new Checkpoint(at, _parts) : null;
 
     /// <summary>Adds the next part. Returns false once the size limit is exceeded.</summary>
     public bool Add(ReadOnlyMemory<byte> part)
     {
         _bytes += part.Length;
-        if (_bytes > most)
+        if (_bytes > maxBytes)
         {
             _parts.Clear();
             return false;

@@ -62,7 +62,7 @@ internal sealed class SnapshotInParts<TPart>(Func<IEnumerable<TPart>> take, Acti
     {
         // Advance the enumerator now: a user's iterator reads its fields only on the first MoveNext.
         var parts = take().GetEnumerator();
-        return Rest(parts, parts.MoveNext(), encode);
+        return EncodeRemaining(parts, parts.MoveNext(), encode);
     }
 
     public override void BeginRestore() => clear();
@@ -73,7 +73,7 @@ internal sealed class SnapshotInParts<TPart>(Func<IEnumerable<TPart>> take, Acti
     {
     }
 
-    private static IEnumerable<byte[]> Rest(IEnumerator<TPart> parts, bool isMore, Func<object?, byte[]> encode)
+    private static IEnumerable<byte[]> EncodeRemaining(IEnumerator<TPart> parts, bool isMore, Func<object?, byte[]> encode)
     {
         using (parts)
         {

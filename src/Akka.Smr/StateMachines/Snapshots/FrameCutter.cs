@@ -28,7 +28,7 @@ internal sealed class FrameCutter(IEnumerator<ReadOnlyMemory<byte>> frames, int 
     }
 
     /// <summary>Releases the frames.</summary>
-    public void End() => frames.Dispose();
+    public void Release() => frames.Dispose();
 
     private bool Advance()
     {

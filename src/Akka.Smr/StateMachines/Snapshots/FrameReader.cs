@@ -5,7 +5,7 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// <summary>
 /// Reassembles the frames of a snapshot (see <see cref="SnapshotHeader"/>) from its pieces. A frame may span several pieces.
 /// </summary>
-internal sealed class FrameReader(long mostBytes)
+internal sealed class FrameReader(long maxFrameBytes)
 {
     /// <summary>The length value that marks the end of the frames.</summary>
     public const int EndMark = -1;
@@ -58,7 +58,7 @@ internal sealed class FrameReader(long mostBytes)
 
         _length = BinaryPrimitives.ReadInt32LittleEndian(_prefix);
         IsEnded = _length == EndMark;
-        if (!IsEnded && (_length < 0 || _length > mostBytes))
+        if (!IsEnded && (_length < 0 || _length > maxFrameBytes))
             throw new InvalidDataException($"The snapshot declares a part with an invalid length of {_length} bytes.");
         if (IsEnded && !piece.IsEmpty)
             throw new InvalidDataException("The snapshot has unexpected bytes after its end marker.");

@@ -14,38 +14,38 @@ namespace Akka.Smr.StateMachines.Snapshots;
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
     private const byte Version = 1;
-    private const byte VersionWithMore = 2;
-    private const byte AgendaFlag = 1;
+    private const byte ExtendedVersion = 2;
+    private const byte ScheduledWorkFlag = 1;
     private const int FixedBytes = 1 + (4 * sizeof(long));
 
     // The fields that version 2 adds: flags, the state machine's version, and the index gap of a restore.
-    private const int MoreBytes = 1 + sizeof(int) + (2 * sizeof(long));
+    private const int ExtensionBytes = 1 + sizeof(int) + (2 * sizeof(long));
 
     /// <summary>True if the snapshot has a frame of scheduled work.</summary>
-    public bool HasAgenda { get; init; }
+    public bool HasScheduledWork { get; init; }
 
     /// <summary>The state machine version that was active.</summary>
     public int MachineVersion { get; init; } = 1;
 
     /// <summary>The range of indexes that a restore skipped, and that the group never has.</summary>
-    public RestoreIndexGap Lost { get; init; }
+    public RestoreIndexGap IndexGap { get; init; }
 
     public byte[] Encode()
     {
-        var hasMore = HasAgenda || MachineVersion > 1 || Lost != default;
-        var head = FixedBytes + (hasMore ? MoreBytes : 0);
+        var isExtended = HasScheduledWork || MachineVersion > 1 || IndexGap != default;
+        var head = FixedBytes + (isExtended ? ExtensionBytes : 0);
         var bytes = new byte[head + Chain.Length];
-        bytes[0] = hasMore ? VersionWithMore : Version;
+        bytes[0] = isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(9), Position.At.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(17), Position.ClusterTimeTicks);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(25), Position.UtcTicks);
-        if (hasMore)
+        if (isExtended)
         {
-            bytes[FixedBytes] = HasAgenda ? AgendaFlag : (byte)0;
+            bytes[FixedBytes] = HasScheduledWork ? ScheduledWorkFlag : (byte)0;
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(FixedBytes + 1), MachineVersion);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), Lost.After);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), Lost.UpTo);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 5), IndexGap.After);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(FixedBytes + 13), IndexGap.UpTo);
         }
 
         Chain.CopyTo(bytes, head);
@@ -55,20 +55,20 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>Decodes a header. Throws <see cref="InvalidDataException"/> for invalid input.</summary>
     public static SnapshotHeader Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < FixedBytes || bytes[0] is not (Version or VersionWithMore) || (bytes[0] == VersionWithMore && bytes.Length < FixedBytes + MoreBytes))
+        if (bytes.Length < FixedBytes || bytes[0] is not (Version or ExtendedVersion) || (bytes[0] == ExtendedVersion && bytes.Length < FixedBytes + ExtensionBytes))
             throw new InvalidDataException("The snapshot has an unknown version.");
         var at = new EntryId(new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes[1..])), new Term(BinaryPrimitives.ReadInt64LittleEndian(bytes[9..])));
         var position = new Position(at, BinaryPrimitives.ReadInt64LittleEndian(bytes[17..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[25..]));
         var rest = bytes[FixedBytes..];
         if (bytes[0] == Version)
             return new SnapshotHeader(position, rest.ToArray());
-        if (rest[0] > AgendaFlag)
+        if (rest[0] > ScheduledWorkFlag)
             throw new InvalidDataException("The snapshot has parts that this version of Akka.Smr does not support.");
-        return new SnapshotHeader(position, rest[MoreBytes..].ToArray())
+        return new SnapshotHeader(position, rest[ExtensionBytes..].ToArray())
         {
-            HasAgenda = (rest[0] & AgendaFlag) != 0,
+            HasScheduledWork = (rest[0] & ScheduledWorkFlag) != 0,
             MachineVersion = BinaryPrimitives.ReadInt32LittleEndian(rest[1..]),
-            Lost = new RestoreIndexGap(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
+            IndexGap = new RestoreIndexGap(BinaryPrimitives.ReadInt64LittleEndian(rest[5..]), BinaryPrimitives.ReadInt64LittleEndian(rest[13..])),
         };
     }
 }

@@ -27,7 +27,7 @@ internal sealed class SnapshotRestorer(
     public SessionTable Sessions { get; private set; } = null!;
 
     /// <summary>The serialized timers and effects; empty if there are none.</summary>
-    public ReadOnlyMemory<byte> Agenda { get; private set; }
+    public ReadOnlyMemory<byte> ScheduledWork { get; private set; }
 
     /// <summary>The serialized user state, if it is small enough. Read it after the last piece.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
@@ -39,24 +39,24 @@ internal sealed class SnapshotRestorer(
     public bool IsExpected(SnapshotRead read) => read.Id == snapshot.Id && read.Piece == _piece;
 
     /// <summary>Processes the next piece and returns true if it was the last. Throws if the snapshot cannot be restored.</summary>
-    public bool Take(SnapshotRead read)
+    public bool Apply(SnapshotRead read)
     {
         _piece++;
         var rest = read.Bytes;
         while (_frames.TryRead(ref rest, out var frame))
-            Take(frame);
+            Apply(frame);
 
         if (read.IsLast != _frames.IsEnded)
             throw new InvalidDataException(read.IsLast ? "The snapshot ends too early." : "The snapshot has unexpected bytes after its end marker.");
         if (!read.IsLast)
             return false;
-        if (_frame < (Header is { HasAgenda: true } ? 3 : 2))
+        if (_frame < (Header is { HasScheduledWork: true } ? 3 : 2))
             throw new InvalidDataException("The snapshot ends too early.");
         versions.Current.Declared.EndRestore();
         return true;
     }
 
-    private void Take(ReadOnlyMemory<byte> frame)
+    private void Apply(ReadOnlyMemory<byte> frame)
     {
         switch (_frame++)
         {
@@ -73,8 +73,8 @@ internal sealed class SnapshotRestorer(
                 Sessions = SessionTable.Load(frame.Span, snapshot.Configuration.Sessions ?? settings.Sessions);
                 versions.Current.Declared.BeginRestore();
                 break;
-            case 2 when Header.HasAgenda:
-                Agenda = frame.ToArray();
+            case 2 when Header.HasScheduledWork:
+                ScheduledWork = frame.ToArray();
                 break;
             default:
                 versions.Current.Declared.Restore(versions.Current.Codec.Decode(frame));

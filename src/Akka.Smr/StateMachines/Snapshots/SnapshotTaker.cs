@@ -18,10 +18,10 @@ internal sealed class SnapshotTaker
     private readonly StateCodec _codec;
 
     // The parts that were serialized since the last piece was sent.
-    private List<ReadOnlyMemory<byte>> _unread = [];
+    private List<ReadOnlyMemory<byte>> _unverified = [];
 
     public SnapshotTaker(
-        TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap lost)
+        TakeSnapshot request, EntryRunner runner, StateMachineVersions versions, GroupSettings settings, RestoreIndexGap indexGap)
     {
         var (declared, codec) = (versions.Current.Declared, versions.Current.Codec);
         _codec = codec;
@@ -30,14 +30,14 @@ internal sealed class SnapshotTaker
         _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
 
         // Capture the sessions and the user's view of the state now. Only the user's parts are serialized later.
-        var header = new SnapshotHeader(runner.Position, runner.Chain.Saved.ToArray()) { HasAgenda = !runner.Agenda.IsEmpty, MachineVersion = versions.InForce, Lost = lost };
+        var header = new SnapshotHeader(runner.Position, runner.Chain.Saved.ToArray()) { HasScheduledWork = !runner.ScheduledWork.IsEmpty, MachineVersion = versions.ActiveVersion, IndexGap = indexGap };
         var sessions = new ArrayBufferWriter<byte>();
         runner.Sessions.Save(sessions);
-        var agenda = new ArrayBufferWriter<byte>();
-        if (header.HasAgenda)
-            runner.Agenda.Save(agenda);
-        var parts = declared.Take(part => codec.Encode(part, request.Form));
-        _pieces = new FrameCutter(Frames(header, sessions.WrittenMemory, agenda.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
+        var scheduledWork = new ArrayBufferWriter<byte>();
+        if (header.HasScheduledWork)
+            runner.ScheduledWork.Save(scheduledWork);
+        var parts = declared.Take(part => codec.Encode(part, request.FormatVersion));
+        _pieces = new FrameCutter(Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, parts).GetEnumerator(), settings.SnapshotChunkBytes);
     }
 
     public SnapshotMeta Snapshot { get; }
@@ -56,13 +56,13 @@ internal sealed class SnapshotTaker
     {
         var piece = _pieces.Next(out var isLast);
         IsComplete = isLast;
-        var (codec, parts) = (_codec, _unread);
-        _unread = [];
+        var (codec, parts) = (_codec, _unverified);
+        _unverified = [];
         return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(codec, parts) };
     }
 
     /// <summary>Releases the user's view of the state.</summary>
-    public void End() => _pieces.End();
+    public void Release() => _pieces.Release();
 
     /// <summary>
     /// Verifies that parts can be deserialized, and returns the error or null. This must happen before the snapshot replaces any data. The
@@ -79,7 +79,7 @@ internal sealed class SnapshotTaker
         }
         catch (UnreadablePartException unreadable)
         {
-            return $"{unreadable.Message} {UnreadablePartException.WhileItLives}";
+            return $"{unreadable.Message} {UnreadablePartException.RemedyForLiveState}";
         }
         catch (Exception thrown)
         {
@@ -87,16 +87,16 @@ internal sealed class SnapshotTaker
         }
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> Frames(SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> agenda, IEnumerable<byte[]> parts)
+    private IEnumerable<ReadOnlyMemory<byte>> Frames(SnapshotHeader header, ReadOnlyMemory<byte> sessions, ReadOnlyMemory<byte> scheduledWork, IEnumerable<byte[]> parts)
     {
         yield return header.Encode();
         yield return sessions;
-        if (header.HasAgenda)
-            yield return agenda;
+        if (header.HasScheduledWork)
+            yield return scheduledWork;
         foreach (var part in parts)
         {
             _checkpoint.Add(part);
-            _unread.Add(part);
+            _unverified.Add(part);
             yield return part;
         }
     }

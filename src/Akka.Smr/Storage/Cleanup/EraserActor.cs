@@ -49,9 +49,9 @@ internal sealed class EraserActor : UntypedActor
     }
 
     /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
-    public static Props Props(ExtendedActorSystem system, GroupSettings asked)
+    public static Props Props(ExtendedActorSystem system, GroupSettings requested)
     {
-        var settings = PluginInstances.Give(system, Model.Settings.NodeSettingsResolver.Complete(system, asked, hostsReplica: false));
+        var settings = PluginInstances.DeclareAndValidate(system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
         return Actor.Props.Create(() => new EraserActor(settings));
     }
 
@@ -83,13 +83,13 @@ internal sealed class EraserActor : UntypedActor
                 Next();
                 break;
             case ReplayMessagesFailure failed:
-                End(failed.Cause.Message);
+                Finish(failed.Cause.Message);
                 break;
             case DeleteMessagesFailure failed:
-                End(failed.Cause.Message);
+                Finish(failed.Cause.Message);
                 break;
-            case Overdue:
-                End($"the journal has not answered for {_settings.JournalWriteTimeout.TotalSeconds} s");
+            case TimedOut:
+                Finish($"the journal has not answered for {_settings.JournalWriteTimeout.TotalSeconds} s");
                 break;
             default:
                 Unhandled(message);
@@ -106,8 +106,8 @@ internal sealed class EraserActor : UntypedActor
         {
             var note = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64LittleEndian(note, As<StorageIdentity>(StorageEnvelope.Read(name.Payload)).Read().Self.Storage.Value);
-            yield return () => _store.Call(StorageOwnerRegistry.MovingIn(_settings, Context.System), Hear);
-            yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), Hear);
+            yield return () => _store.Call(StorageOwnerRegistry.RegistrationRequest(_settings, Context.System), OnStoreOutcome);
+            yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), OnStoreOutcome);
             yield return ToJournal(new DeleteMessagesTo(identity, name.SequenceNr, Self));
         }
 
@@ -120,7 +120,7 @@ internal sealed class EraserActor : UntypedActor
             var ids = new SnapshotIds(_settings, storage);
             foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Events(ids)))
                 yield return step;
-            yield return () => _store.Delete(notes, number, Hear);
+            yield return () => _store.Delete(notes, number, OnStoreOutcome);
             Context.GetLogger().Info("Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
         }
     }
@@ -147,7 +147,7 @@ internal sealed class EraserActor : UntypedActor
     private IEnumerable<Action> Events(SnapshotIds ids)
     {
         yield return LoadHighest(ids.Events);
-        var reach = _settings.Feed.MaxBytes > 0 ? _settings.Feed.MaxBytes / OpenChunk.MostBytes : long.MaxValue;
+        var reach = _settings.Feed.MaxBytes > 0 ? _settings.Feed.MaxBytes / OpenChunk.MaxBytes : long.MaxValue;
         foreach (var chunk in Bounds(ChunkStore.ChunkOf(_stored.Number), reach, StepChunks))
             yield return DeleteUpTo(ids.Events, ChunkStore.LastNumberOf(chunk));
         yield return DeleteUpTo(ChunkStore.ListOf(ids.Events));
@@ -165,23 +165,23 @@ internal sealed class EraserActor : UntypedActor
 
     private static T As<T>(object? stored) => stored is T wanted ? wanted : throw new SerializationException($"the stored record is not a {typeof(T).Name}");
 
-    private Action LoadHighest(string id) => () => _store.LoadHighest(id, long.MaxValue, Hear);
+    private Action LoadHighest(string id) => () => _store.LoadHighest(id, long.MaxValue, OnStoreOutcome);
 
-    private Action DeleteUpTo(string id, long number = long.MaxValue) => () => _store.DeleteUpTo(id, number, Hear);
+    private Action DeleteUpTo(string id, long number = long.MaxValue) => () => _store.DeleteUpTo(id, number, OnStoreOutcome);
 
     private Action ToJournal(IJournalRequest request) => () =>
     {
         _journal.Tell(request, Self);
-        _timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, _settings.JournalWriteTimeout);
+        _timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, _settings.JournalWriteTimeout);
     };
 
-    private void Hear(StoreOutcome outcome)
+    private void OnStoreOutcome(StoreOutcome outcome)
     {
         _stored = outcome;
         if (outcome.Failure is null)
             Next();
         else
-            End(outcome.Failure);
+            Finish(outcome.Failure);
     }
 
     private void Next()
@@ -192,22 +192,22 @@ internal sealed class EraserActor : UntypedActor
             if (_steps.MoveNext())
                 _steps.Current();
             else
-                End(failure: null);
+                Finish(failure: null);
         }
         catch (SerializationException unreadable)
         {
-            End(unreadable.Message);
+            Finish(unreadable.Message);
         }
     }
 
-    private void End(string? failure)
+    private void Finish(string? failure)
     {
         Context.Parent.Tell(new Erased(failure), Self);
         Context.Stop(Self);
     }
 
-    private sealed record Overdue : ILocalMessage
+    private sealed record TimedOut : ILocalMessage
     {
-        public static Overdue Instance { get; } = new();
+        public static TimedOut Instance { get; } = new();
     }
 }

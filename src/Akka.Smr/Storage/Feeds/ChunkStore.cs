@@ -30,7 +30,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     private long _deletedBelow;
     private long _lists;
     private bool _isBusy;
-    private bool _isResting;
+    private bool _isPaused;
     private bool _isLooping;
 
     /// <summary>The chunks that the feed refers to and that are not stored locally.</summary>
@@ -46,22 +46,22 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public static long LastNumberOf(long chunk) => (chunk << AttemptBits) | AttemptMask;
 
     /// <summary>Determines which chunks are stored. Later operations wait for this.</summary>
-    public void Open() => Do(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
+    public void Open() => Enqueue(done => store.LoadHighest(persistenceId, long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
     {
         // Corrupt data gives no information, so all chunks count as missing and are fetched from other members.
-        if ((highest.IsDamage ? null : highest.Failure) is { } unread)
+        if ((highest.IsCorrupt ? null : highest.Failure) is { } unread)
         {
             done(unread);
             return;
         }
 
-        if ((list.IsDamage ? null : list.Failure) is { } unlisted)
+        if ((list.IsCorrupt ? null : list.Failure) is { } unlisted)
         {
             done(unlisted);
             return;
         }
 
-        _highest = list.IsDamage ? 0 : ChunkOf(highest.Number);
+        _highest = list.IsCorrupt ? 0 : ChunkOf(highest.Number);
         _lists = Math.Max(list.Number, store.Hundredths);
         if (list.Found is SnapshotPiece piece)
             ReadList(piece.Bytes.Span);
@@ -69,7 +69,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     })));
 
     /// <summary>Registers chunks that the feed refers to without their events. Those that are not stored are marked as missing.</summary>
-    public void Expect(IReadOnlyList<FeedChunk> chunks, Action done) => Do(end =>
+    public void Expect(IReadOnlyList<FeedChunk> chunks, Action done) => Enqueue(end =>
     {
         var absent = chunks.Select(static chunk => chunk.Number).Where(number => number > _highest).ToList();
         _missing.UnionWith(absent);
@@ -89,7 +89,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Writes a chunk unless it is already stored, as when the log is replayed after a restart.</summary>
-    public void Put(FilledChunk filled, Action done) => Do(end =>
+    public void Put(FilledChunk filled, Action done) => Enqueue(end =>
     {
         var number = filled.Chunk.Number;
         if (number < _deletedBelow || (number <= _highest && !_missing.Contains(number)))
@@ -117,7 +117,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Calls back when all earlier writes have completed.</summary>
-    public void Await(Action done) => Do(end =>
+    public void Await(Action done) => Enqueue(end =>
     {
         end(null);
         done();
@@ -126,10 +126,10 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     /// <summary>Reads the events of a chunk. The result is empty if they are missing or corrupt.</summary>
     public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) => store.LoadHighest(persistenceId, LastNumberOf(chunk.Number), outcome =>
     {
-        var isHere = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && IsRight(chunk, piece.Bytes.Span);
-        if (!isHere && (outcome.Failure is null || outcome.IsDamage) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
+        var isStored = ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && Matches(chunk, piece.Bytes.Span);
+        if (!isStored && (outcome.Failure is null || outcome.IsCorrupt) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
             WriteListLater();
-        done(isHere ? ((SnapshotPiece)outcome.Found!).Bytes : default);
+        done(isStored ? ((SnapshotPiece)outcome.Found!).Bytes : default);
     });
 
     /// <summary>Deletes the chunks below this number.</summary>
@@ -141,20 +141,20 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         _missing.RemoveWhere(missing => missing < number);
 
         // If this fails, the next deletion covers these chunks too.
-        Do(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
+        Enqueue(done => store.DeleteUpTo(persistenceId, LastNumberOf(number - 1), _ => done(null)));
     }
 
     /// <summary>Retries the failed operation after a pause.</summary>
     public void Resume()
     {
-        _isResting = false;
+        _isPaused = false;
         Next();
     }
 
     /// <summary>Checks events against the length and digest of a chunk.</summary>
-    public static bool IsRight(in FeedChunk chunk, ReadOnlySpan<byte> events) => events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
+    public static bool Matches(in FeedChunk chunk, ReadOnlySpan<byte> events) => events.Length == chunk.Length && SnapshotDigest.Of(events) == chunk.Digest;
 
-    private void WriteListLater() => Do(WriteList);
+    private void WriteListLater() => Enqueue(WriteList);
 
     private void WriteList(Action<string?> done)
     {
@@ -177,7 +177,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             _missing.Add(BinaryPrimitives.ReadInt64LittleEndian(list));
     }
 
-    private void Do(Action<Action<string?>> job)
+    private void Enqueue(Action<Action<string?>> job)
     {
         _jobs.Enqueue(job);
         Next();
@@ -189,7 +189,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         if (_isLooping)
             return;
         _isLooping = true;
-        while (!_isBusy && !_isResting && _jobs.TryPeek(out var job))
+        while (!_isBusy && !_isPaused && _jobs.TryPeek(out var job))
         {
             _isBusy = true;
             job(End);
@@ -206,7 +206,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             }
             else
             {
-                _isResting = true;
+                _isPaused = true;
                 failed(failure);
             }
 

@@ -20,13 +20,13 @@ namespace Akka.Smr.Storage.Journal;
 /// <para>Groups that share a storage meet that interval through its <see cref="SharedHighWaterMarkStore"/>, and save their own marks less
 /// often.</para>
 /// </summary>
-internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRef journal, ActorTimers timers, IActorRef store, IActorRef? board, TimeSpan patience)
+internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRef journal, ActorTimers timers, IActorRef store, IActorRef? sharedMarks, TimeSpan timeout)
 {
     /// <summary>The shortest time between two marks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // The lag seen after a crash by a reader that does not find the shared marks: an older version, or a node with another storage-name.
-    private static readonly TimeSpan IntervalWithBoard = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan IntervalWithSharedMarks = TimeSpan.FromSeconds(20);
 
     // A mark is identified by its number alone.
     private static readonly DateTime NoTime = DateTime.UnixEpoch;
@@ -36,33 +36,33 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
     // The last record that recovery found. An earlier incarnation may have tried to save a mark for it.
     private long? _recovered;
     private long _saving = -1;
-    private long _onBoard = -1;
+    private long _sharedMark = -1;
 
     /// <summary>The record number of the stored mark; -1 for none.</summary>
     public long Saved { get; private set; } = -1;
 
     /// <summary>The last record that is known to have been acknowledged. Valid once loading has completed.</summary>
-    public long Acknowledged => Math.Max(Saved, _onBoard);
+    public long Acknowledged => Math.Max(Saved, _sharedMark);
 
     public static string NotWritten(Exception cause) => $"The high-water mark could not be written: {cause.Message}";
 
-    public static string NotAnswered(TimeSpan patience) => $"The snapshot store, which holds the high-water mark, has not answered for {patience}.";
+    public static string NotAnswered(TimeSpan timeout) => $"The snapshot store, which holds the high-water mark, has not answered for {timeout}.";
 
     /// <summary>Queries the shared mark store, if there is one, and then the snapshot store. Both reply to the owning actor.</summary>
     public void Load()
     {
-        if (board is null)
-            LoadOwn(onBoard: -1);
+        if (sharedMarks is null)
+            LoadOwn(sharedMark: -1);
         else
-            board.Tell(new ReadBoard(id), journal);
+            sharedMarks.Tell(new GetSharedMark(id), journal);
     }
 
     /// <summary>Loads the group's own mark, given the shared mark store's number.</summary>
-    public void LoadOwn(long onBoard)
+    public void LoadOwn(long sharedMark)
     {
-        _onBoard = onBoard;
+        _sharedMark = sharedMark;
         store.Tell(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue), journal);
-        Await();
+        StartTimeout();
     }
 
     /// <summary>
@@ -70,7 +70,7 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
     /// </summary>
     public void Loaded(SelectedSnapshot? found)
     {
-        timers.Cancel(Overdue.Instance);
+        timers.Cancel(TimedOut.Instance);
         if (found is null)
             return;
         if (StorageEnvelope.Read(found.Snapshot) is not HighWaterMark mark)
@@ -79,40 +79,40 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
         if (of != storage)
             throw new CorruptJournalException($"Its high-water mark belongs to another storage id, {of}.");
         Saved = number;
-        board?.Tell(new HighWaterMarkSaved(id, Saved), journal);
+        sharedMarks?.Tell(new HighWaterMarkSaved(id, Saved), journal);
     }
 
     /// <summary>Reports that all records up to this number are durable.</summary>
-    public void Reach(long number)
+    public void Advance(long number)
     {
         _recovered ??= number;
         _reached = number;
-        if (_saving < 0 && !timers.IsTimerActive(Rested.Instance) && _reached > Saved)
+        if (_saving < 0 && !timers.IsTimerActive(IntervalElapsed.Instance) && _reached > Saved)
             Save();
         else if (_reached > Saved)
-            board?.Tell(new NoteMark(id, number), journal);
+            sharedMarks?.Tell(new UpdateSharedMark(id, number), journal);
     }
 
     /// <summary>
     /// Handles a reply of the store or a timer message, and returns false for any other message. A store failure is returned in
     /// <paramref name="failure"/>.
     /// </summary>
-    public bool TryTake(object message, out string? failure)
+    public bool TryHandle(object message, out string? failure)
     {
         failure = null;
         switch (message)
         {
             case SaveSnapshotSuccess success when success.Metadata.PersistenceId == id:
-                TakeSaved();
+                OnSaved();
                 return true;
             case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id:
                 failure = NotWritten(failed.Cause);
                 return true;
-            case Overdue:
-                failure = NotAnswered(patience);
+            case TimedOut:
+                failure = NotAnswered(timeout);
                 return true;
-            case Rested:
-                Reach(_reached);
+            case IntervalElapsed:
+                Advance(_reached);
                 return true;
             case DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
                 // An old mark that remains is harmless, because the highest one counts.
@@ -123,45 +123,45 @@ internal sealed class HighWaterMarkWriter(string id, StorageId storage, IActorRe
     }
 
     /// <summary>Saves a last mark when the actor stops. Only the shared mark store receives the outcome.</summary>
-    public void Leave()
+    public void SaveOnStop()
     {
         if (_reached > Saved && Saved >= 0)
-            store.Tell(Marking(_reached), board ?? ActorRefs.NoSender);
+            store.Tell(SaveRequest(_reached), sharedMarks ?? ActorRefs.NoSender);
     }
 
     private void Save()
     {
         _saving = _reached;
-        store.Tell(Marking(_saving), journal);
-        Await();
+        store.Tell(SaveRequest(_saving), journal);
+        StartTimeout();
     }
 
-    private void Await() => timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, patience);
+    private void StartTimeout() => timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, timeout);
 
-    private void TakeSaved()
+    private void OnSaved()
     {
         Saved = _saving;
         _saving = -1;
-        timers.Cancel(Overdue.Instance);
+        timers.Cancel(TimedOut.Instance);
 
         // Delete the earlier marks; usually there is one. Sequence numbers start at one, so the first mark has no predecessor, and
         // Akka.NET's in-memory store treats "up to zero" as all. Keep the earlier marks if this save may be a retry: when the earlier
         // attempt fails late, the store deletes this mark too.
         if (Saved > _recovered)
             store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(Saved)), journal);
-        board?.Tell(new HighWaterMarkSaved(id, Saved), journal);
-        timers.StartSingleTimer(Rested.Instance, Rested.Instance, board is null ? Interval : IntervalWithBoard);
+        sharedMarks?.Tell(new HighWaterMarkSaved(id, Saved), journal);
+        timers.StartSingleTimer(IntervalElapsed.Instance, IntervalElapsed.Instance, sharedMarks is null ? Interval : IntervalWithSharedMarks);
     }
 
-    private SaveSnapshot Marking(long number) => new(new SnapshotMetadata(id, number + 1, NoTime), StorageEnvelope.Write(HighWaterMark.Of(storage, number)));
+    private SaveSnapshot SaveRequest(long number) => new(new SnapshotMetadata(id, number + 1, NoTime), StorageEnvelope.Write(HighWaterMark.Of(storage, number)));
 
-    private sealed record Overdue : ILocalMessage
+    private sealed record TimedOut : ILocalMessage
     {
-        public static Overdue Instance { get; } = new();
+        public static TimedOut Instance { get; } = new();
     }
 
-    private sealed record Rested : ILocalMessage
+    private sealed record IntervalElapsed : ILocalMessage
     {
-        public static Rested Instance { get; } = new();
+        public static IntervalElapsed Instance { get; } = new();
     }
 }

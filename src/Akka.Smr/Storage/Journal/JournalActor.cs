@@ -15,7 +15,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
 
-    protected override void PreStart() => _identity = Context.Watch(Context.ActorBeside(StorageIdActor.Props(settings), "identity"));
+    protected override void PreStart() => _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
 
     // A failed child must not continue with its in-memory state, because the storage may hold more or less.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
@@ -30,13 +30,13 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
             case StorageIdentified identified:
                 Context.Unwatch(_identity);
                 Context.Stop(_identity);
-                Context.Watch(Context.ActorBeside(RecordsActor.Props(settings, identified.Self, Context.Parent), "records"));
+                Context.Watch(Context.ActorOnSameDispatcher(RecordsActor.Props(settings, identified.Self, Context.Parent), "records"));
                 break;
             case JournalDamaged or JournalFailed:
-                End((ILocalMessage)message);
+                ReportAndStop((ILocalMessage)message);
                 break;
             case Terminated:
-                End(new JournalFailed("The journal's actor has stopped because of an internal error; see the log."));
+                ReportAndStop(new JournalFailed("The journal's actor has stopped because of an internal error; see the log."));
                 break;
             default:
                 Unhandled(message);
@@ -44,12 +44,12 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
         }
     }
 
-    private void End(ILocalMessage verdict)
+    private void ReportAndStop(ILocalMessage failure)
     {
         if (_hasEnded)
             return;
         _hasEnded = true;
-        Context.Parent.Tell(verdict);
+        Context.Parent.Tell(failure);
         Context.Stop(Self);
     }
 }

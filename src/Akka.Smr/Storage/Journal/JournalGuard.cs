@@ -65,13 +65,13 @@ internal static class JournalGuard
         }
     }
 
-    private static string PluginId(Config config, string own, string systems, GroupSettings settings, string key)
+    private static string PluginId(Config config, string own, string defaultKey, GroupSettings settings, string key)
     {
-        var id = own.Length > 0 ? own : config.GetString(systems, "") ?? "";
+        var id = own.Length > 0 ? own : config.GetString(defaultKey, "") ?? "";
         if (id.Length == 0)
-            throw new ConfigurationException($"Neither {KeyOf(settings, key)} nor {systems} names a plugin.");
+            throw new ConfigurationException($"Neither {KeyOf(settings, key)} nor {defaultKey} names a plugin.");
         if (!config.HasPath(id))
-            throw new ConfigurationException($"{(own.Length > 0 ? KeyOf(settings, key) : systems)} names {id}, but the configuration has no such section.");
+            throw new ConfigurationException($"{(own.Length > 0 ? KeyOf(settings, key) : defaultKey)} names {id}, but the configuration has no such section.");
         return id;
     }
 

@@ -26,5 +26,5 @@ internal static class JournalIds
     /// The persistence id of a member's high-water marks for all groups of a shared storage, in the snapshot store. It cannot collide with
     /// a group name.
     /// </summary>
-    public static string Board(GroupSettings settings) => $"smr:=marks:{settings.StorageName}:{settings.NodeName}";
+    public static string SharedMarks(GroupSettings settings) => $"smr:=marks:{settings.StorageName}:{settings.NodeName}";
 }

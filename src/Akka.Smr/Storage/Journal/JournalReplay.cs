@@ -33,7 +33,7 @@ internal sealed class JournalReplay(Identity self)
     public long Last { get; private set; }
 
     /// <summary>The journal's last incarnation number, or zero.</summary>
-    public long Life { get; private set; }
+    public long Incarnation { get; private set; }
 
     /// <summary>Term and vote.</summary>
     public HardState HardState { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class JournalReplay(Identity self)
     /// <summary>Records below this number may be missing.</summary>
     public long NeededFrom { get; private set; } = 1;
 
-    private bool IsCut => First > 1;
+    private bool IsTrimmed => First > 1;
 
     /// <summary>Adds the next record. Throws <see cref="CorruptJournalException"/> if it is not a valid successor.</summary>
     public void Add(StoredRecord stored)
@@ -49,15 +49,15 @@ internal sealed class JournalReplay(Identity self)
         Check(stored);
         var record = stored.Record;
         if (Records > 0 && record.Number > Last + 1)
-            BeginWith(record, stored.Life);
+            RestartAfterGap(record, stored.Incarnation);
         First = Records == 0 ? record.Number : First;
         Records++;
         Last = record.Number;
         Group = stored.Group;
-        Life = stored.Life;
+        Incarnation = stored.Incarnation;
         HardState = stored.HardState;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);
-        if (IsCut)
+        if (IsTrimmed)
             Hold(record);
         else
             Replay(_whole, record);
@@ -70,7 +70,7 @@ internal sealed class JournalReplay(Identity self)
             return null;
         if (First > NeededFrom)
             throw new CorruptJournalException(_gap ?? $"The journal begins with record {First}, but records from {NeededFrom} on were never deleted: the first ones are missing.");
-        if (!IsCut)
+        if (!IsTrimmed)
             return _whole;
 
         if (_newest is null)
@@ -86,10 +86,10 @@ internal sealed class JournalReplay(Identity self)
     /// been deleted. Such a stray record is not part of the later incarnation's records, which declare themselves whether they are complete
     /// without it.
     /// </summary>
-    private void BeginWith(StorageRecord record, long life)
+    private void RestartAfterGap(StorageRecord record, long incarnation)
     {
         _gap = $"Record {record.Number} follows record {Last}: records in between are missing.";
-        if (life <= Life)
+        if (incarnation <= Incarnation)
             throw new CorruptJournalException(_gap);
         Records = 0;
         _held.Clear();
@@ -107,8 +107,8 @@ internal sealed class JournalReplay(Identity self)
             throw new CorruptJournalException($"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group)
             throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
-        if (stored.Life < Life)
-            throw new CorruptJournalException($"Record {number} was written in incarnation {stored.Life} after records of incarnation {Life}: the journal had two writers.");
+        if (stored.Incarnation < Incarnation)
+            throw new CorruptJournalException($"Record {number} was written in incarnation {stored.Incarnation} after records of incarnation {Incarnation}: the journal had two writers.");
     }
 
     private void Hold(StorageRecord record)

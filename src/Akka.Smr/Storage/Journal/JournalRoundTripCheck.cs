@@ -17,25 +17,25 @@ internal static class JournalRoundTripCheck
     public static void Check(ExtendedActorSystem system, string journal)
     {
         var written = StorageEnvelope.Write(HighWaterMark.Of(new StorageId(1), 1));
-        string? trouble;
+        string? error;
         try
         {
-            trouble = ThereAndBack(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written) ? null : "the value read back differs from the value written.";
+            error = RoundTrip(system, journal, written) is byte[] read && read.AsSpan().SequenceEqual(written) ? null : "the value read back differs from the value written.";
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             // Adapters and serializers may throw any exception, and each means that the round trip has failed.
-            trouble = failure.Message;
+            error = failure.Message;
         }
 
-        if (trouble is not null)
+        if (error is not null)
         {
             throw new ConfigurationException(
-                $"{journal} does not store byte arrays unchanged: {trouble} Check its event-adapter-bindings, and akka.actor.serialization-bindings for System.Byte[].");
+                $"{journal} does not store byte arrays unchanged: {error} Check its event-adapter-bindings, and akka.actor.serialization-bindings for System.Byte[].");
         }
     }
 
-    private static object ThereAndBack(ExtendedActorSystem system, string journal, byte[] bytes)
+    private static object RoundTrip(ExtendedActorSystem system, string journal, byte[] bytes)
     {
         var adapter = Persistence.Persistence.Instance.Apply(system).AdaptersFor(journal).Get<byte[]>();
         var adapted = adapter.ToJournal(bytes);

@@ -24,7 +24,7 @@ internal static class PluginInstances
     /// Declares and validates the instances, and returns the settings with their ids. Throws <see cref="ConfigurationException"/> if they
     /// are unsuitable for a replica.
     /// </summary>
-    public static GroupSettings Give(ExtendedActorSystem system, GroupSettings settings)
+    public static GroupSettings DeclareAndValidate(ExtendedActorSystem system, GroupSettings settings)
     {
         // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
         var own = Declare(system, settings);
@@ -46,7 +46,7 @@ internal static class PluginInstances
         // Each fallback layer makes the configuration slower to read, and a thousand groups may share one instance.
         var sections = InstanceDefaults.ReplayFilter(config, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
-            sections = sections.SafeWithFallback(BesideReplicas(system, journalId, journal)).WithFallback(snapshots);
+            sections = sections.SafeWithFallback(OnReplicaThreads(system, journalId, journal)).WithFallback(snapshots);
         sections = sections.SafeWithFallback(InstanceDefaults.CircuitBreakers(config, journalId, snapshotsId));
         if (!sections.IsEmpty)
             system.Settings.InjectTopLevelFallback(sections);
@@ -57,7 +57,7 @@ internal static class PluginInstances
     /// Moves the embedded journal's actor to the replicas' threads, which saves a thread wake-up; it only forwards records to its writer
     /// thread. A dispatcher that the user has chosen is kept.
     /// </summary>
-    private static Config BesideReplicas(ActorSystem system, string id, Config journal)
+    private static Config OnReplicaThreads(ActorSystem system, string id, Config journal)
     {
         var isAsShipped = journal.GetString($"{id}.class") == EmbeddedJournal
             && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
@@ -67,9 +67,9 @@ internal static class PluginInstances
             : journal;
     }
 
-    private static (string Id, Config Section) InstanceOf(Config config, string named, string systems, string own)
+    private static (string Id, Config Section) InstanceOf(Config config, string named, string defaultKey, string own)
     {
-        var plugin = named.Length > 0 ? named : config.GetString(systems);
+        var plugin = named.Length > 0 ? named : config.GetString(defaultKey);
         var section = config.GetValue(plugin);
         var name = section.GetChildObject("class").GetString();
         var type = Type.GetType(name) ?? throw new ConfigurationException($"{plugin}.class = \"{name}\": there is no such type.");

@@ -9,10 +9,10 @@ namespace Akka.Smr.Storage.Journal;
 /// recovery the journal pushes all events as fast as it can, and any number of them may wait in memory.
 /// </summary>
 internal sealed class RecordReader(
-    string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal, Action<IPersistentRepresentation> take, Action<Exception?> done)
+    string id, GroupSettings settings, IActorContext context, ActorTimers timers, IActorRef journal, Action<IPersistentRepresentation> onEvent, Action<Exception?> done)
 {
     // Use the timeout that the journal's configuration sets for Akka.NET's own recovery.
-    private readonly TimeSpan _patience = context.System.Settings.Config.GetTimeSpan(
+    private readonly TimeSpan _timeout = context.System.Settings.Config.GetTimeSpan(
         $"{(settings.JournalPluginId.Length > 0 ? settings.JournalPluginId : "akka.persistence.journal-plugin-fallback")}.recovery-event-timeout", TimeSpan.FromSeconds(30));
 
     private readonly IActorRef _self = context.Self;
@@ -22,7 +22,7 @@ internal sealed class RecordReader(
     // The bounds of the search for the first event: none exists up to _missing, and one exists at _present if any does.
     private long _missing;
     private long _present;
-    private bool _isLooking;
+    private bool _isSearching;
     private bool _hasSeen;
 
     /// <summary>
@@ -32,50 +32,50 @@ internal sealed class RecordReader(
     public void ReadUpTo(long end)
     {
         (_missing, _present, _end) = (0, end, end);
-        _isLooking = end > 0;
-        if (_isLooking)
-            LookAt(1);
+        _isSearching = end > 0;
+        if (_isSearching)
+            Probe(1);
         else
-            End(null);
+            Finish(null);
     }
 
     /// <summary>Reads one event.</summary>
     public void ReadOne(long sequenceNr)
     {
         (_next, _end) = (sequenceNr, sequenceNr);
-        AskNext();
+        RequestNextBatch();
     }
 
     /// <summary>Handles a reply of the journal or a timer message, and returns false for any other message.</summary>
-    public bool TryTake(object message)
+    public bool TryHandle(object message)
     {
         switch (message)
         {
-            case ReplayedMessage when _isLooking:
+            case ReplayedMessage when _isSearching:
                 _hasSeen = true;
                 return true;
             case ReplayedMessage replayed:
-                take(replayed.Persistent);
+                onEvent(replayed.Persistent);
                 return true;
             case RecoverySuccess:
-                GoOn();
+                OnReplayCompleted();
                 return true;
             case ReplayMessagesFailure failed:
-                End(failed.Cause);
+                Finish(failed.Cause);
                 return true;
-            case Overdue:
-                End(new TimeoutException($"it has not answered for {_patience.TotalSeconds} s"));
+            case TimedOut:
+                Finish(new TimeoutException($"it has not answered for {_timeout.TotalSeconds} s"));
                 return true;
             default:
                 return false;
         }
     }
 
-    private void GoOn()
+    private void OnReplayCompleted()
     {
-        if (!_isLooking)
+        if (!_isSearching)
         {
-            AskNext();
+            RequestNextBatch();
             return;
         }
 
@@ -85,50 +85,50 @@ internal sealed class RecordReader(
             _missing = _next;
         if (_present - _missing > 1)
         {
-            LookAt(_missing + ((_present - _missing) / 2));
+            Probe(_missing + ((_present - _missing) / 2));
             return;
         }
 
-        _isLooking = false;
+        _isSearching = false;
         _next = _present;
-        AskNext();
+        RequestNextBatch();
     }
 
-    private void LookAt(long sequenceNr)
+    private void Probe(long sequenceNr)
     {
         _hasSeen = false;
         _next = sequenceNr;
-        Ask(sequenceNr, sequenceNr);
+        RequestRange(sequenceNr, sequenceNr);
     }
 
-    private void AskNext()
+    private void RequestNextBatch()
     {
         if (_next > _end)
         {
-            End(null);
+            Finish(null);
             return;
         }
 
         var from = _next;
         _next = Math.Min(from + settings.ReplayRecords, _end + 1);
-        Ask(from, _next - 1);
+        RequestRange(from, _next - 1);
     }
 
     // Limit by sequence number, not by count: a database plugin chooses how many rows it reads at once, regardless of the count.
-    private void Ask(long from, long to)
+    private void RequestRange(long from, long to)
     {
         journal.Tell(new ReplayMessages(from, to, long.MaxValue, id, _self), _self);
-        timers.StartSingleTimer(Overdue.Instance, Overdue.Instance, _patience);
+        timers.StartSingleTimer(TimedOut.Instance, TimedOut.Instance, _timeout);
     }
 
-    private void End(Exception? failure)
+    private void Finish(Exception? failure)
     {
-        timers.Cancel(Overdue.Instance);
+        timers.Cancel(TimedOut.Instance);
         done(failure);
     }
 
-    private sealed record Overdue : ILocalMessage
+    private sealed record TimedOut : ILocalMessage
     {
-        public static Overdue Instance { get; } = new();
+        public static TimedOut Instance { get; } = new();
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private RecoveredState? _recovered;
 
     private HardState _hardState;
-    private long _life;
+    private long _incarnation;
     private long _last;
 
     // A durable record declares that all records below this number may be deleted.
@@ -52,9 +52,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
         PersistenceId = JournalIds.Records(settings, self.Storage);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        var board = SharedHighWaterMarkStores.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
-        _mark = new HighWaterMarkWriter(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, board, settings.JournalWriteTimeout);
-        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, Take, Taken);
+        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, SnapshotStore, Context.Dispatcher.Id);
+        _mark = new HighWaterMarkWriter(JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, SnapshotStore, sharedMarks, settings.JournalWriteTimeout);
+        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, OnRecordRead, OnReadCompleted);
     }
 
     public override string PersistenceId { get; }
@@ -68,7 +68,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        _mark.Leave();
+        _mark.SaveOnStop();
     }
 
     protected override void OnRecover(object message)
@@ -97,32 +97,32 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 break;
             case DeleteMessagesSuccess success:
                 _retained.Deleted(success.ToSequenceNr);
-                GoOn(mayTrim: true);
+                OnDeletionCompleted(mayTrim: true);
                 break;
             case DeleteMessagesFailure failure:
                 // The next deletion covers these records too.
                 Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", PersistenceId, failure.Cause.Message);
-                GoOn(mayTrim: false);
+                OnDeletionCompleted(mayTrim: false);
                 break;
-            case BoardRead read:
+            case SharedMarkLoaded read:
                 _mark.LoadOwn(read.Number);
                 break;
-            case BoardFailed failed:
-                End(failed.Verdict);
+            case SharedMarkFailed failed:
+                ReportAndStop(failed.Failure);
                 break;
             case LoadSnapshotResult result:
-                Compare(result.Snapshot);
+                CheckHighWaterMark(result.Snapshot);
                 break;
             case LoadSnapshotFailed failed:
-                End(RecoveryFailureClassifier.Of(failed.Cause, PersistenceId));
+                ReportAndStop(RecoveryFailureClassifier.Of(failed.Cause, PersistenceId));
                 break;
             default:
                 if (TryRead(message))
                     break;
-                if (!_mark.TryTake(message, out var failureOfMark))
+                if (!_mark.TryHandle(message, out var failureOfMark))
                     Unhandled(message);
                 else if (failureOfMark is not null)
-                    End(new JournalFailed(failureOfMark));
+                    ReportAndStop(new JournalFailed(failureOfMark));
                 else
                     TellRecovered();
                 break;
@@ -136,7 +136,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     // Akka.NET continues after a rejection, but the next record would then leave a gap.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        End(new JournalFailed($"The journal rejects record {_writing?.Record.Number}: {cause.Message}"));
+        ReportAndStop(new JournalFailed($"The journal rejects record {_writing?.Record.Number}: {cause.Message}"));
 
     /// <summary>
     /// Handles a journal reply to the reader, and returns false for any other message. An invalid record stops the journal.
@@ -145,16 +145,16 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         try
         {
-            return _reader.TryTake(message);
+            return _reader.TryHandle(message);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return true;
         }
     }
 
-    private void Take(IPersistentRepresentation read)
+    private void OnRecordRead(IPersistentRepresentation read)
     {
         var stored = Read(read.Payload, _replay!.Last);
         _replay.Add(stored);
@@ -175,23 +175,23 @@ internal sealed class RecordsActor : UntypedPersistentActor
     }
 
     /// <summary>Called when all records have been read, or reading has failed.</summary>
-    private void Taken(Exception? failure)
+    private void OnReadCompleted(Exception? failure)
     {
         if (failure is not null)
         {
-            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return;
         }
 
         _recovered = _replay!.Finish();
         _last = _replay.Last;
         _hardState = _replay.HardState;
-        _life = _replay.Life + 1;
+        _incarnation = _replay.Incarnation + 1;
         _declared = _replay.NeededFrom;
         _mark.Load();
     }
 
-    private void Compare(SelectedSnapshot? found)
+    private void CheckHighWaterMark(SelectedSnapshot? found)
     {
         try
         {
@@ -201,17 +201,17 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            End(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
             return;
         }
 
         if (_mark.Saved < 0 && _last > 0)
         {
-            End(RecoveryFailureClassifier.Unmarked(_self.Storage, _last));
+            ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(_self.Storage, _last));
             return;
         }
 
-        _mark.Reach(_last);
+        _mark.Advance(_last);
         TellRecovered();
     }
 
@@ -236,7 +236,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
             throw new InvalidOperationException($"Cannot write record {write.Record.Number}: the last record is {_last}, with record {_writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
-        _writing = new StoredRecord(write.Group, _self, _life, _retained.NeededFrom, _hardState, write.Record);
+        _writing = new StoredRecord(write.Group, _self, _incarnation, _retained.NeededFrom, _hardState, write.Record);
         PersistAsync(JournalRecord.ToStore(_writing), Written);
     }
 
@@ -250,7 +250,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
         // Every command waits for this message, so it goes directly to the replica, with the journal as sender.
         _replica.Tell(new RecordWritten(_last), Context.Parent);
-        _mark.Reach(_last);
+        _mark.Advance(_last);
         TellGrown(force: false);
 
         // Trim now, while no write is pending. A better moment may never come.
@@ -272,7 +272,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         DeleteMessages(upTo);
     }
 
-    private void GoOn(bool mayTrim)
+    private void OnDeletionCompleted(bool mayTrim)
     {
         _deleting = null;
         if (_waiting is { } write)
@@ -286,9 +286,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
     }
 
-    private void End(ILocalMessage verdict)
+    private void ReportAndStop(ILocalMessage failure)
     {
-        Context.Parent.Tell(verdict);
+        Context.Parent.Tell(failure);
         Context.Stop(Self);
     }
 }

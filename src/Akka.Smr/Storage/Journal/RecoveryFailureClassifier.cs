@@ -32,14 +32,14 @@ internal static class RecoveryFailureClassifier
     /// Creates the report of a journal that has records but no high-water mark. Its snapshot store was lost, or a different one is
     /// configured.
     /// </summary>
-    public static JournalFailed Unmarked(StorageId storage, long last) => new(
+    public static JournalFailed MissingHighWaterMark(StorageId storage, long last) => new(
         $"The journal of storage id {storage} has records up to {last}, but its high-water mark is missing from the snapshot store, although it was saved before the " +
         "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. If that store is permanently lost, remove " +
         "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
 
-    private static Exception? Find(Exception? reason, Predicate<Exception> isIt)
+    private static Exception? Find(Exception? reason, Predicate<Exception> matches)
     {
-        while (reason is not null && !isIt(reason))
+        while (reason is not null && !matches(reason))
             reason = reason.InnerException;
         return reason;
     }

@@ -9,10 +9,10 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class RetainedRecords
 {
-    private readonly record struct Line(long Number, long SequenceNr, LogIndex HighestEntry);
+    private readonly record struct RetainedRecord(long Number, long SequenceNr, LogIndex HighestEntry);
 
     // Oldest first. Bounded, since a snapshot is due after so many records.
-    private readonly Queue<Line> _lines = [];
+    private readonly Queue<RetainedRecord> _records = [];
     private long _pointer;
     private LogIndex _pointsTo;
     private long _last;
@@ -26,7 +26,7 @@ internal sealed class RetainedRecords
     public long SinceSnapshot => _last - _pointer;
 
     /// <summary>The number of retained records.</summary>
-    public int Count => _lines.Count;
+    public int Count => _records.Count;
 
     public void Add(StoredRecord stored, long sequenceNr)
     {
@@ -40,18 +40,18 @@ internal sealed class RetainedRecords
         }
 
         var highest = record.Entries.IsEmpty ? LogIndex.Zero : record.Entries.Span[^1].Index;
-        _lines.Enqueue(new Line(record.Number, sequenceNr, highest));
+        _records.Enqueue(new RetainedRecord(record.Number, sequenceNr, highest));
     }
 
     /// <summary>Reports that a durable snapshot covers the log up to this index.</summary>
     public void Cover(LogIndex covered)
     {
         covered = LogIndex.Min(covered, _pointsTo);
-        foreach (var line in _lines)
+        foreach (var retained in _records)
         {
-            if (line.Number >= _pointer || line.HighestEntry > covered)
+            if (retained.Number >= _pointer || retained.HighestEntry > covered)
                 break;
-            NeededFrom = Math.Max(NeededFrom, line.Number + 1);
+            NeededFrom = Math.Max(NeededFrom, retained.Number + 1);
         }
     }
 
@@ -61,11 +61,11 @@ internal sealed class RetainedRecords
     public long? NextStep(long declared, int limit)
     {
         long? upTo = null;
-        foreach (var line in _lines)
+        foreach (var retained in _records)
         {
-            if (line.Number >= declared || limit-- == 0)
+            if (retained.Number >= declared || limit-- == 0)
                 break;
-            upTo = line.SequenceNr;
+            upTo = retained.SequenceNr;
         }
 
         return upTo;
@@ -74,7 +74,7 @@ internal sealed class RetainedRecords
     /// <summary>Reports that the events up to this sequence number have been deleted.</summary>
     public void Deleted(long upToSequenceNr)
     {
-        while (_lines.TryPeek(out var line) && line.SequenceNr <= upToSequenceNr)
-            _lines.Dequeue();
+        while (_records.TryPeek(out var retained) && retained.SequenceNr <= upToSequenceNr)
+            _records.Dequeue();
     }
 }

@@ -12,7 +12,7 @@ namespace Akka.Smr.Storage.Journal;
 /// <see cref="HighWaterMarkWriter"/> would save its own. So the store gets one write per second, however many groups are busy. The groups
 /// save their own marks less often, and a shared mark is removed once the group's own mark has caught up.
 /// </summary>
-internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan patience) : UntypedActor
+internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout) : UntypedActor
 {
     private readonly ActorTimers _timers = new(Context);
 
@@ -20,14 +20,14 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
     private readonly List<(string Id, IActorRef Journal)> _readers = [];
     private bool _isLoaded;
-    private bool _hasNews;
+    private bool _isDirty;
 
     // The sequence number of the last attempted save. A failed save may still land, so no number is reused.
     private long _sequenceNr;
 
     private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder => _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
 
-    public static Props Props(string id, IActorRef store, TimeSpan patience) => Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, patience));
+    public static Props Props(string id, IActorRef store, TimeSpan timeout) => Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout));
 
     protected override void PostStop() => _timers.CancelAll();
 
@@ -37,9 +37,9 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     {
         switch (message)
         {
-            case NoteMark note:
+            case UpdateSharedMark note:
                 _marks[note.Id] = (note.Number, Sender);
-                _hasNews = true;
+                _isDirty = true;
                 SaveIfDue();
                 break;
             case HighWaterMarkSaved own:
@@ -49,8 +49,8 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
                 // The last mark of a journal that has stopped.
                 Forget(last.PersistenceId, last.SequenceNr - 1);
                 break;
-            case ReadBoard question:
-                Read(question.Id);
+            case GetSharedMark request:
+                Read(request.Id);
                 break;
             case LoadSnapshotResult result when !_isLoaded:
                 Loaded(result.Snapshot);
@@ -61,18 +61,18 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
             case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _sequenceNr:
                 if (_sequenceNr > 1)
                     store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(_sequenceNr - 1)), Self);
-                WaitFor(Signal.Rested, HighWaterMarkWriter.Interval);
+                WaitFor(Signal.IntervalElapsed, HighWaterMarkWriter.Interval);
                 break;
             case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id && failed.Metadata.SequenceNr == _sequenceNr:
-                NotSaved(HighWaterMarkWriter.NotWritten(failed.Cause));
+                OnSaveFailed(HighWaterMarkWriter.NotWritten(failed.Cause));
                 break;
-            case Signal.Overdue when _isLoaded:
-                NotSaved(HighWaterMarkWriter.NotAnswered(patience));
+            case Signal.TimedOut when _isLoaded:
+                OnSaveFailed(HighWaterMarkWriter.NotAnswered(timeout));
                 break;
-            case Signal.Overdue:
-                AnswerReaders(new JournalFailed(HighWaterMarkWriter.NotAnswered(patience)));
+            case Signal.TimedOut:
+                AnswerReaders(new JournalFailed(HighWaterMarkWriter.NotAnswered(timeout)));
                 break;
-            case Signal.Rested:
+            case Signal.IntervalElapsed:
                 SaveIfDue();
                 break;
             case ISnapshotResponse:
@@ -90,7 +90,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
             _marks.Remove(mark);
     }
 
-    private BoardRead NumberOf(string mark) => new(_marks.TryGetValue(mark, out var noted) ? noted.Number : -1);
+    private SharedMarkLoaded NumberOf(string mark) => new(_marks.TryGetValue(mark, out var noted) ? noted.Number : -1);
 
     private void Read(string mark)
     {
@@ -104,7 +104,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         if (_readers.Count > 1)
             return;
         store.Tell(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue), Self);
-        WaitFor(Signal.Overdue, patience);
+        WaitFor(Signal.TimedOut, timeout);
     }
 
     private void Loaded(SelectedSnapshot? found)
@@ -122,41 +122,41 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         }
 
         (_isLoaded, _sequenceNr) = (true, found?.Metadata.SequenceNr ?? 0);
-        AnswerReaders(verdict: null);
+        AnswerReaders(failure: null);
     }
 
     /// <summary>Replies to the waiting readers. After a failure, the next reader triggers another load.</summary>
-    private void AnswerReaders(ILocalMessage? verdict)
+    private void AnswerReaders(ILocalMessage? failure)
     {
         _timers.CancelAll();
         foreach (var (mark, journal) in _readers)
-            journal.Tell(verdict is null ? NumberOf(mark) : new BoardFailed(verdict), Self);
+            journal.Tell(failure is null ? NumberOf(mark) : new SharedMarkFailed(failure), Self);
         _readers.Clear();
     }
 
     private void SaveIfDue()
     {
-        if (!_hasNews || _timers.IsTimerActive(typeof(Signal)))
+        if (!_isDirty || _timers.IsTimerActive(typeof(Signal)))
             return;
-        _hasNews = false;
+        _isDirty = false;
         var list = new MarkList([.. InOrder.Select(static mark => new ListedMark(mark.Key, mark.Value.Number))]);
         store.Tell(new SaveSnapshot(new SnapshotMetadata(id, ++_sequenceNr, DateTime.UnixEpoch), StorageEnvelope.Write(list)), Self);
-        WaitFor(Signal.Overdue, patience);
+        WaitFor(Signal.TimedOut, timeout);
     }
 
     /// <summary>
     /// Fails the journals that rely on the shared marks, as if their own marks had failed. A journal's next incarnation saves its own mark
     /// before it starts.
     /// </summary>
-    private void NotSaved(string detail)
+    private void OnSaveFailed(string detail)
     {
         foreach (var (mark, (number, journal)) in InOrder.ToList())
         {
-            journal?.Tell(new BoardFailed(new JournalFailed(detail)), Self);
+            journal?.Tell(new SharedMarkFailed(new JournalFailed(detail)), Self);
             _marks[mark] = (number, null);
         }
 
-        WaitFor(Signal.Rested, HighWaterMarkWriter.Interval);
+        WaitFor(Signal.IntervalElapsed, HighWaterMarkWriter.Interval);
     }
 
     // The single timer waits either for the store's reply or for the save interval. A save may start only while it is inactive.
@@ -164,7 +164,7 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
 
     private enum Signal
     {
-        Overdue,
-        Rested,
+        TimedOut,
+        IntervalElapsed,
     }
 }

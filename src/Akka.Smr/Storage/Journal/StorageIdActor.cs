@@ -29,7 +29,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _member = MemberNames.IdOf(settings.NodeName);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, read => Recognize(read.Payload), Announce);
+        _reader = new RecordReader(PersistenceId, settings, Context, _timers, Journal, read => OnStoredIdentity(read.Payload), ReportResult);
     }
 
     public override string PersistenceId => JournalIds.Identity(_settings);
@@ -43,14 +43,14 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         switch (message)
         {
             case RecoveryCompleted when _self is not null:
-                Announce(null);
+                ReportResult(null);
                 break;
             case RecoveryCompleted:
                 // Read the first record back before anything relies on this journal.
-                Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, Draw())), _ => _reader.ReadOne(LastSequenceNr));
+                Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, CreateIdentity())), _ => _reader.ReadOne(LastSequenceNr));
                 break;
             default:
-                Recognize(message);
+                OnStoredIdentity(message);
                 break;
         }
     }
@@ -59,12 +59,12 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         try
         {
-            if (_timers.Admit(ref message) && !_reader.TryTake(message))
+            if (_timers.Admit(ref message) && !_reader.TryHandle(message))
                 Unhandled(message);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            Announce(failure);
+            ReportResult(failure);
         }
     }
 
@@ -78,12 +78,12 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Context.Parent.Tell(new JournalFailed($"The journal rejects the storage id: {cause.Message}"));
 
-    private void Announce(Exception? failure) => Context.Parent.Tell(
+    private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
             ? new StorageIdentified(self)
             : new JournalFailed($"The journal acknowledged the write of the storage id, but does not return it: {failure?.Message ?? "no record was found."}"));
 
-    private void Recognize(object stored)
+    private void OnStoredIdentity(object stored)
     {
         var identity = StorageEnvelope.Read(stored) as StorageIdentity ?? throw new CorruptJournalException("The stored record is not a storage id.");
         var (group, self) = identity.Read();
@@ -94,12 +94,12 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _self = self;
     }
 
-    private Identity Draw()
+    private Identity CreateIdentity()
     {
-        var chance = RandomSource.For(Context.System, "storage-id");
+        var random = RandomSource.For(Context.System, "storage-id");
         long storage;
         do
-            storage = chance.NextLong();
+            storage = random.NextLong();
         while (storage == 0);
         return new Identity(_member, new StorageId(storage));
     }

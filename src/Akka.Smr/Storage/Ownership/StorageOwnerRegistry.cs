@@ -21,7 +21,7 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     private readonly IActorRef _store;
     private readonly string _id;
     private readonly List<string?> _names = [];
-    private IActorRef _asker = ActorRefs.Nobody;
+    private IActorRef _requester = ActorRefs.Nobody;
 
     public StorageOwnerRegistry(GroupSettings settings)
     {
@@ -33,15 +33,15 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageOwnerRegistry(settings));
 
     /// <summary>Creates the request that adds this node's member to the registry.</summary>
-    public static SaveSnapshot MovingIn(GroupSettings settings, ActorSystem system) =>
+    public static SaveSnapshot RegistrationRequest(GroupSettings settings, ActorSystem system) =>
         new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime), StorageOwnerEntry.Of(settings.NodeName));
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case FindResidents:
-                _asker = Sender;
+            case FindStorageOwners:
+                _requester = Sender;
                 _names.Clear();
                 FindBelow(long.MaxValue);
                 break;
@@ -50,19 +50,19 @@ internal sealed class StorageOwnerRegistry : UntypedActor
                 if (found.Metadata.SequenceNr > 1 && _names.Count < MaxNames)
                     FindBelow(found.Metadata.SequenceNr);
                 else
-                    Answer(new ResidentsFound([.. _names]));
+                    Answer(new StorageOwnersFound([.. _names]));
                 break;
             case LoadSnapshotResult:
-                Answer(new ResidentsFound([.. _names]));
+                Answer(new StorageOwnersFound([.. _names]));
                 break;
             case LoadSnapshotFailed failed:
-                Answer(new ResidentsUnknown($"Cannot read the list of storage owners from the snapshot store: {failed.Cause.Message}"));
+                Answer(new StorageOwnersUnknown($"Cannot read the list of storage owners from the snapshot store: {failed.Cause.Message}"));
                 break;
             case ReceiveTimeout:
-                Answer(new ResidentsUnknown($"The snapshot store has not returned the list of storage owners within {_settings.JournalWriteTimeout.TotalSeconds} s."));
+                Answer(new StorageOwnersUnknown($"The snapshot store has not returned the list of storage owners within {_settings.JournalWriteTimeout.TotalSeconds} s."));
                 break;
             case RegisterStorageOwner:
-                _store.Tell(MovingIn(_settings, Context.System), Self);
+                _store.Tell(RegistrationRequest(_settings, Context.System), Self);
                 break;
             case SaveSnapshotFailure failed:
                 _log.Warning(
@@ -93,6 +93,6 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     private void Answer(object answer)
     {
         Context.SetReceiveTimeout(null);
-        _asker.Tell(answer, Self);
+        _requester.Tell(answer, Self);
     }
 }

@@ -49,7 +49,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
             else if (_known.Contains(change.Known))
                 Write(change, null);
             else
-                End(default, null, null);
+                CompleteChange(default, null, null);
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
             }
             else
             {
-                End(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its format is unknown"}");
+                CompleteChange(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its format is unknown"}");
             }
 
             Next();
@@ -81,25 +81,25 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         _isBusy = true;
         var number = ++_number;
         var replaced = _known!.Find(known => known.Name == change.Known.Name);
-        List<KnownSnapshot> lines = [.. _known.Where(known => known.Name != change.Known.Name)];
-        if (added is { } line)
-            lines.Add(line);
-        store.Save(persistenceId, number, new SnapshotList(lines), outcome =>
+        List<KnownSnapshot> entries = [.. _known.Where(known => known.Name != change.Known.Name)];
+        if (added is { } entry)
+            entries.Add(entry);
+        store.Save(persistenceId, number, new SnapshotList(entries), outcome =>
         {
             _isBusy = false;
             if (outcome.Failure is null)
             {
-                _known = lines;
+                _known = entries;
                 store.DeleteUpTo(persistenceId, number - 1, static _ => { });
             }
 
             var failure = outcome.Failure is null ? null : $"the list of snapshots can't be written: {outcome.Failure}";
-            End(added ?? default, replaced == default ? null : replaced, failure);
+            CompleteChange(added ?? default, replaced == default ? null : replaced, failure);
             Next();
         });
     }
 
-    private void End(KnownSnapshot added, KnownSnapshot? replaced, string? failure) => _changes.Dequeue().Done(added, replaced, failure);
+    private void CompleteChange(KnownSnapshot added, KnownSnapshot? replaced, string? failure) => _changes.Dequeue().Done(added, replaced, failure);
 
     private sealed record Change(KnownSnapshot Known, bool IsAddition, Action<KnownSnapshot, KnownSnapshot?, string?> Done);
 }

@@ -79,7 +79,7 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
             if (highest.Failure is not null)
                 DeleteManifest(known, id, top, SnapshotNumbers.MaxPieces);
             else if (highest.Found is null)
-                Forget(known);
+                RemoveFromCatalog(known);
             else if (highest.Found is SnapshotManifest manifest)
                 DeleteManifest(known, id, highest.Number, manifest.Pieces.Count);
             else
@@ -106,13 +106,13 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
             if (outcome.Failure is not null)
                 End();
             else if (isLast)
-                Forget(known);
+                RemoveFromCatalog(known);
             else
                 DeletePieces(known, id, number, pieces, upTo);
         });
     }
 
-    private void Forget(KnownSnapshot known) => catalog.Remove(known, End);
+    private void RemoveFromCatalog(KnownSnapshot known) => catalog.Remove(known, End);
 
     private void End()
     {

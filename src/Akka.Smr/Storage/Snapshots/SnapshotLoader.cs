@@ -34,7 +34,7 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
         {
             _reader = reader;
             if (reader is null)
-                Refuse(read, machine, failure!);
+                SendFailure(read, machine, failure!);
             else
                 Load(reader, read, machine);
         });
@@ -43,27 +43,27 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
     private void Load(SnapshotReader reader, ReadSnapshot read, IActorRef machine)
     {
         if (reader.Pieces == 0 && read.Piece == 0)
-            Give(read, machine, default, isLast: true);
+            SendPiece(read, machine, default, isLast: true);
         else if (read.Piece < 0 || read.Piece >= reader.Pieces)
-            Refuse(read, machine, new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {reader.Pieces}.", false));
+            SendFailure(read, machine, new SnapshotReadFailure($"There is no piece {read.Piece} of {read.Snapshot}: it has {reader.Pieces}.", false));
         else
             reader.Read(read.Piece, (bytes, failure) =>
             {
                 if (failure is null)
-                    Give(read, machine, bytes, read.Piece == reader.Pieces - 1);
+                    SendPiece(read, machine, bytes, read.Piece == reader.Pieces - 1);
                 else
-                    Refuse(read, machine, failure);
+                    SendFailure(read, machine, failure);
             });
     }
 
-    private void Give(ReadSnapshot read, IActorRef machine, ReadOnlyMemory<byte> bytes, bool isLast)
+    private void SendPiece(ReadSnapshot read, IActorRef machine, ReadOnlyMemory<byte> bytes, bool isLast)
     {
         machine.Tell(new SnapshotRead(read.Snapshot.Id, read.Piece, bytes, isLast));
         if (isLast)
             End(read);
     }
 
-    private void Refuse(ReadSnapshot read, IActorRef machine, SnapshotReadFailure failure)
+    private void SendFailure(ReadSnapshot read, IActorRef machine, SnapshotReadFailure failure)
     {
         machine.Tell(new SnapshotUnreadable(read.Snapshot.Id, failure));
         End(read);

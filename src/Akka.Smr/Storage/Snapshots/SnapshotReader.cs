@@ -14,8 +14,8 @@ internal sealed class SnapshotReader
     private readonly long _attempt;
     private readonly IReadOnlyList<PieceSummary> _pieces;
     private long[]? _ends;
-    private int _kept = -1;
-    private ReadOnlyMemory<byte> _keptBytes;
+    private int _cachedPiece = -1;
+    private ReadOnlyMemory<byte> _cachedBytes;
 
     private SnapshotReader(SnapshotStoreClient store, SnapshotMeta snapshot, string id, long attempt, IReadOnlyList<PieceSummary> pieces) =>
         (_store, Snapshot, _id, _attempt, _pieces) = (store, snapshot, id, attempt, pieces);
@@ -39,7 +39,7 @@ internal sealed class SnapshotReader
         var id = ids.Of(SnapshotName.Of(snapshot));
         store.LoadHighest(id, long.MaxValue, outcome =>
         {
-            if (Judge(snapshot, outcome) is { } failure)
+            if (ValidateManifest(snapshot, outcome) is { } failure)
                 done(null, failure);
             else
                 done(new SnapshotReader(store, snapshot, id, SnapshotNumbers.AttemptOf(outcome.Number), ((SnapshotManifest)outcome.Found!).Pieces), null);
@@ -52,9 +52,9 @@ internal sealed class SnapshotReader
         if (outcome.Failure is not null)
             done(default, SnapshotReadFailure.Of($"Piece {piece} of {Snapshot}", outcome));
         else if (outcome.Found is not SnapshotPiece found)
-            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is missing."));
+            done(default, SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is missing."));
         else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
-            done(default, SnapshotReadFailure.Damage($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
+            done(default, SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
         else
             done(found.Bytes, null);
     });
@@ -74,26 +74,26 @@ internal sealed class SnapshotReader
             Fill(new byte[length], 0, offset, piece, done);
     }
 
-    private static SnapshotReadFailure? Judge(SnapshotMeta snapshot, StoreOutcome outcome)
+    private static SnapshotReadFailure? ValidateManifest(SnapshotMeta snapshot, StoreOutcome outcome)
     {
         if (outcome.Failure is not null)
             return SnapshotReadFailure.Of($"The manifest of {snapshot}", outcome);
         if (outcome.Found is not SnapshotManifest manifest || outcome.Number != SnapshotNumbers.Manifest(SnapshotNumbers.AttemptOf(outcome.Number)))
-            return SnapshotReadFailure.Damage($"The manifest of {snapshot} is missing: the snapshot was never completed, or is deleted.");
+            return SnapshotReadFailure.Corrupt($"The manifest of {snapshot} is missing: the snapshot was never completed, or is deleted.");
         if (manifest.Snapshot.Group != snapshot.Group || manifest.Snapshot.Transfer != snapshot.Transfer)
-            return SnapshotReadFailure.Damage($"The manifest of {snapshot} belongs to another snapshot: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
+            return SnapshotReadFailure.Corrupt($"The manifest of {snapshot} belongs to another snapshot: {manifest.Snapshot.Transfer} of group {manifest.Snapshot.Group}.");
 
         var length = 0L;
         foreach (var piece in manifest.Pieces)
         {
             if (piece.Length <= 0)
-                return SnapshotReadFailure.Damage($"The manifest of {snapshot} is corrupt: it lists an empty piece.");
+                return SnapshotReadFailure.Corrupt($"The manifest of {snapshot} is corrupt: it lists an empty piece.");
             length += piece.Length;
         }
 
         return length == snapshot.Length
             ? null
-            : SnapshotReadFailure.Damage($"The manifest of {snapshot} is corrupt: its pieces have {length} bytes together instead of {snapshot.Length}.");
+            : SnapshotReadFailure.Corrupt($"The manifest of {snapshot} is corrupt: its pieces have {length} bytes together instead of {snapshot.Length}.");
     }
 
     private static long[] EndsOf(IReadOnlyList<PieceSummary> pieces)
@@ -109,8 +109,8 @@ internal sealed class SnapshotReader
     {
         if (filled == range.Length)
             done(range, null);
-        else if (piece == _kept)
-            FillFrom(_keptBytes);
+        else if (piece == _cachedPiece)
+            FillFrom(_cachedBytes);
         else
             Read(piece, (bytes, failure) =>
             {
@@ -120,7 +120,7 @@ internal sealed class SnapshotReader
                     return;
                 }
 
-                (_kept, _keptBytes) = (piece, bytes);
+                (_cachedPiece, _cachedBytes) = (piece, bytes);
                 FillFrom(bytes);
             });
 

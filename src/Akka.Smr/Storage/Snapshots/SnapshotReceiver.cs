@@ -18,32 +18,32 @@ internal sealed class SnapshotReceiver(
     IActorRef replica,
     Func<SnapshotName, SnapshotWriter> newWriter,
     long maxWaitingBytes,
-    Action<string> rest)
+    Action<string> scheduleRetry)
 {
     private readonly SnapshotTransfer _transfer = new();
     private readonly Queue<Waiting> _waiting = [];
-    private SnapshotMeta? _wanted;
+    private SnapshotMeta? _expected;
     private SnapshotWriter? _writer;
     private long _waitingBytes;
     private long _stored;
     private bool _isComplete;
 
     /// <summary>The snapshot that is being received or was received last; null if it was abandoned.</summary>
-    public SnapshotMeta? Wanted => _wanted;
+    public SnapshotMeta? Expected => _expected;
 
     /// <summary>Starts to receive a snapshot. If the same snapshot is already expected or complete, its data is kept.</summary>
     public void Expect(SnapshotMeta snapshot)
     {
-        if (_wanted is { } former && former.Transfer == snapshot.Transfer && former.Group == snapshot.Group)
+        if (_expected is { } former && former.Transfer == snapshot.Transfer && former.Group == snapshot.Group)
         {
-            _wanted = snapshot;
+            _expected = snapshot;
             if (_isComplete)
                 replica.Tell(new SnapshotStagedHere(snapshot.Transfer));
             return;
         }
 
         Forget();
-        _wanted = snapshot;
+        _expected = snapshot;
         Begin();
     }
 
@@ -51,18 +51,18 @@ internal sealed class SnapshotReceiver(
     public void Forget()
     {
         Drop();
-        _wanted = null;
+        _expected = null;
     }
 
     /// <summary>Restarts the transfer from the first byte, after the retry delay.</summary>
     public void Resume()
     {
-        if (_wanted is not null && _writer is null)
+        if (_expected is not null && _writer is null)
             Begin();
     }
 
     /// <summary>Handles a chunk. Drops chunks for another group, recipient or transfer, and chunks that do not fit in the buffer.</summary>
-    public void Take(SnapshotChunk chunk, IActorRef peer)
+    public void OnChunk(SnapshotChunk chunk, IActorRef peer)
     {
         if (chunk.Group != group || chunk.To != self || _waitingBytes + chunk.Bytes.Length > maxWaitingBytes)
             return;
@@ -90,8 +90,8 @@ internal sealed class SnapshotReceiver(
 
     private void Begin()
     {
-        _transfer.Expect(_wanted!);
-        _writer = newWriter(SnapshotName.Of(_wanted!));
+        _transfer.Expect(_expected!);
+        _writer = newWriter(SnapshotName.Of(_expected!));
         _writer.Begin(WriteNext);
     }
 
@@ -128,7 +128,7 @@ internal sealed class SnapshotReceiver(
         WriteNext(null);
     }
 
-    private void Finish(Waiting? last) => _writer!.Finish(_wanted!, failure =>
+    private void Finish(Waiting? last) => _writer!.Finish(_expected!, failure =>
     {
         if (failure is not null)
         {
@@ -137,8 +137,8 @@ internal sealed class SnapshotReceiver(
         }
 
         _isComplete = true;
-        _stored = _wanted!.Length;
-        replica.Tell(new SnapshotStagedHere(_wanted.Transfer));
+        _stored = _expected!.Length;
+        replica.Tell(new SnapshotStagedHere(_expected.Transfer));
         if (last is { } waiting)
             Acknowledge(waiting.Chunk, waiting.Peer, isGap: false);
     });
@@ -146,7 +146,7 @@ internal sealed class SnapshotReceiver(
     private void Fail(string reason)
     {
         Drop();
-        rest(reason);
+        scheduleRetry(reason);
     }
 
     private void Drop()

@@ -60,12 +60,12 @@ internal sealed class SnapshotSaver(SnapshotMeta snapshot, SnapshotWriter writer
     {
         if (HasEnded)
             return;
-        GiveUp(reason);
+        Abandon(reason);
         replica.Tell(new SnapshotNotStored(snapshot.Id, reason));
     }
 
     /// <summary>Abandons the snapshot and notifies only the state machine, as when the replica has requested another snapshot.</summary>
-    public void GiveUp(string reason)
+    public void Abandon(string reason)
     {
         if (HasEnded)
             return;

@@ -11,7 +11,7 @@ namespace Akka.Smr.Storage.Snapshots;
 /// </summary>
 internal sealed class SnapshotSender
 {
-    private readonly SendSnapshotTo _order;
+    private readonly SendSnapshotTo _request;
     private readonly GroupSettings _settings;
     private readonly GroupId _group;
     private readonly Identity _self;
@@ -19,33 +19,33 @@ internal sealed class SnapshotSender
     private readonly SnapshotSending _sending;
     private readonly Action<SnapshotSender, SnapshotReadFailure?> _ended;
     private SnapshotReader? _reader;
-    private TimeSpan _heardAt;
-    private long? _heard;
+    private TimeSpan _lastAckAt;
+    private long? _acknowledgedBytes;
     private bool _isReading;
     private bool _hasEnded;
 
     /// <summary>
     /// Prepares a transfer. Unless it is stopped first, it calls <paramref name="ended"/> once, with the failure or null.
     /// </summary>
-    public SnapshotSender(SendSnapshotTo order, GroupSettings settings, GroupId group, Identity self, IActorRef replica, TimeSpan now, Action<SnapshotSender, SnapshotReadFailure?> ended)
+    public SnapshotSender(SendSnapshotTo request, GroupSettings settings, GroupId group, Identity self, IActorRef replica, TimeSpan now, Action<SnapshotSender, SnapshotReadFailure?> ended)
     {
-        (_order, _settings, _group, _self, _replica, _heardAt, _ended) = (order, settings, group, self, replica, now, ended);
+        (_request, _settings, _group, _self, _replica, _lastAckAt, _ended) = (request, settings, group, self, replica, now, ended);
         _sending = new SnapshotSending(
-            order.Snapshot.Transfer, settings.SnapshotChunkBytes, settings.SnapshotWindowChunks, settings.SnapshotRetryInterval, now);
+            request.Snapshot.Transfer, settings.SnapshotChunkBytes, settings.SnapshotWindowChunks, settings.SnapshotRetryInterval, now);
     }
 
     /// <summary>The receiving peer.</summary>
-    public Identity To => _order.To;
+    public Identity To => _request.To;
 
     /// <summary>The snapshot that is being sent.</summary>
-    public SnapshotMeta Snapshot => _order.Snapshot;
+    public SnapshotMeta Snapshot => _request.Snapshot;
 
     /// <summary>The time at which <see cref="OnTick"/> is due.</summary>
     public TimeSpan Deadline
     {
         get
         {
-            var silence = _heardAt + _settings.Raft.SnapshotTransferTimeout;
+            var silence = _lastAckAt + _settings.Raft.SnapshotTransferTimeout;
             return silence < _sending.Deadline ? silence : _sending.Deadline;
         }
     }
@@ -69,8 +69,8 @@ internal sealed class SnapshotSender
     {
         if (received.Transfer != _sending.Transfer || received.Received < 0 || received.Received > Snapshot.Length)
             return;
-        _heardAt = now;
-        _heard = received.Received;
+        _lastAckAt = now;
+        _acknowledgedBytes = received.Received;
         _sending.OnAcknowledged(received.Transfer, received.Received, received.IsGap, now);
         if (_sending.IsDone)
             End(null);
@@ -81,13 +81,13 @@ internal sealed class SnapshotSender
     /// <summary>Checks the timeout and resends unacknowledged chunks.</summary>
     public void OnTick(TimeSpan now)
     {
-        if (now - _heardAt >= _settings.Raft.SnapshotTransferTimeout)
+        if (now - _lastAckAt >= _settings.Raft.SnapshotTransferTimeout)
         {
             End(new SnapshotReadFailure($"the peer has not responded for {_settings.Raft.SnapshotTransferTimeout.TotalSeconds} s", false));
             return;
         }
 
-        _sending.OnTick(now, _heard);
+        _sending.OnTick(now, _acknowledgedBytes);
         Pump();
     }
 
@@ -111,7 +111,7 @@ internal sealed class SnapshotSender
             }
 
             // Use the replica as sender: the peer replies to the sender, and all replies must pass through the replica.
-            _order.Peer.Tell(new SnapshotChunk(_group, _self, To, _sending.Transfer, offset, bytes), _replica);
+            _request.Peer.Tell(new SnapshotChunk(_group, _self, To, _sending.Transfer, offset, bytes), _replica);
             Pump();
         });
     }

@@ -10,14 +10,14 @@ namespace Akka.Smr.Storage.Snapshots;
 /// <param name="Found">The loaded record; null if there is none.</param>
 /// <param name="Number">The sequence number of the loaded record.</param>
 /// <param name="Failure">The failure reason, in which case it is unknown whether the call took effect; null on success.</param>
-/// <param name="IsDamage">True if the call failed because the stored data is corrupt.</param>
-internal readonly record struct StoreOutcome(object? Found, long Number, string? Failure, bool IsDamage = false);
+/// <param name="IsCorrupt">True if the call failed because the stored data is corrupt.</param>
+internal readonly record struct StoreOutcome(object? Found, long Number, string? Failure, bool IsCorrupt = false);
 
 /// <summary>
 /// One call to the snapshot store, with a timeout. The actor stops afterwards, so a late reply is dropped. Loads are retried, because they
 /// are idempotent. The effect of a failed write is unknown, so the caller decides how to proceed.
 /// </summary>
-internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan rest) : UntypedActor, IWithTimers
+internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan retryDelay) : UntypedActor, IWithTimers
 {
     private const int LoadAttempts = 3;
 
@@ -32,13 +32,13 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         {
             case Start start:
                 _start = start;
-                Ask();
+                SendRequest();
                 break;
             case LoadSnapshotResult { Snapshot: { } selected }:
-                Take(selected);
+                OnLoaded(selected);
                 break;
             case LoadSnapshotResult or SaveSnapshotSuccess or DeleteSnapshotSuccess or DeleteSnapshotsSuccess:
-                End(default);
+                Finish(default);
                 break;
             case LoadSnapshotFailed failed:
                 FailToRead(failed.Cause);
@@ -52,10 +52,10 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
             case DeleteSnapshotsFailure failed:
                 Fail(failed.Cause.Message);
                 break;
-            case Rested:
-                Ask();
+            case RetryDue:
+                SendRequest();
                 break;
-            case Overdue:
+            case TimedOut:
                 Fail($"the snapshot store has not answered for {timeout.TotalSeconds} s");
                 break;
             default:
@@ -64,29 +64,29 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         }
     }
 
-    private void Ask()
+    private void SendRequest()
     {
         _attempts++;
-        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Overdue.Instance, timeout);
+        Timers.StartSingleTimer(nameof(SnapshotStoreCall), TimedOut.Instance, timeout);
         store.Tell(_start!.Request, Self);
     }
 
-    private void Fail(string reason, bool isDamage = false)
+    private void Fail(string reason, bool isCorrupt = false)
     {
         if (_start!.Request is not LoadSnapshot || _attempts == LoadAttempts)
         {
-            End(new StoreOutcome(null, 0, reason, isDamage));
+            Finish(new StoreOutcome(null, 0, reason, isCorrupt));
             return;
         }
 
-        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Rested.Instance, rest);
+        Timers.StartSingleTimer(nameof(SnapshotStoreCall), RetryDue.Instance, retryDelay);
     }
 
-    private void Take(SelectedSnapshot selected)
+    private void OnLoaded(SelectedSnapshot selected)
     {
         try
         {
-            End(new StoreOutcome(StorageEnvelope.Read(selected.Snapshot), selected.Metadata.SequenceNr, null));
+            Finish(new StoreOutcome(StorageEnvelope.Read(selected.Snapshot), selected.Metadata.SequenceNr, null));
         }
         catch (SerializationException failure)
         {
@@ -100,11 +100,11 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
         var cause = failure;
         while (cause is not (null or SerializationException or InvalidDataException))
             cause = cause.InnerException;
-        var isDamage = cause is CorruptBytesException or InvalidDataException;
-        Fail(cause is null || isDamage ? (cause ?? failure).Message : StorageEnvelope.Unreadable("The stored record", cause), isDamage);
+        var isCorrupt = cause is CorruptBytesException or InvalidDataException;
+        Fail(cause is null || isCorrupt ? (cause ?? failure).Message : StorageEnvelope.Unreadable("The stored record", cause), isCorrupt);
     }
 
-    private void End(StoreOutcome outcome)
+    private void Finish(StoreOutcome outcome)
     {
         Context.Parent.Tell(new Answered(_start!.Call, outcome), Self);
         Context.Stop(Self);
@@ -116,13 +116,13 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     /// <summary>The result of a call, sent to the actor that made it.</summary>
     internal sealed record Answered(long Call, StoreOutcome Outcome) : ILocalMessage;
 
-    private sealed record Overdue : ILocalMessage
+    private sealed record TimedOut : ILocalMessage
     {
-        public static Overdue Instance { get; } = new();
+        public static TimedOut Instance { get; } = new();
     }
 
-    private sealed record Rested : ILocalMessage
+    private sealed record RetryDue : ILocalMessage
     {
-        public static Rested Instance { get; } = new();
+        public static RetryDue Instance { get; } = new();
     }
 }

@@ -66,6 +66,6 @@ internal sealed class SnapshotStoreClient
     public void Call(ISnapshotRequest request, Action<StoreOutcome> done)
     {
         _waiting.Add(++_lastCall, done);
-        _context.ActorBeside(_call).Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
+        _context.ActorOnSameDispatcher(_call).Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
     }
 }

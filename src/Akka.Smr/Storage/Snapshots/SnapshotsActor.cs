@@ -55,7 +55,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         _loader = new SnapshotLoader(_store, _ids, _deleter.Sweep);
         _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
         _receiver = new SnapshotReceiver(
-            group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes, RestReceiver);
+            group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes, ScheduleReceiverRetry);
     }
 
     /// <inheritdoc />
@@ -96,8 +96,8 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
                 break;
             case AbandonSnapshot:
                 break;
-            case SendSnapshotTo order:
-                OnSend(order);
+            case SendSnapshotTo request:
+                OnSend(request);
                 break;
             case CancelSnapshotTo cancel:
                 Stop(_senders.Find(sender => sender.To == cancel.To && sender.Snapshot.Transfer == cancel.Transfer));
@@ -119,7 +119,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private void OnBegin(SnapshotMeta snapshot)
     {
-        _saver?.GiveUp("another snapshot was started");
+        _saver?.Abandon("another snapshot was started");
         if (_deleter.Keep is { } kept && SnapshotName.Of(kept) == SnapshotName.Of(snapshot) && kept.Transfer != _damaged)
         {
             _replica.Tell(new SnapshotNotStored(snapshot.Id, "the snapshot is already stored"));
@@ -138,10 +138,10 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
             Sender.Tell(new SnapshotNotStored(append.Id, "no snapshot is being taken at that index"));
     }
 
-    private void OnSend(SendSnapshotTo order)
+    private void OnSend(SendSnapshotTo request)
     {
-        Stop(_senders.Find(sender => sender.To == order.To));
-        var sender = new SnapshotSender(order, _settings, _group, _self, _replica, Now, OnSent);
+        Stop(_senders.Find(sender => sender.To == request.To));
+        var sender = new SnapshotSender(request, _settings, _group, _self, _replica, Now, OnSent);
         _senders.Add(sender);
         StartTimer(sender);
         sender.Begin(_store, _ids);
@@ -149,11 +149,11 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
 
     private void OnSent(SnapshotSender sender, SnapshotReadFailure? failure)
     {
-        if (failure is { IsDamage: true })
+        if (failure is { IsCorrupt: true })
             _damaged = sender.Snapshot.Transfer;
         if (failure is not null)
             _log.Warning("{0} was not sent to {1}: {2}", sender.Snapshot, sender.To, failure.Reason);
-        _replica.Tell(new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsDamage: true } });
+        _replica.Tell(new SnapshotSent(sender.To.Member, sender.Snapshot.Transfer, failure is null) { IsDamaged = failure is { IsCorrupt: true } });
         Stop(sender);
     }
 
@@ -186,7 +186,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         switch (message)
         {
             case SnapshotChunk chunk:
-                _receiver.Take(chunk, peer);
+                _receiver.OnChunk(chunk, peer);
                 break;
             case SnapshotChunkReceived received when received.Group == _group && received.To == _self:
                 _senders.Find(sender => sender.To == received.From)?.OnReceived(received, Now);
@@ -196,9 +196,9 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         }
     }
 
-    private void RestReceiver(string reason)
+    private void ScheduleReceiverRetry(string reason)
     {
-        _log.Warning("Restarting the incoming transfer of {0}: {1}", _receiver.Wanted, reason);
+        _log.Warning("Restarting the incoming transfer of {0}: {1}", _receiver.Expected, reason);
         Timers.StartSingleTimer(nameof(ResumeReceiving), ResumeReceiving.Instance, _settings.JournalRestartInterval);
     }
 
@@ -209,7 +209,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
         (_deleter.Keep, _deleter.Spared) = (keep, spared);
         if (_saver is { } saver && _deleter.IsObsolete(SnapshotName.Of(saver.Snapshot)))
             saver.Fail("a newer snapshot has replaced it");
-        if (_receiver.Wanted is { } staged && _deleter.IsObsolete(SnapshotName.Of(staged)))
+        if (_receiver.Expected is { } staged && _deleter.IsObsolete(SnapshotName.Of(staged)))
             _receiver.Forget();
         _deleter.Sweep();
     }
@@ -217,7 +217,7 @@ internal sealed class SnapshotsActor : UntypedActor, IWithTimers
     private bool IsInUse(SnapshotName name) =>
         (_saver is { HasEnded: false } saver && SnapshotName.Of(saver.Snapshot) == name) ||
         (_loader.Snapshot is { } read && SnapshotName.Of(read) == name) ||
-        (_receiver.Wanted is { } wanted && SnapshotName.Of(wanted) == name) ||
+        (_receiver.Expected is { } wanted && SnapshotName.Of(wanted) == name) ||
         _senders.Exists(sender => SnapshotName.Of(sender.Snapshot) == name);
 
     private sealed record SendingTick(Identity To) : ILocalMessage;

@@ -9,25 +9,25 @@ namespace Akka.Smr.Transport.Batching;
 internal sealed class BatchDispatcher(ExtendedActorSystem system)
 {
     // The cache is bounded because every restart of a node creates new senders.
-    private const int MaxRemembered = 16_384;
+    private const int MaxCachedRefs = 16_384;
 
     private readonly Dictionary<(Address Node, ActorEndpoint From, ActorEndpoint To), (IActorRef From, IActorRef To)> _known = [];
 
-    public void Hand(in BatchedMessage letter, object message, IActorRef post)
+    public void Dispatch(in BatchedMessage item, object message, IActorRef remoteBatcher)
     {
-        var key = (post.Path.Address, letter.From, letter.To);
+        var key = (remoteBatcher.Path.Address, item.From, item.To);
         if (!_known.TryGetValue(key, out var pair))
         {
-            pair = (system.Provider.ResolveActorRef((post.Path.Parent / letter.From.Name).WithUid(letter.From.Uid)), system.SystemGuardian.GetChild([letter.To.Name]));
+            pair = (system.Provider.ResolveActorRef((remoteBatcher.Path.Parent / item.From.Name).WithUid(item.From.Uid)), system.SystemGuardian.GetChild([item.To.Name]));
 
             // A missing recipient is not cached, because it may start later. An existing one lives as long as the actor system.
-            if (!GroupPaths.IsOfPlugin(pair.To.Path) || (letter.To.Uid != 0 && letter.To.Uid != pair.To.Path.Uid))
+            if (!GroupPaths.IsPluginActor(pair.To.Path) || (item.To.Uid != 0 && item.To.Uid != pair.To.Path.Uid))
             {
                 system.DeadLetters.Tell(new DeadLetter(message, pair.From, system.DeadLetters), pair.From);
                 return;
             }
 
-            if (_known.Count >= MaxRemembered)
+            if (_known.Count >= MaxCachedRefs)
                 _known.Clear();
             _known[key] = pair;
         }

@@ -19,27 +19,27 @@ namespace Akka.Smr.Transport.Batching;
 internal sealed class MessageBatchActor : UntypedActor
 {
     // Larger arrays would soon go on the large object heap, and bring no further gain.
-    private const int MaxPacketBytes = 64 * 1024;
-    private const int MaxAsked = 4096;
+    private const int MaxBatchBytes = 64 * 1024;
+    private const int MaxPendingProbes = 4096;
 
-    private static readonly TimeSpan AskingInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
 
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
-    private readonly Dictionary<Address, PeerBuffer> _routes = [];
-    private readonly Dictionary<Address, (long Number, TimeSpan At)> _asked = [];
+    private readonly Dictionary<Address, PeerBuffer> _buffers = [];
+    private readonly Dictionary<Address, (long Number, TimeSpan At)> _pendingProbes = [];
 
     // The peer buffers that are not empty.
     private readonly List<PeerBuffer> _waiting = [];
     private readonly SmrSerializer _serializer;
-    private readonly BatchDispatcher _delivery;
+    private readonly BatchDispatcher _dispatcher;
     private readonly long _maxBytes;
-    private long _questions;
+    private long _lastProbeId;
 
     public MessageBatchActor()
     {
         _serializer = new SmrSerializer(_system);
-        _delivery = new BatchDispatcher(_system);
-        _maxBytes = Math.Min(MaxPacketBytes, FrameBudget.Of(_system)?.Room ?? MaxPacketBytes);
+        _dispatcher = new BatchDispatcher(_system);
+        _maxBytes = Math.Min(MaxBatchBytes, FrameBudget.Of(_system)?.AvailableBytes ?? MaxBatchBytes);
     }
 
     public static Props Props() => Actor.Props.Create<MessageBatchActor>();
@@ -50,27 +50,27 @@ internal sealed class MessageBatchActor : UntypedActor
     {
         switch (message)
         {
-            case SendLetter letter when _routes.TryGetValue(letter.To.Path.Address, out var route):
-                Add(route, letter);
+            case SendBatched item when _buffers.TryGetValue(item.To.Path.Address, out var buffer):
+                Add(buffer, item);
                 break;
-            case SendLetter letter:
-                letter.To.Forward(letter.Message);
-                Ask(letter.To.Path.Address);
+            case SendBatched item:
+                item.To.Forward(item.Message);
+                Probe(item.To.Path.Address);
                 break;
-            case MessageBatch packet:
-                Deliver(packet);
+            case MessageBatch batch:
+                Deliver(batch);
                 break;
             case Flush:
                 SendAll();
                 break;
             case ActorIdentity answer:
-                Hear(answer);
+                OnIdentity(answer);
                 break;
             case DisassociatedEvent lost:
                 // Later messages are sent directly, and must not overtake the buffered ones.
                 SendAll();
-                _routes.Remove(lost.RemoteAddress);
-                _asked.Remove(lost.RemoteAddress);
+                _buffers.Remove(lost.RemoteAddress);
+                _pendingProbes.Remove(lost.RemoteAddress);
                 break;
             default:
                 Unhandled(message);
@@ -78,69 +78,69 @@ internal sealed class MessageBatchActor : UntypedActor
         }
     }
 
-    private void Add(PeerBuffer route, SendLetter sent)
+    private void Add(PeerBuffer buffer, SendBatched sent)
     {
-        BatchedMessage letter;
+        BatchedMessage item;
         try
         {
-            letter = new BatchedMessage(ActorEndpoint.Of(sent.To), ActorEndpoint.Of(Sender), _serializer.Manifest(sent.Message), _serializer.ToBinary(sent.Message));
+            item = new BatchedMessage(ActorEndpoint.Of(sent.To), ActorEndpoint.Of(Sender), _serializer.Manifest(sent.Message), _serializer.ToBinary(sent.Message));
         }
-        catch (SerializationException unfit)
+        catch (SerializationException failure)
         {
-            Context.GetLogger().Error(unfit, "Dropped a message to {0} that cannot be serialized: {1}", sent.To, unfit.Message);
+            Context.GetLogger().Error(failure, "Dropped a message to {0} that cannot be serialized: {1}", sent.To, failure.Message);
             return;
         }
 
         if (_waiting.Count == 0)
             Self.Tell(Flush.Instance);
-        if (route.IsEmpty)
-            _waiting.Add(route);
-        route.Add(letter);
+        if (buffer.IsEmpty)
+            _waiting.Add(buffer);
+        buffer.Add(item);
     }
 
     private void SendAll()
     {
-        foreach (var route in _waiting)
-            route.Send();
+        foreach (var buffer in _waiting)
+            buffer.Send();
         _waiting.Clear();
     }
 
-    private void Deliver(MessageBatch packet)
+    private void Deliver(MessageBatch batch)
     {
-        foreach (var letter in packet.Letters)
+        foreach (var item in batch.Messages)
         {
             try
             {
-                _delivery.Hand(letter, _serializer.FromBinary(letter.Message, letter.Manifest), Sender);
+                _dispatcher.Dispatch(item, _serializer.FromBinary(item.Message, item.Manifest), Sender);
             }
             catch (SerializationException unreadable)
             {
-                Context.GetLogger().Warning("Dropped a message from {0} to {1} that cannot be deserialized: {2}", Sender.Path.Address, letter.To.Name, unreadable.Message);
+                Context.GetLogger().Warning("Dropped a message from {0} to {1} that cannot be deserialized: {2}", Sender.Path.Address, item.To.Name, unreadable.Message);
             }
         }
     }
 
-    private void Ask(Address node)
+    private void Probe(Address node)
     {
         var now = _system.Scheduler.MonotonicClock;
-        var wasAsked = _asked.TryGetValue(node, out var question);
-        if (wasAsked && now - question.At < AskingInterval)
+        var wasProbed = _pendingProbes.TryGetValue(node, out var probe);
+        if (wasProbed && now - probe.At < ProbeInterval)
             return;
-        if (_asked.Count >= MaxAsked)
-            _asked.Clear();
+        if (_pendingProbes.Count >= MaxPendingProbes)
+            _pendingProbes.Clear();
 
         // The probe id stays the same until a disconnect. So a slow reply is accepted, but a reply from before the disconnect is not.
-        var number = wasAsked ? question.Number : ++_questions;
-        _asked[node] = (number, now);
-        Context.ActorSelection(GroupPaths.PostAt(node)).Tell(new Identify(number), Self);
+        var number = wasProbed ? probe.Number : ++_lastProbeId;
+        _pendingProbes[node] = (number, now);
+        Context.ActorSelection(GroupPaths.BatcherAt(node)).Tell(new Identify(number), Self);
     }
 
-    private void Hear(ActorIdentity answer)
+    private void OnIdentity(ActorIdentity answer)
     {
-        if (answer.Subject?.Path.Address is not { } node || !_asked.TryGetValue(node, out var question) || !question.Number.Equals(answer.MessageId))
+        if (answer.Subject?.Path.Address is not { } node || !_pendingProbes.TryGetValue(node, out var probe) || !probe.Number.Equals(answer.MessageId))
             return;
-        _asked.Remove(node);
-        _routes[node] = new PeerBuffer(_system.Provider.ResolveActorRef(GroupPaths.PostAt(node)), Self, _maxBytes);
+        _pendingProbes.Remove(node);
+        _buffers[node] = new PeerBuffer(_system.Provider.ResolveActorRef(GroupPaths.BatcherAt(node)), Self, _maxBytes);
     }
 
     private sealed record Flush : ILocalMessage

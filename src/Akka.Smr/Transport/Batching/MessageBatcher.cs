@@ -17,7 +17,7 @@ internal sealed class MessageBatcher : IExtension
     /// <summary>
     /// Enables batching permanently. If it were disabled again, direct messages could overtake those that the actor still holds.
     /// </summary>
-    public void Open(IActorRef actor) => _actor = actor;
+    public void Enable(IActorRef actor) => _actor = actor;
 
     /// <summary>
     /// Sends like <see cref="ICanTell.Tell"/>. Order is preserved among the messages that one sender sends to one receiver through this
@@ -25,8 +25,8 @@ internal sealed class MessageBatcher : IExtension
     /// </summary>
     public void Tell(IActorRef to, object message, IActorRef sender)
     {
-        if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsOfPlugin(to.Path) && GroupPaths.IsOfPlugin(sender.Path))
-            actor.Tell(new SendLetter(to, message), sender);
+        if (_actor is { } actor && to is IActorRefScope { IsLocal: false } && GroupPaths.IsPluginActor(to.Path) && GroupPaths.IsPluginActor(sender.Path))
+            actor.Tell(new SendBatched(to, message), sender);
         else
             to.Tell(message, sender);
     }

@@ -5,29 +5,29 @@ using Akka.Smr.Protocol.Serialization;
 namespace Akka.Smr.Transport.Batching;
 
 /// <summary>The batch that is being filled for one node that accepts batches.</summary>
-/// <param name="post">The message batch actor of that node.</param>
+/// <param name="remoteBatcher">The message batch actor of that node.</param>
 /// <param name="self">The message batch actor of this node.</param>
 /// <param name="maxBytes">The maximum size of a batch. A larger message is sent alone.</param>
-internal sealed class PeerBuffer(IActorRef post, IActorRef self, long maxBytes)
+internal sealed class PeerBuffer(IActorRef remoteBatcher, IActorRef self, long maxBytes)
 {
-    private readonly List<BatchedMessage> _letters = [];
+    private readonly List<BatchedMessage> _messages = [];
     private long _bytes;
 
-    public bool IsEmpty => _letters.Count == 0;
+    public bool IsEmpty => _messages.Count == 0;
 
-    public void Add(in BatchedMessage letter)
+    public void Add(in BatchedMessage message)
     {
-        var bytes = MessageBatchCodec.MostBytesOf(letter);
+        var bytes = MessageBatchCodec.MaxBytesOf(message);
         if (!IsEmpty && _bytes + bytes > maxBytes)
             Send();
-        _letters.Add(letter);
+        _messages.Add(message);
         _bytes += bytes;
     }
 
     public void Send()
     {
-        post.Tell(new MessageBatch(_letters.ToArray()), self);
-        _letters.Clear();
+        remoteBatcher.Tell(new MessageBatch(_messages.ToArray()), self);
+        _messages.Clear();
         _bytes = 0;
     }
 }

@@ -12,23 +12,23 @@ namespace Akka.Smr.Transport.Liveness;
 internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
 {
     // This many heartbeats fit in a frame of any permitted size.
-    private const int MostInPacket = 200;
+    private const int MaxHeartbeatsPerBatch = 200;
 
     private readonly SortedDictionary<Address, List<Beat>> _waiting = new(Address.Comparer);
-    private readonly Dictionary<string, IActorRef> _hosted = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IActorRef> _replicas = new(StringComparer.Ordinal);
     private readonly Dictionary<(Address Node, string Group), IActorRef> _senders = [];
 
     /// <summary>True if no heartbeats are waiting.</summary>
     public bool IsEmpty => _waiting.Count == 0;
 
     /// <summary>Registers the local replica of a group.</summary>
-    public void Host(string group, IActorRef replica) => _hosted[group] = replica;
+    public void Register(string group, IActorRef replica) => _replicas[group] = replica;
 
-    public void Add(SendBeat beat)
+    public void Add(SendHeartbeat beat)
     {
         if (!_waiting.TryGetValue(beat.To, out var waiting))
             _waiting[beat.To] = waiting = [];
-        waiting.Add(beat.Beat);
+        waiting.Add(beat.Heartbeat);
     }
 
     /// <summary>Sends the waiting heartbeats.</summary>
@@ -36,8 +36,8 @@ internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
     {
         foreach (var (node, beats) in _waiting)
         {
-            foreach (var packet in beats.Chunk(MostInPacket))
-                MessageBatcher.Of(system).Tell(NodeLivenessActor.At(system, node), new HeartbeatBatch(packet), self);
+            foreach (var batch in beats.Chunk(MaxHeartbeatsPerBatch))
+                MessageBatcher.Of(system).Tell(NodeLivenessActor.At(system, node), new HeartbeatBatch(batch), self);
         }
 
         _waiting.Clear();
@@ -48,7 +48,7 @@ internal sealed class HeartbeatCoalescer(ActorSystem system, IActorRef self)
     {
         foreach (var (group, message) in beats.All)
         {
-            if (_hosted.TryGetValue(group, out var replica))
+            if (_replicas.TryGetValue(group, out var replica))
                 replica.Tell(message, SenderOf(from, group));
         }
     }

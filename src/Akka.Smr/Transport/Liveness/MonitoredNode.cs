@@ -4,55 +4,55 @@ using Akka.Smr.Protocol.Messages;
 namespace Akka.Smr.Transport.Liveness;
 
 /// <summary>A remote node that leads quiesced groups, with the local replicas that rely on it.</summary>
-internal sealed class MonitoredNode(IActorRef vigil, TimeSpan now)
+internal sealed class MonitoredNode(IActorRef livenessActor, TimeSpan now)
 {
     private readonly SortedDictionary<string, (long Term, IActorRef Replica)> _groups = new(StringComparer.Ordinal);
-    private long _known;
+    private long _acknowledgedListId;
 
     /// <summary>The time of the node's last reply, or the time at which monitoring began.</summary>
-    public TimeSpan HeardAt { get; set; } = now;
+    public TimeSpan LastReplyAt { get; set; } = now;
 
     /// <summary>The id of the current list of groups.</summary>
-    public long List { get; private set; }
+    public long ListId { get; private set; }
 
     public bool IsEmpty => _groups.Count == 0;
 
-    public void Add(WatchQuiescedLeader vigilant, IActorRef replica, long list)
+    public void Add(WatchQuiescedLeader watch, IActorRef replica, long listId)
     {
-        _groups[vigilant.Group] = (vigilant.Term, replica);
-        List = list;
+        _groups[watch.Group] = (watch.Term, replica);
+        ListId = listId;
     }
 
     /// <summary>Returns true if the group was in the list.</summary>
-    public bool Remove(string group, long list)
+    public bool Remove(string group, long listId)
     {
         if (!_groups.Remove(group))
             return false;
-        List = list;
+        ListId = listId;
         return true;
     }
 
-    public void Ask(IActorRef asker) =>
-        vigil.Tell(new LivenessProbe(List, _known == List ? [] : [.. _groups.Select(group => new GroupTerm(group.Key, group.Value.Term))]), asker);
+    public void Probe(IActorRef sender) =>
+        livenessActor.Tell(new LivenessProbe(ListId, _acknowledgedListId == ListId ? [] : [.. _groups.Select(group => new GroupTerm(group.Key, group.Value.Term))]), sender);
 
     /// <summary>Records a reply to a probe.</summary>
-    public void Hear(PulseAnswer answer, TimeSpan at)
+    public void OnResponse(LivenessProbeResponse answer, TimeSpan at)
     {
-        HeardAt = at;
-        _known = answer.List;
+        LastReplyAt = at;
+        _acknowledgedListId = answer.ListId;
     }
 
     /// <summary>Notifies a replica that its leader is lost.</summary>
-    public void Rouse(string group, IActorRef sender)
+    public void NotifyLeaderLost(string group, IActorRef sender)
     {
-        if (_groups.TryGetValue(group, out var asleep))
-            asleep.Replica.Tell(new LeaderIsGone(asleep.Term), sender);
+        if (_groups.TryGetValue(group, out var watcher))
+            watcher.Replica.Tell(new QuiescedLeaderLost(watcher.Term), sender);
     }
 
     /// <summary>Notifies all replicas that their leader is lost.</summary>
-    public void RouseAll(IActorRef sender)
+    public void NotifyAllLeadersLost(IActorRef sender)
     {
         foreach (var group in _groups.Keys)
-            Rouse(group, sender);
+            NotifyLeaderLost(group, sender);
     }
 }

@@ -13,24 +13,24 @@ namespace Akka.Smr.Transport.Liveness;
 internal sealed class NodeLivenessActor : UntypedActor
 {
     // A heartbeat waits for others for at most this fraction of the probe interval, which is small compared to any election timeout.
-    private const int LeavingsInInterval = 10;
+    private const int FlushesPerInterval = 10;
 
     private readonly SmrSettings _settings;
     private readonly ActorTimers _timers = new(Context);
-    private readonly SortedDictionary<string, long> _led = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, long> _ledTerms = new(StringComparer.Ordinal);
     private readonly SortedDictionary<Address, MonitoredNode> _nodes = new(Address.Comparer);
-    private readonly Dictionary<Address, LivenessProbe> _listed = [];
-    private readonly HeartbeatCoalescer _carrier;
-    private long _lists;
+    private readonly Dictionary<Address, LivenessProbe> _lastProbes = [];
+    private readonly HeartbeatCoalescer _coalescer;
+    private long _lastListId;
     private TimeSpan _tickedAt;
 
     public NodeLivenessActor(SmrSettings settings)
     {
         _settings = settings;
-        _carrier = new HeartbeatCoalescer(Context.System, Self);
+        _coalescer = new HeartbeatCoalescer(Context.System, Self);
 
         // Start at a random list id, so that a restarted node's lists are not mistaken for those of its earlier run.
-        _lists = RandomSource.For(Context.System, "vigil").NextLong() & (long.MaxValue >> 1);
+        _lastListId = RandomSource.For(Context.System, "vigil").NextLong() & (long.MaxValue >> 1);
     }
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -39,7 +39,7 @@ internal sealed class NodeLivenessActor : UntypedActor
 
     /// <summary>Returns the liveness actor of the given node.</summary>
     public static IActorRef At(ActorSystem system, Address node) =>
-        ((ExtendedActorSystem)system).Provider.ResolveActorRef((new RootActorPath(NodeAddress.Spell(node)) / "system" / GroupPaths.Vigil).ToSerializationFormat());
+        ((ExtendedActorSystem)system).Provider.ResolveActorRef((new RootActorPath(NodeAddress.Normalize(node)) / "system" / GroupPaths.NodeLiveness).ToSerializationFormat());
 
     protected override void PostStop() => _timers.CancelAll();
 
@@ -49,44 +49,44 @@ internal sealed class NodeLivenessActor : UntypedActor
     {
         switch (message)
         {
-            case SendBeat beat:
-                _carrier.Add(beat);
-                if (!_timers.IsTimerActive(Leave.Instance))
-                    _timers.StartSingleTimer(Leave.Instance, Leave.Instance, _settings.PulseInterval / LeavingsInInterval);
+            case SendHeartbeat beat:
+                _coalescer.Add(beat);
+                if (!_timers.IsTimerActive(FlushHeartbeats.Instance))
+                    _timers.StartSingleTimer(FlushHeartbeats.Instance, FlushHeartbeats.Instance, _settings.PulseInterval / FlushesPerInterval);
                 break;
             case HeartbeatBatch beats:
-                _carrier.Deliver(beats, Sender.Path.Address);
+                _coalescer.Deliver(beats, Sender.Path.Address);
                 break;
-            case Leave:
-                _carrier.Send();
+            case FlushHeartbeats:
+                _coalescer.Send();
                 break;
-            case RegisterReplica hosts:
-                _carrier.Host(hosts.Group, Sender);
+            case RegisterReplica register:
+                _coalescer.Register(register.Group, Sender);
                 break;
-            case LivenessProbe pulse:
-                Answer(pulse);
+            case LivenessProbe probe:
+                OnProbe(probe);
                 break;
-            case PulseAnswer answer when _nodes.TryGetValue(Sender.Path.Address, out var node):
-                Hear(node, answer);
+            case LivenessProbeResponse answer when _nodes.TryGetValue(Sender.Path.Address, out var node):
+                OnProbeResponse(node, answer);
                 break;
-            case PulseAnswer:
+            case LivenessProbeResponse:
                 // No local replica relies on that node any more.
                 break;
-            case WatchQuiescedLeader asleep:
-                End(asleep.Group);
-                Watch(asleep);
+            case WatchQuiescedLeader watch:
+                Unwatch(watch.Group);
+                Watch(watch);
                 break;
-            case UnwatchQuiescedLeader awake:
-                End(awake.Group);
+            case UnwatchQuiescedLeader unwatch:
+                Unwatch(unwatch.Group);
                 break;
-            case Leads leads:
-                _led[leads.Group] = leads.Term;
+            case LeadershipGained leads:
+                _ledTerms[leads.Group] = leads.Term;
                 break;
-            case LeadsNoMore former:
-                _led.Remove(former.Group);
+            case LeadershipEnded former:
+                _ledTerms.Remove(former.Group);
                 break;
             case Tick:
-                Ask();
+                ProbeNodes();
                 break;
             default:
                 Unhandled(message);
@@ -94,22 +94,22 @@ internal sealed class NodeLivenessActor : UntypedActor
         }
     }
 
-    private void Watch(WatchQuiescedLeader asleep)
+    private void Watch(WatchQuiescedLeader watch)
     {
-        if (!_nodes.TryGetValue(asleep.Leader, out var node))
-            _nodes[asleep.Leader] = node = new MonitoredNode(At(Context.System, asleep.Leader), Now);
-        node.Add(asleep, Sender, ++_lists);
+        if (!_nodes.TryGetValue(watch.Leader, out var node))
+            _nodes[watch.Leader] = node = new MonitoredNode(At(Context.System, watch.Leader), Now);
+        node.Add(watch, Sender, ++_lastListId);
         if (_timers.IsTimerActive(Tick.Instance))
             return;
         _tickedAt = Now;
         _timers.StartSingleTimer(Tick.Instance, Tick.Instance, _settings.PulseInterval);
     }
 
-    private void End(string group)
+    private void Unwatch(string group)
     {
         foreach (var (address, node) in _nodes)
         {
-            if (!node.Remove(group, ++_lists))
+            if (!node.Remove(group, ++_lastListId))
                 continue;
             if (node.IsEmpty)
                 _nodes.Remove(address);
@@ -117,7 +117,7 @@ internal sealed class NodeLivenessActor : UntypedActor
         }
     }
 
-    private void Ask()
+    private void ProbeNodes()
     {
         // If this process was itself paused, it could not receive replies, so the pause does not count against other nodes.
         var late = Now - _tickedAt - (2 * _settings.PulseInterval);
@@ -125,14 +125,14 @@ internal sealed class NodeLivenessActor : UntypedActor
         foreach (var (address, node) in _nodes.ToArray())
         {
             if (late > TimeSpan.Zero)
-                node.HeardAt += late;
-            if (Now - node.HeardAt < _settings.PulseTimeout)
+                node.LastReplyAt += late;
+            if (Now - node.LastReplyAt < _settings.PulseTimeout)
             {
-                node.Ask(Self);
+                node.Probe(Self);
                 continue;
             }
 
-            node.RouseAll(Self);
+            node.NotifyAllLeadersLost(Self);
             _nodes.Remove(address);
         }
 
@@ -140,34 +140,34 @@ internal sealed class NodeLivenessActor : UntypedActor
             _timers.StartSingleTimer(Tick.Instance, Tick.Instance, _settings.PulseInterval);
     }
 
-    private void Hear(MonitoredNode node, PulseAnswer answer)
+    private void OnProbeResponse(MonitoredNode node, LivenessProbeResponse answer)
     {
-        node.Hear(answer, Now);
-        if (answer.List != node.List)
+        node.OnResponse(answer, Now);
+        if (answer.ListId != node.ListId)
             return;
         foreach (var group in answer.Gone)
-            node.Rouse(group, Self);
+            node.NotifyLeaderLost(group, Self);
     }
 
-    private void Answer(LivenessProbe pulse)
+    private void OnProbe(LivenessProbe probe)
     {
-        var asker = Sender.Path.Address;
-        if (pulse.Groups.Count > 0)
-            _listed[asker] = pulse;
-        if (!_listed.TryGetValue(asker, out var listed) || listed.List != pulse.List)
+        var prober = Sender.Path.Address;
+        if (probe.Groups.Count > 0)
+            _lastProbes[prober] = probe;
+        if (!_lastProbes.TryGetValue(prober, out var listed) || listed.ListId != probe.ListId)
         {
-            Sender.Tell(new PulseAnswer(0, []), Self);
+            Sender.Tell(new LivenessProbeResponse(0, []), Self);
             return;
         }
 
         List<string>? gone = null;
         foreach (var (group, term) in listed.Groups)
         {
-            if (!_led.TryGetValue(group, out var present) || present != term)
+            if (!_ledTerms.TryGetValue(group, out var present) || present != term)
                 (gone ??= []).Add(group);
         }
 
-        Sender.Tell(new PulseAnswer(pulse.List, gone ?? []), Self);
+        Sender.Tell(new LivenessProbeResponse(probe.ListId, gone ?? []), Self);
     }
 
     private sealed record Tick : Runtime.ILocalMessage
@@ -175,8 +175,8 @@ internal sealed class NodeLivenessActor : UntypedActor
         public static Tick Instance { get; } = new();
     }
 
-    private sealed record Leave : Runtime.ILocalMessage
+    private sealed record FlushHeartbeats : Runtime.ILocalMessage
     {
-        public static Leave Instance { get; } = new();
+        public static FlushHeartbeats Instance { get; } = new();
     }
 }

@@ -9,8 +9,8 @@ internal sealed class NodeProcess : IAsyncDisposable
     private readonly Process _process;
 
     /// <param name="arguments">The program's arguments.</param>
-    /// <param name="heard">Called for every line of standard output.</param>
-    public NodeProcess(IEnumerable<string> arguments, Action<NodeProcess, string> heard)
+    /// <param name="onOutput">Called for every line of standard output.</param>
+    public NodeProcess(IEnumerable<string> arguments, Action<NodeProcess, string> onOutput)
     {
         _process = new Process
         {
@@ -23,7 +23,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         _process.OutputDataReceived += (_, line) =>
         {
             if (line.Data is not null)
-                heard(this, line.Data);
+                onOutput(this, line.Data);
         };
         _process.Start();
         _process.BeginOutputReadLine();
@@ -41,7 +41,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     public void Resume() => Signal("CONT");
 
     /// <summary>Writes a line to the standard input of the process.</summary>
-    public void Say(string line)
+    public void WriteLine(string line)
     {
         try
         {

@@ -19,7 +19,7 @@ internal static class NodeProgram
     public const string LockName = "lock";
 
     /// <summary>A short time to live, so that tests do not wait long after killing a holder.</summary>
-    public static readonly SessionOptions ShortLife = new() { TimeToLive = TimeSpan.FromSeconds(2) };
+    public static readonly SessionOptions ShortSession = new() { TimeToLive = TimeSpan.FromSeconds(2) };
 
     public static async Task Run(string[] arguments)
     {
@@ -35,13 +35,13 @@ internal static class NodeProgram
             SystemName, log.WithFallback(ConfigurationOf(ports[number], ports)).WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig));
         var coordination = Coordination.Get(system);
         using var answers = new StreamReader(Console.OpenStandardInput());
-        var storage = new DistantStorage(answers);
+        var storage = new ParentProcessStorage(answers);
 
         // One process locks as etcd's clients do, in the same wait queue as the others.
-        Func<Task<Holding?>> acquire = number == 0
-            ? new LockByHand(coordination, LockName, ShortLife).Acquire
-            : () => Holding.Of(coordination.Lock(LockName, ShortLife));
-        var client = new LockClient(coordination, acquire, storage, Say, new SeededRandom((ulong)Environment.ProcessId));
+        Func<Task<AcquiredLock?>> acquire = number == 0
+            ? new EtcdStyleLock(coordination, LockName, ShortSession).Acquire
+            : () => AcquiredLock.Of(coordination.Lock(LockName, ShortSession));
+        var client = new LockClient(coordination, acquire, storage, ReportHeld, new SeededRandom((ulong)Environment.ProcessId));
         try
         {
             await client.Run(() => storage.IsOver);
@@ -70,7 +70,7 @@ internal static class NodeProgram
         """);
 
     // All processes share this clock. Read it first: if the lock is held afterwards, it was also held at that time.
-    private static void Say(Holding holding)
+    private static void ReportHeld(AcquiredLock holding)
     {
         var now = Stopwatch.GetElapsedTime(0).Ticks;
         if (holding.IsHeld())

@@ -22,17 +22,17 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     public ProcessGroup()
     {
-        Referee = new LockReferee(Books);
+        LockMonitor = new ProcessLockMonitor(Records);
         for (var member = 0; member < Members; member++)
             Start(member);
         _system = ActorSystem.Create(NodeProgram.SystemName, NodeProgram.ConfigurationOf(_ports[Members], _ports.Take(Members)).WithFallback(SmrDefaults.Config));
         Coordination = Coordination.Get(_system);
         for (var i = 0UL; i < 4; i++)
-            _clients.Add(new ExchangeClient(Coordination, Books.Exchanges, Books.Chronicle, new SeededRandom(i)).Run(() => _isOver));
-        _clients.Add(new SessionClient(Coordination, NodeProgram.ShortLife, new SeededRandom(4)).Run(() => _isOver));
+            _clients.Add(new CellTransactionClient(Coordination, Records.Transactions, Records.Revisions, new SeededRandom(i)).Run(() => _isOver));
+        _clients.Add(new SessionClient(Coordination, NodeProgram.ShortSession, new SeededRandom(4)).Run(() => _isOver));
         foreach (var prefix in (string[])["", Cells.Prefix])
         {
-            var watcher = new Watcher(Coordination, Books.Chronicle, "the test", prefix);
+            var watcher = new Watcher(Coordination, Records.Revisions, "the test", prefix);
             _watchers.Add(watcher);
             _ = watcher.Run(from: 1);
         }
@@ -40,31 +40,31 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     public Coordination Coordination { get; }
 
-    public Books Books { get; } = new();
+    public RunRecords Records { get; } = new();
 
-    public LockReferee Referee { get; }
+    public ProcessLockMonitor LockMonitor { get; }
 
     public void Start(int member) => _processes[member] = new NodeProcess(
-        [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, $"n{member + 1}")], (process, line) => Referee.Hear($"n{member + 1}", process, line));
+        [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, $"n{member + 1}")], (process, line) => LockMonitor.OnOutput($"n{member + 1}", process, line));
 
     public Task Kill(int member) => _processes[member]!.Kill();
 
     /// <summary>Waits until more transactions have completed and the lock has changed hands.</summary>
-    public async Task Progress()
+    public async Task AwaitProgress()
     {
-        var (done, token) = (Books.Exchanges.Done, Referee.Token);
-        await Patience.Until("transactions are done", () => Books.Exchanges.Done > done + 20, TimeSpan.FromMinutes(1));
-        await Patience.Until("the lock changes hands", () => Referee.Token > token, TimeSpan.FromMinutes(1));
+        var (done, token) = (Records.Transactions.Done, LockMonitor.Token);
+        await Polling.Until("transactions are done", () => Records.Transactions.Done > done + 20, TimeSpan.FromMinutes(1));
+        await Polling.Until("the lock changes hands", () => LockMonitor.Token > token, TimeSpan.FromMinutes(1));
     }
 
     /// <summary>Stops the clients and verifies all their results.</summary>
-    public async Task Judge()
+    public async Task Verify()
     {
-        _isOver = Referee.IsOver = true;
+        _isOver = LockMonitor.IsOver = true;
         await Task.WhenAll(_clients);
-        var last = await Books.Close(Coordination, _watchers);
-        Books.Judge(last);
-        Assert.Empty(Referee.Complaints);
+        var last = await Records.Close(Coordination, _watchers);
+        Records.Verify(last);
+        Assert.Empty(LockMonitor.Violations);
     }
 
     public async ValueTask DisposeAsync()

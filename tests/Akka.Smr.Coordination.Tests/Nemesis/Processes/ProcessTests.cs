@@ -10,25 +10,25 @@ public sealed class ProcessTests
 {
     [Fact]
     [Hazard(77)]
-    public async Task Transactions_locks_sessions_and_watches_keep_their_promises_while_processes_are_killed_and_stopped()
+    public async Task Invariants_hold_while_processes_are_killed_and_paused()
     {
         await using var group = new ProcessGroup();
-        await group.Progress();
+        await group.AwaitProgress();
         for (var member = 0; member < ProcessGroup.Members; member++)
         {
             await group.Kill(member);
-            await group.Progress();
+            await group.AwaitProgress();
             group.Start(member);
-            await group.Progress();
+            await group.AwaitProgress();
 
             // Pause the holder until another process has the lock. Its write must then be rejected.
-            var refused = group.Referee.Refused;
-            var (process, token) = await group.Referee.PauseHolder().WaitAsync(TimeSpan.FromMinutes(1));
-            await Patience.Until("another one has the lock", () => group.Referee.Token > token, TimeSpan.FromMinutes(1));
+            var refused = group.LockMonitor.Refused;
+            var (process, token) = await group.LockMonitor.PauseHolder().WaitAsync(TimeSpan.FromMinutes(1));
+            await Polling.Until("another one has the lock", () => group.LockMonitor.Token > token, TimeSpan.FromMinutes(1));
             process.Resume();
-            await Patience.Until("the storage refuses who was stopped", () => group.Referee.Refused > refused, TimeSpan.FromMinutes(1));
+            await Polling.Until("the storage refuses who was stopped", () => group.LockMonitor.Refused > refused, TimeSpan.FromMinutes(1));
         }
 
-        await group.Judge();
+        await group.Verify();
     }
 }

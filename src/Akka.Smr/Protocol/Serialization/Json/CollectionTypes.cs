@@ -24,7 +24,7 @@ internal static class CollectionTypes
         [typeof(IImmutableDictionary<,>)] = typeof(ImmutableDictionary<,>),
     };
 
-    private static readonly Dictionary<Type, string> Makers = new()
+    private static readonly Dictionary<Type, string> Factories = new()
     {
         [typeof(ImmutableDictionary<,>)] = nameof(ImmutablePairs),
         [typeof(ImmutableSortedDictionary<,>)] = nameof(SortedPairs),
@@ -37,14 +37,14 @@ internal static class CollectionTypes
     };
 
     /// <summary>Returns the concrete type to create for a declared type.</summary>
-    public static Type Made(Type declared) =>
+    public static Type ConcreteType(Type declared) =>
         declared.IsInterface && DefinitionOf(declared) is { } definition && OfInterfaces.TryGetValue(definition, out var made)
             ? made.MakeGenericType(declared.GetGenericArguments())
             : declared;
 
     /// <summary>Returns a function that builds the collection from its items; null if the type needs no special handling.</summary>
-    public static Func<object, object>? MakerOf(Type type) =>
-        DefinitionOf(type) is { } definition && Makers.TryGetValue(definition, out var maker)
+    public static Func<object, object>? FactoryOf(Type type) =>
+        DefinitionOf(type) is { } definition && Factories.TryGetValue(definition, out var maker)
             ? typeof(CollectionTypes).GetMethod(maker, BindingFlags.Static | BindingFlags.NonPublic)!
                 .MakeGenericMethod(type.GetGenericArguments()).CreateDelegate<Func<object, object>>()
             : null;
@@ -54,7 +54,7 @@ internal static class CollectionTypes
     /// later objects.
     /// </summary>
     public static bool IsFilledAfterwards(Type type) =>
-        type.IsClass && !type.IsArray && MakerOf(type) is null && type.GetConstructor([]) is not null
+        type.IsClass && !type.IsArray && FactoryOf(type) is null && type.GetConstructor([]) is not null
         && ItemsOf(type).Any(item => typeof(ICollection<>).MakeGenericType(item).IsAssignableFrom(type));
 
     /// <summary>Returns the entry type of a dictionary; null for any other type.</summary>
@@ -67,11 +67,11 @@ internal static class CollectionTypes
     /// </summary>
     public static Type Portable(Type type)
     {
-        if (type.IsArray || type == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(type) || IsMakable(type))
+        if (type.IsArray || type == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(type) || IsConstructible(type))
             return type;
         for (var ancestor = type.BaseType; ancestor is not null; ancestor = ancestor.BaseType)
         {
-            if (DefinitionOf(ancestor) is { } definition && Makers.ContainsKey(definition))
+            if (DefinitionOf(ancestor) is { } definition && Factories.ContainsKey(definition))
                 return ancestor;
         }
 
@@ -84,8 +84,8 @@ internal static class CollectionTypes
         return Implements(type, typeof(IGrouping<,>)) || Implements(type, typeof(ILookup<,>)) ? type : item.MakeArrayType();
     }
 
-    private static bool IsMakable(Type type) =>
-        (DefinitionOf(type) is { } definition && (Makers.ContainsKey(definition) || definition.Namespace == typeof(ImmutableArray).Namespace))
+    private static bool IsConstructible(Type type) =>
+        (DefinitionOf(type) is { } definition && (Factories.ContainsKey(definition) || definition.Namespace == typeof(ImmutableArray).Namespace))
         || type.GetConstructor(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, []) is not null
         || type.IsValueType
         || (type.IsVisible && type.GetConstructors().Any(constructor => constructor.GetParameters() is [var only] && ItemsOf(only.ParameterType).Any()));

@@ -14,13 +14,13 @@ internal sealed class LegacyJsonWriter
     private readonly JsonSerializerSettings _settings;
     private readonly UserTypeNames _names;
 
-    /// <param name="akkas">The settings of a private instance of Akka.NET's serializer.</param>
-    public LegacyJsonWriter(JsonSerializerSettings akkas)
+    /// <param name="akkaDefaults">The settings of a private instance of Akka.NET's serializer.</param>
+    public LegacyJsonWriter(JsonSerializerSettings akkaDefaults)
     {
-        _names = new UserTypeNames(akkas.SerializationBinder);
-        _settings = new JsonSerializerSettings(akkas) { SerializationBinder = _names, ContractResolver = new Contracts(akkas.ContractResolver!) };
-        if (!akkas.Converters.Any(converter => converter.CanConvert(typeof(DateTime))))
-            _settings.Converters.Insert(0, new LocalTime.Guard());
+        _names = new UserTypeNames(akkaDefaults.SerializationBinder);
+        _settings = new JsonSerializerSettings(akkaDefaults) { SerializationBinder = _names, ContractResolver = new Contracts(akkaDefaults.ContractResolver!) };
+        if (!akkaDefaults.Converters.Any(converter => converter.CanConvert(typeof(DateTime))))
+            _settings.Converters.Insert(0, new LocalTime.RequestDateConverter());
     }
 
     /// <summary>Produces the same JSON as Akka's serializer with these settings, without overflowing the stack.</summary>
@@ -54,11 +54,11 @@ internal sealed class LegacyJsonWriter
     /// Akka.NET's contracts, except that dictionaries that only a constructor can fill get no reference id, because it would make them
     /// unreadable.
     /// </summary>
-    private sealed class Contracts(IContractResolver akkas) : IContractResolver
+    private sealed class Contracts(IContractResolver akkaDefaults) : IContractResolver
     {
         public JsonContract ResolveContract(Type type)
         {
-            var contract = akkas.ResolveContract(type);
+            var contract = akkaDefaults.ResolveContract(type);
             if (contract is JsonDictionaryContract { DefaultCreator: null, IsReference: null })
                 contract.IsReference = false;
             return contract;

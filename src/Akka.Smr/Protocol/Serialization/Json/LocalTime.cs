@@ -10,7 +10,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// </summary>
 internal static class LocalTime
 {
-    private const string Form = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
+    private const string Format = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
     private const char Utc = 'Z';
     private const char Local = 'L';
 
@@ -18,7 +18,7 @@ internal static class LocalTime
     /// Converts a local time for a request to an unspecified time with the same clock reading, which every member sees regardless of its
     /// time zone.
     /// </summary>
-    public static DateTime ForAll(DateTime time) => time.Kind == DateTimeKind.Local ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified) : time;
+    public static DateTime WithoutLocalZone(DateTime time) => time.Kind == DateTimeKind.Local ? DateTime.SpecifyKind(time, DateTimeKind.Unspecified) : time;
 
     public static string Write(DateTime time) => time.Kind switch
     {
@@ -34,18 +34,18 @@ internal static class LocalTime
         var hour => Parsed(hour),
     };
 
-    private static string Text(DateTime time) => time.ToString(Form, CultureInfo.InvariantCulture);
+    private static string Text(DateTime time) => time.ToString(Format, CultureInfo.InvariantCulture);
 
-    private static DateTime Parsed(ReadOnlySpan<char> text) => DateTime.ParseExact(text, Form, CultureInfo.InvariantCulture);
+    private static DateTime Parsed(ReadOnlySpan<char> text) => DateTime.ParseExact(text, Format, CultureInfo.InvariantCulture);
 
-    /// <summary>Applies <see cref="ForAll"/> to dates written in Akka.NET's JSON format, and changes nothing else.</summary>
-    public sealed class Guard : JsonConverter
+    /// <summary>Applies <see cref="WithoutLocalZone"/> to dates written in Akka.NET's JSON format, and changes nothing else.</summary>
+    public sealed class RequestDateConverter : JsonConverter
     {
         public override bool CanRead => false;
 
         public override bool CanConvert(Type objectType) => objectType == typeof(DateTime) || objectType == typeof(DateTime?);
 
-        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => writer.WriteValue(ForAll((DateTime)value!));
+        public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => writer.WriteValue(WithoutLocalZone((DateTime)value!));
 
         public override object ReadJson(JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
             throw new NotSupportedException();

@@ -24,7 +24,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
         [typeof(DateOnly)] = Of<DateOnly>("O"),
         [typeof(TimeOnly)] = Of<TimeOnly>("O"),
         [typeof(DateTimeOffset)] = new(
-            value => ((DateTimeOffset)value).ToString(OffsetForm, Invariant), text => DateTimeOffset.ParseExact(text, OffsetForm, Invariant)),
+            value => ((DateTimeOffset)value).ToString(OffsetFormat, Invariant), text => DateTimeOffset.ParseExact(text, OffsetFormat, Invariant)),
         [typeof(DateTime)] = new(value => LocalTime.Write((DateTime)value), text => LocalTime.Read(text)),
         [typeof(TimeZoneInfo)] = new(value => ((TimeZoneInfo)value).ToSerializedString(), TimeZoneInfo.FromSerializedString),
 
@@ -34,7 +34,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
             ActorPath.Parse),
     };
 
-    private const string OffsetForm = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
+    private const string OffsetFormat = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
 
     private readonly Func<object, string> _write;
     private readonly Func<string, object> _read;
@@ -56,7 +56,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
     public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer)
     {
         if (value is DateTime time && writer is PayloadWriter { Use: PayloadUse.Request })
-            value = LocalTime.ForAll(time);
+            value = LocalTime.WithoutLocalZone(time);
         writer.WriteValue(_write(value!));
     }
 
@@ -67,7 +67,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
         var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
     };
 
-    private static LosslessScalarConverter Of<T>(string? form = null)
+    private static LosslessScalarConverter Of<T>(string? format = null)
         where T : IFormattable, IParsable<T> =>
-        new(value => ((T)value).ToString(form, Invariant), text => T.Parse(text, Invariant));
+        new(value => ((T)value).ToString(format, Invariant), text => T.Parse(text, Invariant));
 }

@@ -7,10 +7,10 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// Writes a dictionary entry as <c>[key, value]</c>. As JSON property names, keys would have to be strings, and a user-chosen key could be
 /// mistaken for type metadata.
 /// </summary>
-internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open) : JsonConverter
+internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter polymorphic) : JsonConverter
 {
-    private static readonly bool IsKeyOpen = PolymorphicValueConverter.Is(typeof(TKey));
-    private static readonly bool IsValueOpen = PolymorphicValueConverter.Is(typeof(TValue));
+    private static readonly bool IsKeyPolymorphic = PolymorphicValueConverter.AppliesTo(typeof(TKey));
+    private static readonly bool IsValuePolymorphic = PolymorphicValueConverter.AppliesTo(typeof(TValue));
 
     public override bool CanConvert(Type objectType) => objectType == typeof(KeyValuePair<TKey, TValue>);
 
@@ -18,8 +18,8 @@ internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open
     {
         var (key, content) = (KeyValuePair<TKey, TValue>)value!;
         writer.WriteStartArray();
-        Write(writer, key, IsKeyOpen, serializer);
-        Write(writer, content, IsValueOpen, serializer);
+        Write(writer, key, IsKeyPolymorphic, serializer);
+        Write(writer, content, IsValuePolymorphic, serializer);
         writer.WriteEndArray();
     }
 
@@ -27,25 +27,25 @@ internal sealed class PairConverter<TKey, TValue>(PolymorphicValueConverter open
     {
         if (reader.TokenType != JsonToken.StartArray)
             throw new SerializationException($"Expected a key and a value at {reader.Path}, but found {reader.TokenType}.");
-        var key = Read<TKey>(reader, IsKeyOpen, serializer);
-        var content = Read<TValue>(reader, IsValueOpen, serializer);
+        var key = Read<TKey>(reader, IsKeyPolymorphic, serializer);
+        var content = Read<TValue>(reader, IsValuePolymorphic, serializer);
         return reader.Read() && reader.TokenType == JsonToken.EndArray
             ? new KeyValuePair<TKey, TValue>(key!, content!)
             : throw new SerializationException($"Unexpected content after the key and the value at {reader.Path}.");
     }
 
-    private static void Write<T>(JsonWriter writer, T part, bool isOpen, JsonSerializer serializer)
+    private static void Write<T>(JsonWriter writer, T part, bool isPolymorphic, JsonSerializer serializer)
     {
-        if (isOpen || part is string or null)
+        if (isPolymorphic || part is string or null)
             PolymorphicValueConverter.Write(writer, part, serializer);
         else
             serializer.Serialize(writer, part, typeof(T));
     }
 
-    private T? Read<T>(JsonReader reader, bool isOpen, JsonSerializer serializer)
+    private T? Read<T>(JsonReader reader, bool isPolymorphic, JsonSerializer serializer)
     {
         if (!reader.Read())
             throw new SerializationException("The payload ends too early.");
-        return isOpen ? (T?)open.Read(reader, serializer) : serializer.Deserialize<T>(reader);
+        return isPolymorphic ? (T?)polymorphic.Read(reader, serializer) : serializer.Deserialize<T>(reader);
     }
 }

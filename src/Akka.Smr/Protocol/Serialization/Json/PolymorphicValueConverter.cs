@@ -17,10 +17,10 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
     private static readonly Type[] Plain = [typeof(string), typeof(int), typeof(double), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DayOfWeek)];
 
     /// <summary>Returns true if a member of this declared type can hold a scalar value.</summary>
-    public static bool Is(Type declared) =>
+    public static bool AppliesTo(Type declared) =>
         declared == typeof(object) || ((declared.IsInterface || declared.IsAbstract) && Plain.Any(declared.IsAssignableFrom));
 
-    public override bool CanConvert(Type objectType) => Is(objectType);
+    public override bool CanConvert(Type objectType) => AppliesTo(objectType);
 
     public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) => Write(writer, value, serializer);
 

@@ -11,12 +11,12 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <param name="isGraph">If true, an object that is referenced twice is written once and read back as one instance.</param>
 internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<JsonConverter> converters, bool isGraph) : DefaultContractResolver
 {
-    private readonly PolymorphicValueConverter _open = new(system);
+    private readonly PolymorphicValueConverter _polymorphic = new(system);
     private readonly SurrogateConverter _surrogates = new(system);
 
     protected override JsonContract CreateContract(Type objectType)
     {
-        var contract = base.CreateContract(CollectionTypes.Made(objectType));
+        var contract = base.CreateContract(CollectionTypes.ConcreteType(objectType));
         if (contract is JsonDictionaryContract && CollectionTypes.ItemOfPairs(contract.CreatedType) is not null)
             contract = CreateArrayContract(contract.CreatedType);
         return contract;
@@ -25,9 +25,9 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
     protected override JsonArrayContract CreateArrayContract(Type objectType)
     {
         var contract = base.CreateArrayContract(objectType);
-        if (contract.CollectionItemType is { } item && PolymorphicValueConverter.Is(item))
-            contract.ItemConverter = _open;
-        if (CollectionTypes.MakerOf(objectType) is { } make)
+        if (contract.CollectionItemType is { } item && PolymorphicValueConverter.AppliesTo(item))
+            contract.ItemConverter = _polymorphic;
+        if (CollectionTypes.FactoryOf(objectType) is { } make)
         {
             contract.OverrideCreator = items => make(items[0]!);
             contract.HasParameterizedCreator = true;
@@ -57,8 +57,8 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
         var property = base.CreateProperty(member, memberSerialization);
-        if (PolymorphicValueConverter.Is(property.PropertyType!))
-            property.Converter ??= _open;
+        if (PolymorphicValueConverter.AppliesTo(property.PropertyType!))
+            property.Converter ??= _polymorphic;
         if (property.Writable)
             return property;
 
@@ -66,7 +66,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
         {
             property.Writable = true;
         }
-        else if (FieldValue.Behind(member) is { } field)
+        else if (FieldValue.BackingFieldOf(member) is { } field)
         {
             property.ValueProvider = new FieldValue(field);
             property.Writable = true;
@@ -90,7 +90,7 @@ internal sealed class UserContracts(ExtendedActorSystem system, IReadOnlyList<Js
         if (_surrogates.CanConvert(objectType))
             return _surrogates;
         return objectType.IsGenericType && objectType.GetGenericTypeDefinition() == typeof(KeyValuePair<,>)
-            ? (JsonConverter)Activator.CreateInstance(typeof(PairConverter<,>).MakeGenericType(objectType.GetGenericArguments()), _open)!
+            ? (JsonConverter)Activator.CreateInstance(typeof(PairConverter<,>).MakeGenericType(objectType.GetGenericArguments()), _polymorphic)!
             : null;
     }
 

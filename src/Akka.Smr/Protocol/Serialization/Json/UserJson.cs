@@ -27,13 +27,13 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 internal sealed class UserJson
 {
     /// <summary>The maximum nesting depth. Deeper nesting could overflow a reader's stack.</summary>
-    public const int MostDepth = 128;
+    public const int MaxNestingDepth = 128;
 
     // A thread reuses its writer's buffer unless it has grown beyond this size.
-    private const int MostSpareCharacters = 64 * 1024;
+    private const int MaxSpareCharacters = 64 * 1024;
 
     private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, UserJson> OfSystems = [];
-    private static readonly JsonSerializerSettings AsWritten = new() { DateParseHandling = DateParseHandling.None, MaxDepth = MostDepth };
+    private static readonly JsonSerializerSettings AsWritten = new() { DateParseHandling = DateParseHandling.None, MaxDepth = MaxNestingDepth };
 
     // The types that Akka.NET's JSON serializer writes as a string, and reads as a string or a date.
     private static readonly HashSet<Type> TypesAsText =
@@ -45,7 +45,7 @@ internal sealed class UserJson
     [ThreadStatic]
     private static StringBuilder? _spare;
 
-    private readonly LegacyJsonWriter _first;
+    private readonly LegacyJsonWriter _legacyWriter;
     private readonly NewtonSoftJsonSerializer _restrictedAkka;
     private readonly IReadOnlyList<string>? _allowedNames;
     private readonly PolymorphicValueConverter _root;
@@ -57,7 +57,7 @@ internal sealed class UserJson
         // Created in the same way as the actor system's own serializer, so that the user's settings for that one apply here.
         var akka = CreateAkkaSerializer(system);
         var converters = akka.Settings.Converters.Where(converter => converter.GetType().DeclaringType != typeof(NewtonSoftJsonSerializer)).ToArray();
-        _first = new LegacyJsonWriter(akka.Settings);
+        _legacyWriter = new LegacyJsonWriter(akka.Settings);
         _root = new PolymorphicValueConverter(system);
         _trees = JsonSerializer.Create(Settings(akka.Settings, new UserContracts(system, converters, isGraph: false)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
@@ -78,32 +78,32 @@ internal sealed class UserJson
         OfSystems.TryGetValue(serialization, out var known) ? known : OfSystems.GetValue(serialization, static of => new UserJson(of.System));
 
     /// <summary>
-    /// Writes an object after <paramref name="room"/> unused bytes and the byte <paramref name="first"/>. For an unsupported value, throws
+    /// Writes an object after <paramref name="reservedBytes"/> unused bytes and the byte <paramref name="formatByte"/>. For an unsupported value, throws
     /// an exception with its path in the object.
     /// </summary>
-    public byte[] Write(object value, PayloadUse use, byte first, int room = 0)
+    public byte[] Write(object value, PayloadUse use, byte formatByte, int reservedBytes = 0)
     {
         if (use == PayloadUse.State)
-            return WriteGraph(value, use, first, room);
+            return WriteGraph(value, use, formatByte, reservedBytes);
         try
         {
-            return Write(_trees, value, use, first, room);
+            return Write(_trees, value, use, formatByte, reservedBytes);
         }
         catch (JsonSerializationException)
         {
             // The object may contain a cycle, which the tree serializer rejects. That is the same on every replica.
-            return WriteGraph(value, use, first, room);
+            return WriteGraph(value, use, formatByte, reservedBytes);
         }
     }
 
     /// <summary>Writes a request for members that read only Akka.NET's JSON format.</summary>
-    public byte[] WriteInFirstForm(object request, bool limitDepth) => _first.Write(request, limitDepth);
+    public byte[] WriteLegacy(object request, bool limitDepth) => _legacyWriter.Write(request, limitDepth);
 
     /// <summary>
     /// Reads Akka's own JSON with a binder that enforces <see cref="AllowedTypes"/>. A manifest would bypass it, so none is
     /// used.
     /// </summary>
-    public object? ReadFirstFormRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
+    public object? ReadLegacyRestricted(byte[] json) => _restrictedAkka.FromBinary(json, null);
 
     /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
     public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
@@ -114,7 +114,7 @@ internal sealed class UserJson
     {
         using var reader = new JsonTextReader(new StringReader(Encoding.UTF8.GetString(json)));
         reader.DateParseHandling = DateParseHandling.None;
-        reader.MaxDepth = MostDepth;
+        reader.MaxDepth = MaxNestingDepth;
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
         var value = _root.Read(reader, _trees);
@@ -150,9 +150,9 @@ internal sealed class UserJson
     }
 
     // A serializer keeps numbering the objects that it has seen, so each graph needs a new one.
-    private byte[] WriteGraph(object value, PayloadUse use, byte first, int room) => Write(JsonSerializer.Create(_graphs), value, use, first, room);
+    private byte[] WriteGraph(object value, PayloadUse use, byte formatByte, int reservedBytes) => Write(JsonSerializer.Create(_graphs), value, use, formatByte, reservedBytes);
 
-    private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte first, int room)
+    private static byte[] Write(JsonSerializer serializer, object value, PayloadUse use, byte formatByte, int reservedBytes)
     {
         var text = _spare ?? new StringBuilder(1024);
         _spare = null;
@@ -160,21 +160,21 @@ internal sealed class UserJson
         {
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
                 PolymorphicValueConverter.Write(writer, value, serializer);
-            return Bytes(text, first, room);
+            return Bytes(text, formatByte, reservedBytes);
         }
         finally
         {
-            if (text.Capacity <= MostSpareCharacters)
+            if (text.Capacity <= MaxSpareCharacters)
                 _spare = text.Clear();
         }
     }
 
-    private static byte[] Bytes(StringBuilder text, byte first, int room)
+    private static byte[] Bytes(StringBuilder text, byte formatByte, int reservedBytes)
     {
         var json = text.ToString();
-        var bytes = new byte[room + 1 + Encoding.UTF8.GetByteCount(json)];
-        bytes[room] = first;
-        Encoding.UTF8.GetBytes(json, bytes.AsSpan(room + 1));
+        var bytes = new byte[reservedBytes + 1 + Encoding.UTF8.GetByteCount(json)];
+        bytes[reservedBytes] = formatByte;
+        Encoding.UTF8.GetBytes(json, bytes.AsSpan(reservedBytes + 1));
         return bytes;
     }
 
@@ -190,7 +190,7 @@ internal sealed class UserJson
         NullValueHandling = NullValueHandling.Include,
         DefaultValueHandling = DefaultValueHandling.Include,
         ReferenceLoopHandling = ReferenceLoopHandling.Error,
-        MaxDepth = MostDepth,
+        MaxDepth = MaxNestingDepth,
 
         // Records have value equality, but only the same instance forms a reference loop.
         EqualityComparer = ReferenceEqualityComparer.Instance,

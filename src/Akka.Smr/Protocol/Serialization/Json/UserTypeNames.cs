@@ -12,7 +12,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISerializationBinder
 {
     // Hostile messages can construct any number of types, so the cache is bounded.
-    private const int MostRemembered = 4096;
+    private const int MaxCachedNames = 4096;
 
     private static readonly Dictionary<string, Type> Short = new(StringComparer.Ordinal)
     {
@@ -49,7 +49,7 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
             return name;
         _binder.BindToName(CollectionTypes.Portable(type), out var assembly, out var typeName);
         name = Details().Replace(assembly is null ? typeName ?? "" : $"{typeName}, {assembly}", "");
-        if (_names.Count < MostRemembered)
+        if (_names.Count < MaxCachedNames)
             _names.TryAdd(type, name);
         return name;
     }

@@ -1,4 +1,0 @@
-namespace Akka.Smr.Aggregates.Model;
-
-/// <summary>The position of an event in a shard's feed.</summary>
-internal readonly record struct FeedPlace(int Shard, long Offset);

@@ -1,0 +1,14 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Clients;
+
+namespace Akka.Smr.Aggregates.Regions;
+
+/// <summary>A message to a shard's proxy for one of the shard's aggregates.</summary>
+/// <param name="Id">The aggregate's id.</param>
+/// <param name="Message">The user's message.</param>
+internal sealed record AggregateMessage(string Id, object Message) : IEntityMessage, INoSerializationVerificationNeeded
+{
+    /// <inheritdoc />
+    public object For(MessageKind kind) => kind == MessageKind.Query ? new AggregateQuery(Id, Message) : new AggregateCommand(Id, Message);
+}

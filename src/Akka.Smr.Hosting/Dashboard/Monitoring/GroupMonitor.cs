@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Smr.Hosting.Dashboard.Monitoring;
+
+/// <summary>Combines the status reports of a group's members into one view.</summary>
+internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupStatistics traffic, EventLog events, TimeProvider time)
+{
+    private readonly StatusPoller _local = new(() => client.Status(), time);
+    private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
+
+    // The member list comes from the most up-to-date report. A node that was removed long ago would list members that are gone.
+    private volatile GroupStatus? _mostCurrent;
+
+    public SmrClient Client => client;
+
+    /// <summary>Summarizes the group from this node's status, without polling the other members.</summary>
+    public async Task<GroupSummary> Summarize()
+    {
+        await _local.Poll().ConfigureAwait(false);
+        var status = _local.IsResponding ? _local.LastStatus : null;
+        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, status is { Leader: not null, IsHealthy: true });
+    }
+
+    /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
+    public async Task<GroupView> Poll()
+    {
+        if (_mostCurrent is null)
+            await _local.Poll().ConfigureAwait(false);
+        await Task.WhenAll((_mostCurrent ?? _local.LastStatus)?.Members.Select(member => PollerOf(member).Poll()).Append(_local.Poll()) ?? []).ConfigureAwait(false);
+
+        var reported = _members.Values.Append(_local).Select(each => (Status: each.LastStatus, each.IsResponding)).Where(each => each.Status is not null).ToArray();
+        var mostCurrent = reported.OrderByDescending(each => each.Answers).ThenByDescending(each => each.Status!.Term).ThenByDescending(each => each.Status!.Role == "Leader")
+            .ThenByDescending(each => each.Status!.LastLogIndex).FirstOrDefault().Status;
+        _mostCurrent = mostCurrent is { Members.Count: > 0 } ? mostCurrent : _mostCurrent;
+        var known = _mostCurrent ?? mostCurrent;
+        foreach (var address in _members.Keys.Except(known?.Members.Select(member => member.Address) ?? []))
+            _members.TryRemove(address, out _);
+
+        var commit = reported.Select(each => each.Status!.CommitIndex).DefaultIfEmpty().Max();
+        var members = known?.Members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => Report(member, known, commit)).ToArray() ?? [];
+        return new GroupView(
+            group.Name,
+            group.Node,
+            reported.Where(each => each.Answers).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(status => status.Leader is not null)?.Leader,
+            reported.Select(each => each.Status!.Term).DefaultIfEmpty().Max(),
+            commit,
+            Quorum.MayFail(members),
+            members,
+            LeaseView.Of(known?.Lease),
+            SessionsView.Of(known?.Sessions),
+            traffic.Read(),
+            events.Of(group.Name));
+    }
+
+    private StatusPoller PollerOf(GroupMember member) =>
+        _members.GetOrAdd(member.Address, static (_, asked) => new StatusPoller(() => asked.client.StatusOf(asked.member), asked.time), (client, member, time));
+
+    private MemberReport Report(GroupMember member, GroupStatus known, long commit)
+    {
+        var asked = PollerOf(member);
+        var reported = asked.LastStatus;
+        var intended = known.IntendedMembers.FirstOrDefault(other => other.Name == member.Name)?.Kind ?? (known.IntendedMembers.Count > 0 ? "removed" : member.Kind);
+        return new MemberReport(
+            member.Name,
+            NodeAddress.Shorten(member.Address),
+            member.Kind,
+            member.Priority,
+            intended == member.Kind ? null : intended,
+            asked.IsResponding,
+            asked.IsResponding ? null : (long?)asked.SilentFor?.TotalMilliseconds,
+            reported is null ? null : Math.Max(0, commit - reported.AppliedIndex),
+            reported is null ? null : ReplicaView.Of(reported));
+    }
+}

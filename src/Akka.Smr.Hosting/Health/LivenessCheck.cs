@@ -1,0 +1,35 @@
+using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Smr.Hosting.Health;
+
+/// <summary>
+/// The liveness check. It fails only if restarting the process would help: the actor system has terminated or was quarantined by another
+/// node. A recovering replica is alive however long it takes, and so is one with a fault that a restart cannot fix.
+/// </summary>
+internal sealed class LivenessCheck(string group) : IAkkaHealthCheck
+{
+    /// <summary>Creates the check's registration.</summary>
+    public static AkkaHealthCheckRegistration For(string group) =>
+        new($"akka.smr.{group}.live", new LivenessCheck(group), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
+
+    /// <inheritdoc />
+    public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var system = context.ActorSystem;
+        if (system.WhenTerminated.IsCompleted)
+            return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
+        if (!system.TryGetExtension<Smr>(out var smr) || !smr.HasReplica(group))
+            return HealthCheckResult.Healthy($"No replica of {group} runs on this node.");
+
+        // A replica that is too busy to reply at once is still alive.
+        var status = await ReplicaStatusProbe.Ask(system, group, system.OwnAddress(), cancellationToken).ConfigureAwait(false);
+        return status switch
+        {
+            null => HealthCheckResult.Healthy($"The replica of {group} is busy."),
+            { FaultKind: ReplicaFault.Quarantined } => new HealthCheckResult(context.Registration.FailureStatus, status.Fault),
+            { Fault: { } fault } => HealthCheckResult.Degraded($"{status.Role}: {fault}"),
+            _ => HealthCheckResult.Healthy($"{status.Node} is {status.Role}."),
+        };
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.Aggregates.Tests.Examples;
+using Akka.Smr.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests;
+
+/// <summary>Imports events into an aggregate whose event handlers start timers and effects.</summary>
+[Collection(nameof(OneSystem))]
+public sealed class EventImportTests(OneSystem one)
+{
+    private static readonly ImportEvents Past = new(0, [new ImportedEvent(new Counted(1), 1)]) { IsComplete = true };
+
+    [Fact]
+    public void Imported_events_start_no_timers_or_effects_but_new_events_do()
+    {
+        var shard = one.Shard<Eager>();
+
+        Assert.Equal(1L, shard.Run(new AggregateCommand("a", Past)).Reply);
+        Assert.False(shard.Agenda.HasPendingWork);
+
+        Assert.Equal(3, shard.Run(new AggregateCommand("a", new Count(2))).Reply);
+        Assert.Equal((1, 1), (shard.Agenda.Timers.Count, shard.Agenda.Effects.Count));
+    }
+
+    [Fact]
+    public void Events_passed_to_Given_start_no_effects()
+    {
+        var test = AggregateTest.Of<Eager>(system: one.System).Given(new Counted(1));
+
+        Assert.Equal(new CountV1(1), test.State<CountV1>());
+        Assert.Empty(test.Calls);
+    }
+
+    [Fact]
+    public void Import_logged_by_an_older_version_still_starts_effects_and_the_aggregate_survives()
+    {
+        var shard = one.Shard<Eager>(awake: 0);
+        shard.Run(new AggregateCommand("a", Past with { StartsScheduledWork = true }));
+
+        shard.Answer(call => new AggregateEffectResult(call.Id, new EffectGivenUp(call.Message, ""), call.CreatedAtIndex));
+
+        Assert.Equal(3, shard.Run(new AggregateCommand("a", new Count(2))).Reply);
+    }
+
+    internal sealed class Eager : Aggregate<CountV1>
+    {
+        public Eager()
+        {
+            Command<Count>((_, c) => Persist(new Counted(c.By)).Reply(state => state.Sum));
+            Command<EffectGivenUp>((_, _) => Reply(null));
+            Event<Counted>((state, e) =>
+            {
+                Timers.Cancel("again");
+                Timers.StartSingleTimer("again", new Count(1), TimeSpan.FromMinutes(1));
+                Effects.Run(new GetCount());
+                return new CountV1(state.Sum + e.By);
+            });
+        }
+    }
+}

@@ -1,0 +1,224 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Smr.Raft.Tests;
+using Microsoft.Data.Sqlite;
+using Xunit;
+
+namespace Akka.Smr.Cluster.Tests.Processes;
+
+/// <summary>Tests how a node's process exits: cleanly on request, and otherwise with an exit code that identifies the cause.</summary>
+[Collection(TestCollections.IdleProcesses)]
+public sealed class ExitCodeTests
+{
+    private const int PageBytes = 4096;
+    private const string Remedy = "Restart the node with an empty folder as a new member";
+    private const string LastRecord = "SELECT MAX(sequence_number) FROM journal";
+    private const string HighWaterMark = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id LIKE '%:mark'";
+
+    private static readonly string[] JournalCorruptions =
+    [
+        $"DELETE FROM journal WHERE sequence_number = ({LastRecord}) / 2",
+        $"DELETE FROM journal WHERE sequence_number > ({LastRecord}) / 2",
+        $"UPDATE journal SET message = zeroblob(length(message)) WHERE sequence_number = ({LastRecord}) / 2",
+    ];
+
+    private const string FirstPiece = "(SELECT MIN(sequence_number) FROM snapshot WHERE persistence_id LIKE '%-snap-%') AND persistence_id LIKE '%-snap-%'";
+
+    private static readonly string[] SnapshotCorruptions =
+    [
+        $"DELETE FROM snapshot WHERE sequence_number = {FirstPiece}",
+        $"UPDATE snapshot SET snapshot = zeroblob(length(snapshot)) WHERE sequence_number = {FirstPiece}",
+    ];
+
+    [Fact]
+    public async Task Leader_transfers_leadership_on_SIGTERM_and_exits_with_code_0()
+    {
+        await using var group = await StoreGroup.Start();
+        var leader = await group.AwaitLeader(group.Nodes);
+        await StoreGroup.Execute(leader, new { op = "put", key = "k", value = "v" });
+
+        await leader.Process.Terminate();
+
+        Assert.Equal(0, await leader.Process.WaitForExit(Polling.DefaultTimeout));
+        var others = group.Nodes.Where(node => node != leader).ToArray();
+        await group.AwaitLeader(others);
+        Assert.Equal("v", await StoreGroup.Read(others[0], "k"));
+    }
+
+    [Theory]
+    [InlineData("--node", "n1")]
+    [InlineData("--node", "n1", "--http", "127.0.0.1:1", "--akka", "127.0.0.1:2", "--data", "d", "--peers", "n2=127.0.0.1:3")]
+    [InlineData("--node", "n1", "--http", "nowhere", "--akka", "127.0.0.1:2", "--data", "d", "--peers", "n1=127.0.0.1:2")]
+    [InlineData("--node", "n1", "--http", "127.0.0.1:1", "--akka", "127.0.0.1:2", "--data", "d", "--peers", "n1=127.0.0.1:2", "--fly")]
+    [InlineData("--fly")]
+    public async Task Invalid_command_line_exits_with_code_2(params string[] words)
+    {
+        await using var process = new StoreProcess(words);
+
+        Assert.Equal(2, await process.WaitForExit(Polling.DefaultTimeout));
+        Assert.NotEmpty(process.Output);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.1:8080", "Cannot listen for HTTP at 192.0.2.1:8080")]
+    [InlineData("no-such-name.invalid:8080", "no-such-name.invalid")]
+    public async Task Non_local_address_is_reported_and_exits_with_code_2(string http, string words)
+    {
+        var folder = Directory.CreateTempSubdirectory("akka-smr-tests-");
+        try
+        {
+            var akka = $"127.0.0.1:{FreePorts.Take(1)[0]}";
+            await using var process = new StoreProcess("--node", "n1", "--http", http, "--akka", akka, "--data", folder.FullName, "--peers", $"n1={akka}");
+
+            Assert.Equal(2, await process.WaitForExit(Polling.DefaultTimeout));
+            Assert.Contains(process.Output, line => line.Contains(words, StringComparison.Ordinal));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public async Task Port_in_use_is_reported_and_exits_with_code_2()
+    {
+        await using var group = new StoreGroup();
+        var node = group["n1"];
+        using var other = new TcpListener(IPAddress.Loopback, new Uri(node.Url).Port);
+        other.Start();
+        group.StartNode(node);
+
+        Assert.Equal(2, await node.Process.WaitForExit(Polling.DefaultTimeout));
+        ExpectOutput(node, "Cannot listen for HTTP at");
+    }
+
+    [Fact]
+    public async Task Invalid_setting_is_reported_and_exits_with_code_2()
+    {
+        await using var group = new StoreGroup();
+        using var config = new TemporaryFile("akka.smr.groups.store.raft.heartbeat-interval = 10s");
+        group.StartNode(group["n1"], "--config", config.Path);
+
+        Assert.Equal(2, await group["n1"].Process.WaitForExit(Polling.DefaultTimeout));
+        Assert.Contains(group["n1"].Process.Output, line => line.Contains("heartbeat-interval", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("journal.db")]
+    [InlineData("snapshots.db")]
+    [InlineData("events.db")]
+    public async Task File_that_is_not_a_database_is_reported_and_exits_with_code_3(string file)
+    {
+        await using var group = new StoreGroup();
+        Directory.CreateDirectory(group["n1"].Folder);
+        await File.WriteAllTextAsync(Path.Combine(group["n1"].Folder, file), new string('?', 8192));
+        group.StartNode(group["n1"]);
+
+        Assert.Equal(3, await group["n1"].Process.WaitForExit(Polling.DefaultTimeout));
+        ExpectOutput(group["n1"], file + " is corrupt");
+        ExpectOutput(group["n1"], Remedy);
+    }
+
+    [Fact]
+    [Hazard("44a")]
+    public async Task Missing_or_corrupt_snapshot_chunk_exits_with_code_3_and_gives_the_remedy()
+    {
+        await using var group = await StoreGroup.Start("--journal", "sqlite");
+        var node = group["n1"];
+        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
+        await Polling.Until("its snapshot is taken", () => node.Post("/v1/admin/snapshot", ""), answer => answer.IsDone);
+        await node.Process.Kill();
+        var intact = Directory.GetFiles(node.Folder).ToDictionary(file => file, File.ReadAllBytes);
+
+        foreach (var damage in SnapshotCorruptions)
+        {
+            foreach (var (file, content) in intact)
+                await File.WriteAllBytesAsync(file, content);
+            Assert.Equal(1, Run(SnapshotsOf(node), damage, command => command.ExecuteNonQuery()));
+            group.StartNode(node);
+            Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
+            ExpectOutput(node, "The snapshot store is corrupt. Piece 0 of");
+            ExpectOutput(node, Remedy);
+            await node.DisposeAsync();
+        }
+
+        Assert.Equal("v", await StoreGroup.Read(group["n2"], "k"));
+    }
+
+    [Fact]
+    [Hazard(44)]
+    public async Task Snapshot_database_with_corrupt_pages_exits_with_code_3()
+    {
+        await using var group = await StoreGroup.Start("--journal", "sqlite");
+        var node = group["n1"];
+        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
+        await Polling.Until("its snapshot is taken", () => node.Post("/v1/admin/snapshot", ""), answer => answer.IsDone);
+        await node.Process.Kill();
+        Run(SnapshotsOf(node), "PRAGMA wal_checkpoint(TRUNCATE)", command => command.ExecuteNonQuery());
+        await using (var file = File.OpenWrite(SnapshotsOf(node)))
+        {
+            // Corrupt all pages but the first, so that the file still opens as a database.
+            file.Position = PageBytes;
+            file.Write(Enumerable.Repeat((byte)'?', (int)file.Length - PageBytes).ToArray());
+        }
+
+        group.StartNode(node);
+
+        Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
+        ExpectOutput(node, Remedy);
+    }
+
+    [Fact]
+    [Hazard("44a")]
+    public async Task Journal_with_a_gap_a_lost_tail_or_a_corrupt_record_exits_with_code_3()
+    {
+        await using var group = await StoreGroup.Start("--journal", "sqlite");
+        var node = group["n1"];
+        for (var i = 0; i < 20; i++)
+            await StoreGroup.Execute(node, new { op = "incr", key = "k" });
+        // The high-water mark is stored separately from the records, and slightly later.
+        await Polling.Until("the high-water mark is near the end", () => Number(SnapshotsOf(node), HighWaterMark) > Number(JournalOf(node), LastRecord) / 2 + 3);
+        await node.Process.Kill();
+        var intact = Directory.GetFiles(node.Folder).ToDictionary(file => file, File.ReadAllBytes);
+
+        foreach (var damage in JournalCorruptions)
+        {
+            foreach (var (file, content) in intact)
+                await File.WriteAllBytesAsync(file, content);
+            Assert.True(Run(JournalOf(node), damage, command => command.ExecuteNonQuery()) > 0);
+            group.StartNode(node);
+            Assert.Equal(3, await node.Process.WaitForExit(Polling.DefaultTimeout));
+            await node.DisposeAsync();
+        }
+
+        Assert.Equal("20", await StoreGroup.Read(group["n2"], "k"));
+    }
+
+    [Fact]
+    public async Task Unusable_data_folder_exits_with_code_4()
+    {
+        await using var group = new StoreGroup();
+        await File.WriteAllTextAsync(group["n1"].Folder, "a file where a folder should be");
+        group.StartNode(group["n1"]);
+
+        Assert.Equal(4, await group["n1"].Process.WaitForExit(Polling.DefaultTimeout));
+    }
+
+    private static void ExpectOutput(StoreNode node, string words) =>
+        Assert.Contains(node.Process.Output, line => line.Contains(words, StringComparison.Ordinal));
+
+    private static string JournalOf(StoreNode node) => Path.Combine(node.Folder, "journal.db");
+
+    private static string SnapshotsOf(StoreNode node) => Path.Combine(node.Folder, "snapshots.db");
+
+    private static long Number(string file, string query) => Run(file, query, command => command.ExecuteScalar() as long? ?? 0);
+
+    private static T Run<T>(string file, string statement, Func<SqliteCommand, T> run)
+    {
+        using var connection = new SqliteConnection($"Data Source={file};Pooling=False");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = statement;
+        return run(command);
+    }
+}

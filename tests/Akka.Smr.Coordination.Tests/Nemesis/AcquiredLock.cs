@@ -1,0 +1,17 @@
+using Akka.Smr.Coordination.Locks;
+
+namespace Akka.Smr.Coordination.Tests.Nemesis;
+
+/// <summary>An acquired lock, independent of how it was acquired.</summary>
+/// <param name="Token">The fencing token, which is greater than those of all earlier holders.</param>
+/// <param name="IsHeld">Returns true while the client may assume that it holds the lock. Once false, it stays false.</param>
+/// <param name="Release">Releases the lock.</param>
+internal sealed record AcquiredLock(long Token, Func<bool> IsHeld, Func<ValueTask> Release)
+{
+    /// <summary>Acquires a lock through the public API.</summary>
+    public static async Task<AcquiredLock?> Of(ClusterLock taken)
+    {
+        var held = await taken.Acquire();
+        return new AcquiredLock(held.Token, () => held.IsHeld, held.DisposeAsync);
+    }
+}

@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;
+
+/// <summary>
+/// Serves the storage that the child processes update under their lock, and records which process believes that it holds the lock.
+/// </summary>
+internal sealed class ProcessLockMonitor(RunRecords records)
+{
+    private readonly Lock _lock = new();
+    private TaskCompletionSource<(NodeProcess, long)>? _pausing;
+
+    /// <summary>If true, the holder is told to release the lock and not to acquire it again.</summary>
+    public bool IsOver { get; set; }
+
+    /// <summary>All other output of the processes, which reports violated invariants.</summary>
+    public ConcurrentQueue<string> Violations { get; } = [];
+
+    /// <summary>The highest token that the storage has seen.</summary>
+    public long Token
+    {
+        get
+        {
+            lock (_lock)
+                return records.Storage.Token;
+        }
+    }
+
+    public int Refused
+    {
+        get
+        {
+            lock (_lock)
+                return records.Storage.Refused;
+        }
+    }
+
+    /// <summary>
+    /// Pauses the next process that reads the storage, before it can write. Returns that process and the token that it will use when it
+    /// resumes.
+    /// </summary>
+    public Task<(NodeProcess Process, long Token)> PauseHolder()
+    {
+        lock (_lock)
+        {
+            _pausing = new TaskCompletionSource<(NodeProcess, long)>(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _pausing.Task;
+        }
+    }
+
+    /// <summary>Handles a line of output from a process.</summary>
+    public void OnOutput(string name, NodeProcess process, string line)
+    {
+        var words = line.Split(' ');
+        lock (_lock)
+        {
+            switch (words[0])
+            {
+                case "held":
+                    records.Holders.RecordHeld(name, Number(1), new TimeSpan(Number(2)));
+                    break;
+                case "read":
+                    var read = records.Storage.Read(Number(1)).Result;
+                    if (read is not null && _pausing is { } pausing)
+                    {
+                        process.Pause();
+                        _pausing = null;
+                        pausing.SetResult((process, Number(1)));
+                    }
+
+                    Answer(read?.ToString(CultureInfo.InvariantCulture) ?? ParentProcessStorage.Refusal);
+                    break;
+                case "write":
+                    Answer(records.Storage.Write(Number(1), Number(2)).Result ? "done" : ParentProcessStorage.Refusal);
+                    break;
+                default:
+                    Violations.Enqueue($"{name}: {line}");
+                    break;
+            }
+        }
+
+        void Answer(string answer) => process.WriteLine(IsOver ? ParentProcessStorage.Last + answer : answer);
+
+        long Number(int word) => long.Parse(words[word], CultureInfo.InvariantCulture);
+    }
+}

@@ -1,8 +1,0 @@
-namespace Akka.Smr.Simulation.Checkers;
-
-/// <summary>Thrown when a checker detects a violation.</summary>
-internal sealed class RuleBroken(string rule, string detail) : Exception($"{rule}: {detail}")
-{
-    /// <summary>The name of the violated rule, usually the checker's name.</summary>
-    public string Rule { get; } = rule;
-}

@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Smr.Runtime;
+using Akka.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Tests.Groups;
+
+/// <summary>Tests the scheduler that replicas and proxies use.</summary>
+public sealed class DedicatedThreadSchedulerTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel = WARNING")
+{
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(1);
+
+    private IScheduler Scheduler => DedicatedThreadScheduler.Of(Sys);
+
+    [Fact]
+    public async Task Earliest_timer_fires_first_regardless_of_scheduling_order()
+    {
+        Scheduler.ScheduleTellOnce(TimeSpan.FromHours(2), TestActor, "in two hours", ActorRefs.NoSender);
+        Scheduler.ScheduleTellOnce(TimeSpan.FromHours(1), TestActor, "in an hour", ActorRefs.NoSender);
+        Scheduler.ScheduleTellOnce(Soon, TestActor, "at once", TestActor);
+
+        Assert.Equal("at once", await ExpectMsgAsync<string>(WaitTimeout));
+        Assert.Equal(TestActor, LastSender);
+    }
+
+    [Fact]
+    public async Task Canceled_timer_does_not_fire()
+    {
+        var canceled = Scheduler.ScheduleTellOnceCancelable(TimeSpan.FromHours(1), TestActor, "called off", ActorRefs.NoSender);
+        canceled.Cancel();
+        Scheduler.ScheduleTellOnce(TimeSpan.Zero, TestActor, "too late to call off", ActorRefs.NoSender, canceled);
+        Scheduler.ScheduleTellOnce(Soon, TestActor, "kept", ActorRefs.NoSender);
+
+        Assert.Equal("kept", await ExpectMsgAsync<string>(WaitTimeout));
+    }
+
+    [Fact]
+    public async Task Repeating_timer_fires_until_canceled_and_an_exception_does_not_stop_the_scheduler()
+    {
+        Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, () => throw new InvalidOperationException("on purpose"));
+        var often = Scheduler.ScheduleTellRepeatedlyCancelable(Soon, Soon, TestActor, "again", ActorRefs.NoSender);
+        for (var i = 0; i < 3; i++)
+            await ExpectMsgAsync("again", WaitTimeout);
+
+        often.Cancel();
+        Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(5), TestActor, "last", ActorRefs.NoSender);
+
+        await FishForMessageAsync<string>(message => message == "last", WaitTimeout);
+        Assert.False(HasMessages);
+    }
+
+    [Fact]
+    public async Task Configured_test_scheduler_is_not_replaced()
+    {
+        using var system = ActorSystem.Create("chosen", $"akka.scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\"");
+
+        Assert.Same(system.Scheduler, DedicatedThreadScheduler.Of(system));
+
+        await system.Terminate();
+    }
+}

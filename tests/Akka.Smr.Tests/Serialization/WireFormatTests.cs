@@ -1,0 +1,59 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Tests;
+using Akka.Smr.Serialization;
+using Xunit;
+
+namespace Akka.Smr.Tests.Serialization;
+
+/// <summary>
+/// Forms.txt holds what this version and earlier ones write, with one manifest and its bytes per line. Lines are never removed, because
+/// nodes of those versions send these bytes and their storage contains them. A new sample, or a new field in a sample, needs a new line:
+/// run with SMR_REWRITE=1, which only appends.
+/// </summary>
+[Hazard(60)]
+public sealed class WireFormatTests : Akka.TestKit.Xunit2.TestKit
+{
+    private static readonly string File = Path.Combine(Path.GetDirectoryName(SourceFile())!, "Forms.txt");
+
+    private readonly SmrSerializer _serializer;
+
+    public WireFormatTests() => _serializer = new SmrSerializer((ExtendedActorSystem)Sys);
+
+    [Fact]
+    public void Every_message_serializes_to_its_approved_bytes()
+    {
+        var written = Samples.All.Select(message => Line(_serializer.Manifest(message), message)).Distinct();
+        var missing = written.Except(System.IO.File.ReadAllLines(File)).ToList();
+        if (Environment.GetEnvironmentVariable("SMR_REWRITE") == "1")
+            System.IO.File.AppendAllLines(File, missing);
+        else
+            Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void Approved_bytes_round_trip_unchanged()
+    {
+        foreach (var line in System.IO.File.ReadAllLines(File))
+        {
+            var manifest = line[..line.IndexOf(' ', StringComparison.Ordinal)];
+            var message = _serializer.FromBinary(Convert.FromHexString(line[(manifest.Length + 1)..]), manifest);
+            Assert.Equal(line, Line(manifest, message));
+        }
+    }
+
+    [Fact]
+    public void Journal_record_is_stored_in_the_storage_envelope_format()
+    {
+        var records = Samples.All.OfType<JournalRecord>().ToList();
+
+        Assert.NotEmpty(records);
+        Assert.All(records, record => Assert.Equal(StorageEnvelope.Write(record), JournalRecord.ToStore(record.Read())));
+    }
+
+    private string Line(string manifest, object message) => $"{manifest} {Convert.ToHexString(_serializer.ToBinary(message))}";
+
+    private static string SourceFile([CallerFilePath] string path = "") => path;
+}
