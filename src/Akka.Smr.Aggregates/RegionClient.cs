@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
@@ -89,4 +90,24 @@ public sealed class RegionClient
 
     private Task<SmrResult<RegionPlan>> Execute(object command, CancellationToken cancellationToken) =>
         PlanRequest.Ask<RegionPlan>(_coordinator, command, MessageKind.Command, cancellationToken);
+
+    /// <summary>The former name of <see cref="PauseRebalancing"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<RegionPlan>> Hold(CancellationToken cancellationToken = default) => PauseRebalancing(cancellationToken);
+
+    /// <summary>The former name of <see cref="ResumeRebalancing"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<RegionPlan>> Release(CancellationToken cancellationToken = default) => ResumeRebalancing(cancellationToken);
+
+    /// <summary>The former name of <see cref="Drain"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<RegionPlan>> Dismiss(string node, CancellationToken cancellationToken = default) => Drain(node, cancellationToken);
+
+    /// <summary>The former name of <see cref="Undrain"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<RegionPlan>> Recall(string node, CancellationToken cancellationToken = default) => Undrain(node, cancellationToken);
+
+    /// <summary>The former name of <see cref="GetLoad"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<RegionLoad>> Load(CancellationToken cancellationToken = default) => GetLoad(cancellationToken);
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
@@ -116,4 +117,8 @@ public sealed class AggregateTest
         if (_shard.Machine.PassivationFailure is { } thrown)
             throw new InvalidOperationException($"The state cannot be serialized and deserialized: {thrown.Message}", thrown);
     }
+
+    /// <summary>The former name of <see cref="AdvanceTime"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IReadOnlyList<AggregateOutcome> Pass(TimeSpan time) => AdvanceTime(time);
 }

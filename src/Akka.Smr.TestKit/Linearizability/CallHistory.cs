@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
@@ -62,4 +64,8 @@ public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TS
 
         public override string ToString() => $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] {input} -> {(Outcome == Outcome.Done ? Output?.ToString() : Outcome.ToString())}";
     }
+
+    /// <summary>The former name of <see cref="Check"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Verdict Judge(long budget = 20_000_000) => Check(budget);
 }

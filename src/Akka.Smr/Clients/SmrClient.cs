@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Clients;
@@ -334,4 +335,12 @@ public sealed partial class SmrClient
         var reason = message is ReadBackup && result.Outcome == SmrOutcome.Rejected ? result.Rejection : SmrRejection.Unavailable;
         throw new SmrRejectedException(reason, result.Detail ?? "");
     }
+
+    /// <summary>The former name of <see cref="WaitForIndexAfter"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<long> WaitForNews(long index, CancellationToken cancellationToken = default) => WaitForIndexAfter(index, cancellationToken);
+
+    /// <summary>The former name of <see cref="ResumeAfterRestore"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => ResumeAfterRestore(cancellationToken);
 }
