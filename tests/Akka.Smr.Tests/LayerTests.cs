@@ -32,5 +32,5 @@ public sealed class LayerTests
 
     [Fact]
     public void A_reference_that_is_not_allowed_is_reported() => Assert.Contains(
-        "Clients: Akka.Smr.SmrClient uses Model: Akka.Smr.GroupStatus", Layering.Violations((_, used) => used != "Model"));
+        "Clients: Akka.Smr.SmrClient uses Model: Akka.Smr.ReadBound", Layering.Violations((_, used) => used != "Model"));
 }

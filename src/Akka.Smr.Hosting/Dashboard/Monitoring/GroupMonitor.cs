@@ -29,7 +29,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         await Task.WhenAll((_mostCurrent ?? _local.LastStatus)?.Members.Select(member => PollerOf(member).Poll()).Append(_local.Poll()) ?? []).ConfigureAwait(false);
 
         var reported = _members.Values.Append(_local).Select(each => (Status: each.LastStatus, each.IsResponding)).Where(each => each.Status is not null).ToArray();
-        var mostCurrent = reported.OrderByDescending(each => each.Answers).ThenByDescending(each => each.Status!.Term).ThenByDescending(each => each.Status!.Role == "Leader")
+        var mostCurrent = reported.OrderByDescending(each => each.IsResponding).ThenByDescending(each => each.Status!.Term).ThenByDescending(each => each.Status!.Role == "Leader")
             .ThenByDescending(each => each.Status!.LastLogIndex).FirstOrDefault().Status;
         _mostCurrent = mostCurrent is { Members.Count: > 0 } ? mostCurrent : _mostCurrent;
         var known = _mostCurrent ?? mostCurrent;
@@ -41,7 +41,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         return new GroupView(
             group.Name,
             group.Node,
-            reported.Where(each => each.Answers).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(status => status.Leader is not null)?.Leader,
+            reported.Where(each => each.IsResponding).Select(each => each.Status!).OrderByDescending(status => status.Term).FirstOrDefault(status => status.Leader is not null)?.Leader,
             reported.Select(each => each.Status!.Term).DefaultIfEmpty().Max(),
             commit,
             Quorum.MayFail(members),

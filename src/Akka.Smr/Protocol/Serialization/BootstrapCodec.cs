@@ -14,7 +14,7 @@ internal static class BootstrapCodec
     public static byte[] Write(BootstrapHello hello)
     {
         var self = hello.Self;
-        return new Proto.Introduction
+        return new Proto.BootstrapHello
         {
             GroupName = hello.GroupName,
             Self = new Proto.Member
@@ -33,7 +33,7 @@ internal static class BootstrapCodec
 
     public static BootstrapHello ReadHello(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.Introduction.Parser.Read(bytes);
+        var message = Proto.BootstrapHello.Parser.Read(bytes);
         var self = message.Self ?? throw ProtoReader.Malformed("a bootstrap hello has no member");
         var member = new Member(
             self.Identity.ToCore(),
@@ -48,11 +48,11 @@ internal static class BootstrapCodec
     }
 
     public static byte[] Write(BootstrapCompleted notification) =>
-        new Proto.GroupFounded { GroupName = notification.GroupName, Founding = notification.Founding.ToProto() }.ToByteArray();
+        new Proto.BootstrapCompleted { GroupName = notification.GroupName, Founding = notification.Founding.ToProto() }.ToByteArray();
 
     public static BootstrapCompleted ReadCompleted(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.GroupFounded.Parser.Read(bytes);
+        var message = Proto.BootstrapCompleted.Parser.Read(bytes);
         return new BootstrapCompleted(message.GroupName, message.Founding?.ToCore() ?? throw ProtoReader.Malformed("the initial configuration is missing"));
     }
 
@@ -65,25 +65,25 @@ internal static class BootstrapCodec
         return new GroupExists(message.GroupName, message.Group.ToCore(), new LogIndex(Count(message.Without)));
     }
 
-    public static byte[] Write(GetIdentity request) => new Proto.WhoAreYou { GroupName = request.GroupName }.ToByteArray();
+    public static byte[] Write(GetIdentity request) => new Proto.GetIdentity { GroupName = request.GroupName }.ToByteArray();
 
-    public static GetIdentity ReadGetIdentity(ReadOnlyMemory<byte> bytes) => new(Proto.WhoAreYou.Parser.Read(bytes).GroupName);
+    public static GetIdentity ReadGetIdentity(ReadOnlyMemory<byte> bytes) => new(Proto.GetIdentity.Parser.Read(bytes).GroupName);
 
     public static byte[] Write(GetGroupId request) =>
-        new Proto.WhichGroup { GroupName = request.GroupName, Group = request.Group.ToProto(), Member = request.Member }.ToByteArray();
+        new Proto.GetGroupId { GroupName = request.GroupName, Group = request.Group.ToProto(), Member = request.Member }.ToByteArray();
 
     public static GetGroupId ReadGetGroupId(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.WhichGroup.Parser.Read(bytes);
+        var message = Proto.GetGroupId.Parser.Read(bytes);
         return new GetGroupId(message.GroupName, message.Group.ToCore(), message.Member);
     }
 
     public static byte[] Write(GroupIdResponse answer) =>
-        new Proto.ThisGroup { GroupName = answer.GroupName, Group = answer.Group.ToProto(), Member = answer.Member }.ToByteArray();
+        new Proto.GroupIdResponse { GroupName = answer.GroupName, Group = answer.Group.ToProto(), Member = answer.Member }.ToByteArray();
 
     public static GroupIdResponse ReadGroupIdResponse(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.ThisGroup.Parser.Read(bytes);
+        var message = Proto.GroupIdResponse.Parser.Read(bytes);
         return new GroupIdResponse(message.GroupName, message.Group.ToCore(), message.Member);
     }
 }

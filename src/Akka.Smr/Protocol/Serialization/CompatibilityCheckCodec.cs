@@ -6,7 +6,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes the messages with which a leader checks that members support a command or a state machine version.</summary>
 internal static class CompatibilityCheckCodec
 {
-    public static byte[] Write(CheckCommandSupport request) => new Proto.TryCommand
+    public static byte[] Write(CheckCommandSupport request) => new Proto.CheckCommandSupport
     {
         Group = request.Group.ToProto(),
         Number = request.Number,
@@ -15,11 +15,11 @@ internal static class CompatibilityCheckCodec
 
     public static CheckCommandSupport ReadCheckCommandSupport(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.TryCommand.Parser.Read(bytes);
+        var message = Proto.CheckCommandSupport.Parser.Read(bytes);
         return new CheckCommandSupport(message.Group.ToCore(), message.Number, message.Command.Memory);
     }
 
-    public static byte[] Write(CommandSupportResponse answer) => new Proto.CommandTried
+    public static byte[] Write(CommandSupportResponse answer) => new Proto.CommandSupportResponse
     {
         Group = answer.Group.ToProto(),
         From = answer.From.ToProto(),
@@ -29,15 +29,15 @@ internal static class CompatibilityCheckCodec
 
     public static CommandSupportResponse ReadCommandSupportResponse(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.CommandTried.Parser.Read(bytes);
+        var message = Proto.CommandSupportResponse.Parser.Read(bytes);
         return new CommandSupportResponse(message.Group.ToCore(), message.From.ToCore(), message.Number, message.Objection);
     }
 
-    public static byte[] Write(GetSupportedVersion request) => new Proto.WhichVersion { Group = request.Group.ToProto() }.ToByteArray();
+    public static byte[] Write(GetSupportedVersion request) => new Proto.GetSupportedVersion { Group = request.Group.ToProto() }.ToByteArray();
 
-    public static GetSupportedVersion ReadGetSupportedVersion(ReadOnlyMemory<byte> bytes) => new(Proto.WhichVersion.Parser.Read(bytes).Group.ToCore());
+    public static GetSupportedVersion ReadGetSupportedVersion(ReadOnlyMemory<byte> bytes) => new(Proto.GetSupportedVersion.Parser.Read(bytes).Group.ToCore());
 
-    public static byte[] Write(SupportedVersionResponse answer) => new Proto.VersionKnown
+    public static byte[] Write(SupportedVersionResponse answer) => new Proto.SupportedVersionResponse
     {
         Group = answer.Group.ToProto(),
         From = answer.From.ToProto(),
@@ -46,7 +46,7 @@ internal static class CompatibilityCheckCodec
 
     public static SupportedVersionResponse ReadSupportedVersionResponse(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.VersionKnown.Parser.Read(bytes);
+        var message = Proto.SupportedVersionResponse.Parser.Read(bytes);
         return new SupportedVersionResponse(message.Group.ToCore(), message.From.ToCore(), message.Newest);
     }
 }

@@ -56,11 +56,11 @@ internal static class FeedCodec
     }
 
     public static byte[] Write(FeedCommand command) =>
-        new Proto.FeedOrder { Action = (byte)command.Action, Subscription = command.Subscription, Sequence = command.Sequence }.ToByteArray();
+        new Proto.FeedCommand { Action = (byte)command.Action, Subscription = command.Subscription, Sequence = command.Sequence }.ToByteArray();
 
     public static FeedCommand ReadCommand(ReadOnlyMemory<byte> bytes)
     {
-        var message = Proto.FeedOrder.Parser.Read(bytes);
+        var message = Proto.FeedCommand.Parser.Read(bytes);
         return message.Action == 0
             ? throw ProtoReader.Malformed("a feed command is empty")
             : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);

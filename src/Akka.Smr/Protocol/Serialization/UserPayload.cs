@@ -154,7 +154,7 @@ internal static class UserPayload
             : Akka.Serialization.Serialization.WithTransport(
                 serialization.System,
                 (reservedBytes, serialization, message, use, format, limitDepth),
-                static to => Write(to.room, to.serialization, to.message, to.use, to.form, to.limitDepth));
+                static to => Write(to.reservedBytes, to.serialization, to.message, to.use, to.format, to.limitDepth));
 
     private static byte[] Write(
         int reservedBytes, Akka.Serialization.Serialization serialization, object message, PayloadUse use, PayloadFormatVersion format, bool limitDepth)
